@@ -2,21 +2,21 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
     <modelVersion>4.0.0</modelVersion>
 
-    <groupId>io.ringfence</groupId>
+    <parent>
+        <groupId>io.ringfence</groupId>
+        <artifactId>ringfence-bom</artifactId>
+        <version>0.1.0-SNAPSHOT</version>
+        <relativePath>bom</relativePath>
+    </parent>
+
     <artifactId>ringfence-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
     <packaging>pom</packaging>
 
     <name>Ringfence</name>
     <description>A replicated state machine for Akka Cluster with one effective leader at a time.</description>
-    <licenses>
-        <license>
-            <name>Apache-2.0</name>
-            <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
-        </license>
-    </licenses>
 
     <modules>
+        <module>bom</module>
         <module>protocol</module>
         <module>persistence</module>
         <module>node</module>
@@ -38,13 +38,8 @@
         <!-- The same sources give the same jar, byte for byte. -->
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-        <scala.binary.version>2.13</scala.binary.version>
         <scala.version>2.13.18</scala.version>
-        <akka.version>2.8.5</akka.version>
         <config.version>1.4.3</config.version>
-        <akka-http.version>10.5.3</akka-http.version>
-        <akka-management.version>1.4.0</akka-management.version>
-        <akka-persistence-jdbc.version>5.2.1</akka-persistence-jdbc.version>
         <!-- The one that akka-persistence-jdbc was built with. -->
         <slick.version>3.4.1</slick.version>
         <!-- The one that Slick was built with. Later ones wait up to 5 s before they try a database again. -->
@@ -75,95 +70,6 @@
 
     <dependencyManagement>
         <dependencies>
-            <dependency>
-                <groupId>io.ringfence</groupId>
-                <artifactId>ringfence-protocol</artifactId>
-                <version>${project.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>io.ringfence</groupId>
-                <artifactId>ringfence-persistence</artifactId>
-                <version>${project.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>io.ringfence</groupId>
-                <artifactId>ringfence-node</artifactId>
-                <version>${project.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>io.ringfence</groupId>
-                <artifactId>ringfence-http</artifactId>
-                <version>${project.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>io.ringfence</groupId>
-                <artifactId>ringfence-app</artifactId>
-                <version>${project.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>io.ringfence</groupId>
-                <artifactId>ringfence-testkit</artifactId>
-                <version>${project.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>io.ringfence</groupId>
-                <artifactId>ringfence-client</artifactId>
-                <version>${project.version}</version>
-            </dependency>
-
-            <!-- Akka: the bom holds every module of Akka at one version, also those that others bring. -->
-            <dependency>
-                <groupId>com.typesafe.akka</groupId>
-                <artifactId>akka-bom_${scala.binary.version}</artifactId>
-                <version>${akka.version}</version>
-                <type>pom</type>
-                <scope>import</scope>
-            </dependency>
-            <dependency>
-                <groupId>com.typesafe.akka</groupId>
-                <artifactId>akka-http_${scala.binary.version}</artifactId>
-                <version>${akka-http.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>com.typesafe.akka</groupId>
-                <artifactId>akka-http-core_${scala.binary.version}</artifactId>
-                <version>${akka-http.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>com.typesafe.akka</groupId>
-                <artifactId>akka-parsing_${scala.binary.version}</artifactId>
-                <version>${akka-http.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>com.typesafe.akka</groupId>
-                <artifactId>akka-http-jackson_${scala.binary.version}</artifactId>
-                <version>${akka-http.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>com.typesafe.akka</groupId>
-                <artifactId>akka-http-testkit_${scala.binary.version}</artifactId>
-                <version>${akka-http.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>com.lightbend.akka.management</groupId>
-                <artifactId>akka-management_${scala.binary.version}</artifactId>
-                <version>${akka-management.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>com.lightbend.akka.management</groupId>
-                <artifactId>akka-management-cluster-bootstrap_${scala.binary.version}</artifactId>
-                <version>${akka-management.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>com.typesafe.akka</groupId>
-                <artifactId>akka-http-spray-json_${scala.binary.version}</artifactId>
-                <version>${akka-http.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>com.lightbend.akka</groupId>
-                <artifactId>akka-persistence-jdbc_${scala.binary.version}</artifactId>
-                <version>${akka-persistence-jdbc.version}</version>
-            </dependency>
             <dependency>
                 <groupId>com.typesafe.slick</groupId>
                 <artifactId>slick_${scala.binary.version}</artifactId>
@@ -331,11 +237,6 @@
             <plugins>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
-                    <artifactId>maven-clean-plugin</artifactId>
-                    <version>3.5.0</version>
-                </plugin>
-                <plugin>
-                    <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-resources-plugin</artifactId>
                     <version>3.4.0</version>
                 </plugin>
@@ -352,23 +253,7 @@
                             <arg>-Xlint:all,-serial</arg>
                             <!-- Joins strings by code of the class, not by code that each JVM first has to generate. -->
                             <arg>-XDstringConcat=inline</arg>
-                            <!--
-                                Error Prone, for main and test code. Off are: what the formatter and the documentation decide (MissingSummary, InvalidParam, BadImport), what asks
-                                for another library (StringSplitter, ImmutableEnumChecker), and what is meant here: records with bytes are never
-                                compared (ArrayRecordComponent), what Akka says of an ended actor has no type (EqualsIncompatibleType), addresses are those that somebody named (AddressSelection), a callback that ends
-                                a chain has no waiter (FutureReturnValueIgnored), and the JDK is 17 (SystemConsoleNull).
-                            -->
-                            <arg>-XDcompilePolicy=simple</arg>
-                            <arg>--should-stop=ifError=FLOW</arg>
-                            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:BadImport:OFF -Xep:StringSplitter:OFF -Xep:ImmutableEnumChecker:OFF -Xep:ArrayRecordComponent:OFF -Xep:AddressSelection:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:SystemConsoleNull:OFF -Xep:EqualsIncompatibleType:OFF</arg>
                         </compilerArgs>
-                        <annotationProcessorPaths>
-                            <path>
-                                <groupId>com.google.errorprone</groupId>
-                                <artifactId>error_prone_core</artifactId>
-                                <version>${error-prone.version}</version>
-                            </path>
-                        </annotationProcessorPaths>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -393,7 +278,7 @@
                     <artifactId>maven-failsafe-plugin</artifactId>
                     <version>3.5.6</version>
                     <configuration>
-                        <argLine>-Dfile.encoding=UTF-8</argLine>
+                        <argLine>-Dfile.encoding=UTF-8 ${tests.jvm}</argLine>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -414,108 +299,136 @@
                     <artifactId>maven-shade-plugin</artifactId>
                     <version>3.6.2</version>
                 </plugin>
-                <plugin>
-                    <groupId>org.apache.maven.plugins</groupId>
-                    <artifactId>maven-install-plugin</artifactId>
-                    <version>3.1.4</version>
-                </plugin>
-                <plugin>
-                    <groupId>org.apache.maven.plugins</groupId>
-                    <artifactId>maven-deploy-plugin</artifactId>
-                    <version>3.1.4</version>
-                </plugin>
-                <plugin>
-                    <groupId>org.apache.maven.plugins</groupId>
-                    <artifactId>maven-site-plugin</artifactId>
-                    <version>3.21.0</version>
-                </plugin>
             </plugins>
         </pluginManagement>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-enforcer-plugin</artifactId>
-                <version>3.6.3</version>
-                <executions>
-                    <execution>
-                        <id>ground</id>
-                        <goals>
-                            <goal>enforce</goal>
-                        </goals>
-                        <configuration>
-                            <rules>
-                                <requireJavaVersion>
-                                    <version>17</version>
-                                    <message>Ringfence needs a JDK, 17 or later, to build.</message>
-                                </requireJavaVersion>
-                                <requireMavenVersion>
-                                    <version>3.8</version>
-                                    <message>Ringfence needs Maven 3.8 or later to build.</message>
-                                </requireMavenVersion>
-                                <banDuplicatePomDependencyVersions/>
-                                <requireUpperBoundDeps/>
-                                <dependencyConvergence/>
-                                <bannedDependencies>
-                                    <message>Akka comes in one version, ${akka.version}, and Akka HTTP in ${akka-http.version}.</message>
-                                    <excludes>
-                                        <exclude>com.typesafe.akka:*</exclude>
-                                        <exclude>org.apache.pekko:*</exclude>
-                                    </excludes>
-                                    <includes>
-                                        <include>com.typesafe.akka:*:[${akka.version}]</include>
-                                        <include>com.typesafe.akka:akka-http*:[${akka-http.version}]</include>
-                                        <include>com.typesafe.akka:akka-parsing*:[${akka-http.version}]</include>
-                                    </includes>
-                                </bannedDependencies>
-                            </rules>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>com.diffplug.spotless</groupId>
-                <artifactId>spotless-maven-plugin</artifactId>
-                <version>3.10.4</version>
-                <configuration>
-                    <lineEndings>UNIX</lineEndings>
-                    <java>
-                        <googleJavaFormat>
-                            <version>${google-java-format.version}</version>
-                            <style>AOSP</style>
-                            <reflowLongStrings>true</reflowLongStrings>
-                        </googleJavaFormat>
-                        <removeUnusedImports/>
-                    </java>
-                    <formats>
-                        <format>
-                            <includes>
-                                <include>pom.xml</include>
-                                <include>*.md</include>
-                                <include>docs/**/*.md</include>
-                                <include>src/**/*.conf</include>
-                                <include>src/**/*.proto</include>
-                                <include>src/**/*.sql</include>
-                                <include>src/**/*.xml</include>
-                            </includes>
-                            <trimTrailingWhitespace/>
-                            <endWithNewline/>
-                        </format>
-                    </formats>
-                </configuration>
-                <executions>
-                    <execution>
-                        <id>layout</id>
-                        <phase>verify</phase>
-                        <goals>
-                            <goal>check</goal>
-                        </goals>
-                    </execution>
-                </executions>
-            </plugin>
-        </plugins>
     </build>
 
     <profiles>
+        <profile>
+            <!-- What only checks, and changes no class. -Dquick builds without it, as ./ringfence does. -->
+            <id>checks</id>
+            <activation>
+                <property>
+                    <name>!quick</name>
+                </property>
+            </activation>
+            <build>
+                <pluginManagement>
+                    <plugins>
+                        <plugin>
+                            <groupId>org.apache.maven.plugins</groupId>
+                            <artifactId>maven-compiler-plugin</artifactId>
+                            <configuration>
+                                <compilerArgs combine.children="append">
+                                    <!--
+                                        Error Prone, for main and test code. Off are: what the formatter and the documentation decide (MissingSummary, InvalidParam, BadImport), what asks
+                                        for another library (StringSplitter, ImmutableEnumChecker), and what is meant here: records with bytes are never
+                                        compared (ArrayRecordComponent), what Akka says of an ended actor has no type (EqualsIncompatibleType), addresses are those that somebody named (AddressSelection), a callback that ends
+                                        a chain has no waiter (FutureReturnValueIgnored), and the JDK is 17 (SystemConsoleNull).
+                                    -->
+                                    <arg>-XDcompilePolicy=simple</arg>
+                                    <arg>--should-stop=ifError=FLOW</arg>
+                                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:BadImport:OFF -Xep:StringSplitter:OFF -Xep:ImmutableEnumChecker:OFF -Xep:ArrayRecordComponent:OFF -Xep:AddressSelection:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:SystemConsoleNull:OFF -Xep:EqualsIncompatibleType:OFF</arg>
+                                </compilerArgs>
+                                <annotationProcessorPaths>
+                                    <path>
+                                        <groupId>com.google.errorprone</groupId>
+                                        <artifactId>error_prone_core</artifactId>
+                                        <version>${error-prone.version}</version>
+                                    </path>
+                                </annotationProcessorPaths>
+                            </configuration>
+                        </plugin>
+                    </plugins>
+                </pluginManagement>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-enforcer-plugin</artifactId>
+                        <version>3.6.3</version>
+                        <executions>
+                            <execution>
+                                <id>ground</id>
+                                <goals>
+                                    <goal>enforce</goal>
+                                </goals>
+                                <configuration>
+                                    <rules>
+                                        <requireJavaVersion>
+                                            <version>17</version>
+                                            <message>Ringfence needs a JDK, 17 or later, to build.</message>
+                                        </requireJavaVersion>
+                                        <requireMavenVersion>
+                                            <version>3.8</version>
+                                            <message>Ringfence needs Maven 3.8 or later to build.</message>
+                                        </requireMavenVersion>
+                                        <banDuplicatePomDependencyVersions/>
+                                        <requireUpperBoundDeps/>
+                                        <dependencyConvergence/>
+                                        <bannedDependencies>
+                                            <message>Akka comes in one version, ${akka.version}, and Akka HTTP in ${akka-http.version}.</message>
+                                            <excludes>
+                                                <exclude>com.typesafe.akka:*</exclude>
+                                                <exclude>org.apache.pekko:*</exclude>
+                                            </excludes>
+                                            <includes>
+                                                <include>com.typesafe.akka:*:[${akka.version}]</include>
+                                                <include>com.typesafe.akka:akka-http*:[${akka-http.version}]</include>
+                                                <include>com.typesafe.akka:akka-parsing*:[${akka-http.version}]</include>
+                                            </includes>
+                                        </bannedDependencies>
+                                    </rules>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>com.diffplug.spotless</groupId>
+                        <artifactId>spotless-maven-plugin</artifactId>
+                        <version>3.10.4</version>
+                        <configuration>
+                            <lineEndings>UNIX</lineEndings>
+                            <java>
+                                <includes>
+                                    <include>src/**/*.java</include>
+                                    <include>examples/*/src/**/*.java</include>
+                                </includes>
+                                <googleJavaFormat>
+                                    <version>${google-java-format.version}</version>
+                                    <style>AOSP</style>
+                                    <reflowLongStrings>true</reflowLongStrings>
+                                </googleJavaFormat>
+                                <removeUnusedImports/>
+                            </java>
+                            <formats>
+                                <format>
+                                    <includes>
+                                        <include>pom.xml</include>
+                                        <include>*.md</include>
+                                        <include>docs/**/*.md</include>
+                                        <include>src/**/*.conf</include>
+                                        <include>src/**/*.proto</include>
+                                        <include>src/**/*.sql</include>
+                                        <include>src/**/*.xml</include>
+                                    </includes>
+                                    <trimTrailingWhitespace/>
+                                    <endWithNewline/>
+                                </format>
+                            </formats>
+                        </configuration>
+                        <executions>
+                            <execution>
+                                <id>layout</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>check</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
         <!-- Two that run stories, and nothing that mvn verify runs; multi-jvm-tests says which. -->
         <profile>
             <id>stories</id>

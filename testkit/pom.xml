@@ -12,18 +12,14 @@
     <name>Ringfence: testkit</name>
     <description>For tests of state machines: whether one may be replicated.</description>
 
+    <properties>
+        <simulator.sources>${project.build.directory}/generated-sources/simulator</simulator.sources>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.ringfence</groupId>
             <artifactId>ringfence-node</artifactId>
-        </dependency>
-        <dependency>
-            <!-- The simulator of the rules. Optional: nobody gets it but in this module's own jar. -->
-            <groupId>io.ringfence</groupId>
-            <artifactId>ringfence-protocol</artifactId>
-            <version>${project.version}</version>
-            <type>test-jar</type>
-            <optional>true</optional>
         </dependency>
     </dependencies>
 
@@ -31,28 +27,51 @@
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-shade-plugin</artifactId>
+                <artifactId>maven-resources-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- The simulator with which the rules are tested is part of this jar. -->
+                        <id>simulator</id>
+                        <phase>generate-sources</phase>
+                        <goals>
+                            <goal>copy-resources</goal>
+                        </goals>
+                        <configuration>
+                            <outputDirectory>${simulator.sources}</outputDirectory>
+                            <resources>
+                                <resource>
+                                    <directory>../protocol/src/test/java</directory>
+                                    <includes>
+                                        <include>io/ringfence/protocol/**</include>
+                                    </includes>
+                                    <excludes>
+                                        <exclude>**/*Test.java</exclude>
+                                        <exclude>**/*Scene.java</exclude>
+                                        <exclude>**/Mutant*.java</exclude>
+                                        <exclude>**/Replicas.java</exclude>
+                                        <exclude>**/Samples.java</exclude>
+                                        <exclude>**/Script*.java</exclude>
+                                    </excludes>
+                                </resource>
+                            </resources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>build-helper-maven-plugin</artifactId>
+                <version>3.6.1</version>
                 <executions>
                     <execution>
                         <id>simulator</id>
-                        <phase>package</phase>
                         <goals>
-                            <goal>shade</goal>
+                            <goal>add-source</goal>
                         </goals>
                         <configuration>
-                            <artifactSet>
-                                <includes>
-                                    <include>io.ringfence:ringfence-protocol:test-jar:*</include>
-                                </includes>
-                            </artifactSet>
-                            <filters>
-                                <filter>
-                                    <artifact>*:*</artifact>
-                                    <excludes>
-                                        <exclude>META-INF/maven/io.ringfence/ringfence-protocol/**</exclude>
-                                    </excludes>
-                                </filter>
-                            </filters>
+                            <sources>
+                                <source>${simulator.sources}</source>
+                            </sources>
                         </configuration>
                     </execution>
                 </executions>
