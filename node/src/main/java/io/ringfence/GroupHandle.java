@@ -99,6 +99,16 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      *
      * @param within at most a day
      */
+    default CompletionStage<Outcome<EntryId>> newEpoch(Duration within) {
+        return promote(within);
+    }
+
+    /**
+     * The same as {@link #newEpoch}.
+     *
+     * @deprecated it promotes no replica: use {@link #newEpoch}
+     */
+    @Deprecated
     CompletionStage<Outcome<EntryId>> promote(Duration within);
 
     /**

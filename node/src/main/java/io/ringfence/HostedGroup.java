@@ -31,7 +31,8 @@ import java.util.function.Consumer;
 public final class HostedGroup<C, R> {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
-    private static final ServingState AWAY =
+    private static final Duration STATUS_LIMIT = Duration.ofSeconds(5);
+    private static final ServingState.NotServing AWAY =
             new ServingState.NotServing("this node is in no cluster");
 
     private final Group<?, C, R> group;
@@ -109,6 +110,20 @@ public final class HostedGroup<C, R> {
     }
 
     /**
+     * For a readiness probe: what {@code /health/ready} says. Never completes exceptionally; after
+     * 5 s at the latest.
+     */
+    public CompletionStage<Readiness> readiness() {
+        GroupHandle<C, R> here = handle.getNow(null);
+        if (here == null) return CompletableFuture.completedFuture(Readiness.not(AWAY.reason()));
+        return here.status()
+                .thenApply(status -> Readiness.of(here.serving(), status))
+                .toCompletableFuture()
+                .orTimeout(STATUS_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+                .exceptionally(failure -> Readiness.not("the replica tells no status: " + failure));
+    }
+
+    /**
      * Has a command applied exactly once, as {@link GroupSession#submit}: through changes of leader
      * too. Waits as well while this node is in no cluster. {@code Unknown} comes when {@code
      * within} is over, or when the cluster took this very node out meanwhile.
@@ -149,7 +164,7 @@ public final class HostedGroup<C, R> {
 
     /**
      * The handle on the current actor system, once there is one. Ask for it each time, because
-     * there is another one after the cluster took this node for dead.
+     * there is another one after the cluster downed this node.
      */
     public CompletionStage<GroupHandle<C, R>> handle() {
         return handle.copy();

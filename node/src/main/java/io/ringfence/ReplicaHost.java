@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A replica of a group with all that it needs: a data directory, a PostgreSQL in there, and an
- * actor system in the group's cluster, made anew whenever the cluster took this node for dead. A
- * program can bring its own database and actor system, and have further groups there: {@link
- * ReplicaSetup}. Safe for use by any thread.
+ * actor system in the group's cluster, made anew whenever the cluster downed this node. A program
+ * can bring its own database and actor system, and have further groups there: {@link ReplicaSetup}.
+ * Safe for use by any thread.
  *
  * <pre>{@code
  * var group = Group.of("counter", new Counter()).withVoters("r1", "r2", "r3");
@@ -208,6 +208,11 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         return main.query(query, within);
     }
 
+    /** As {@link HostedGroup#readiness}, for the first group. */
+    public CompletionStage<Readiness> readiness() {
+        return main.readiness();
+    }
+
     /** As {@link HostedGroup#handle}, for the first group. */
     public CompletionStage<GroupHandle<C, R>> group() {
         return main.handle();
@@ -242,7 +247,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
 
     /**
      * The current actor system, for streams and codecs. Ask for it each time, because there is
-     * another one after the cluster took this node for dead.
+     * another one after the cluster downed this node.
      */
     public ActorSystem<?> system() {
         return system;

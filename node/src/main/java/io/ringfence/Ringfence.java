@@ -59,7 +59,8 @@ public final class Ringfence implements Extension {
     /**
      * Also records metrics in that registry, until the actor system ends. Call it before {@link
      * #init}. Counters stay there, and the next actor system of the process continues them; gauges
-     * are removed. Names, units and labels are promises: see {@code docs/metrics.md}. Thread-safe.
+     * are removed. Names, units and labels are promises: see {@code docs/operate/monitoring.md}.
+     * Thread-safe.
      *
      * @param registry of whatever kind; the caller closes it
      */
@@ -79,8 +80,7 @@ public final class Ringfence implements Extension {
     }
 
     /**
-     * What to do after that actor system ended. A node that the cluster took for dead should come
-     * back.
+     * What to do after that actor system ended. A node that the cluster downed should come back.
      *
      * @param system that has terminated
      */

@@ -35,7 +35,8 @@ final class LeaderRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.on("POST", "/v1/leader/promote", this::promote)
+        routes.on("POST", "/v1/leader/new-epoch", this::newEpoch)
+                .on("POST", "/v1/leader/promote", this::newEpoch)
                 .on("POST", "/v1/leader/step-down", this::stepDown)
                 .on("POST", "/v1/leader/transfer", request -> transfer(request));
     }
@@ -45,9 +46,9 @@ final class LeaderRoutes {
         return new Limit(within, System.nanoTime() + within.toNanos());
     }
 
-    private CompletionStage<Response> promote(Request request) {
+    private CompletionStage<Response> newEpoch(Request request) {
         Limit limit = limit(request);
-        return RegistryRoutes.inTime(group.handle().promote(limit.within()), limit.within())
+        return RegistryRoutes.inTime(group.handle().newEpoch(limit.within()), limit.within())
                 .thenCompose(outcome -> promoted(outcome, limit));
     }
 

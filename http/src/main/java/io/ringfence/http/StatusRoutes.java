@@ -1,12 +1,11 @@
 package io.ringfence.http;
 
+import io.ringfence.Readiness;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.RulesStatus;
 import io.ringfence.protocol.ServingState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +80,7 @@ final class StatusRoutes {
      */
     private CompletionStage<Response> alive() {
         if (group.serving() instanceof ServingState.Poisoned s) {
-            return answer(Problem.rejected(503, "poisoned: " + s.cause()).response());
+            return answer(Problem.rejected(503, "failed: " + s.cause()).response());
         }
         return answer(Json.response(200, Map.of("alive", true)));
     }
@@ -89,34 +88,14 @@ final class StatusRoutes {
     /** Whether the node can be counted on: it serves, and the next one may be taken away. */
     private CompletionStage<Response> ready() {
         if (!(group.serving() instanceof ServingState.Serving serving)) return serving();
-        return inTime(
-                group.handle()
-                        .status()
-                        .thenApply(
-                                status ->
-                                        missing(status, serving)
-                                                .map(why -> Problem.notServing(why).response())
-                                                .orElseGet(() -> served(serving))));
+        return inTime(group.handle().status().thenApply(status -> ready(serving, status)));
     }
 
-    /** Why its replica does not count, if it does not. */
-    private static Optional<String> missing(ReplicaStatus status, ServingState.Serving serving) {
-        if (status.role().equals("removed")) {
-            return Optional.of("the replica here was removed from the group");
-        }
-        boolean counts = status.role().equals("leader") || status.role().equals("follower");
-        if (!counts) {
-            String role = status.role().equals("learner") ? "a learner" : status.role();
-            return Optional.of(
-                    "the group serves, but the replica here has no vote yet: it is " + role);
-        }
-        Optional<String> halted = status.rules().flatMap(RulesStatus::halted);
-        if (halted.isPresent()) return halted;
-        boolean behind = status.last().epoch().isBefore(serving.epoch());
-        if (status.resync().isPresent() || behind) {
-            return Optional.of("the group serves, but the replica here is behind");
-        }
-        return Optional.empty();
+    private static Response ready(ServingState.Serving serving, ReplicaStatus status) {
+        Readiness readiness = Readiness.of(serving, status);
+        return readiness.ready()
+                ? served(serving)
+                : Problem.notServing(readiness.reason()).response();
     }
 
     private static Response served(ServingState.Serving serving) {
@@ -134,7 +113,7 @@ final class StatusRoutes {
             return answer(Problem.notServing(s.reason()).response());
         }
         if (serving instanceof ServingState.Poisoned s) {
-            return answer(Problem.rejected(503, "poisoned: " + s.cause()).response());
+            return answer(Problem.rejected(503, "failed: " + s.cause()).response());
         }
         throw new AssertionError("no answer for " + serving);
     }

@@ -151,6 +151,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // newEpoch calls it
     public CompletionStage<Outcome<EntryId>> promote(Duration within) {
         return requester.order(ClientRequest.Kind.PROMOTE, within);
     }

@@ -23,7 +23,7 @@
  * DowningActor} does too, and downs members that a quorum of the voters cannot reach.
  *
  * <p>Read the packages in this order: {@code message}, {@code context}, {@code membership}, {@code
- * replica}, {@code leader}, {@code request}. {@code docs/architecture.md} follows a write through
- * them.
+ * replica}, {@code leader}, {@code request}. {@code docs/internals/architecture.md} follows a write
+ * through them.
  */
 package io.ringfence.internal;

@@ -10,9 +10,9 @@ import scala.concurrent.duration.Duration;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Leaves it to the nodes with a replica who is taken for dead: what a quorum of the voters cannot
- * reach. Akka lets only nodes with equal downing into one cluster, so a service without a replica
- * names this class too, and downs nobody.
+ * Leaves it to the nodes with a replica who is downed: what a quorum of the voters cannot reach.
+ * Akka lets only nodes with equal downing into one cluster, so a service without a replica names
+ * this class too, and downs nobody.
  */
 public final class VotersDowning extends DowningProvider {
     private static final String ROLE = "ringfence";

@@ -14,6 +14,6 @@ public sealed interface ServingState {
     /** The state as other nodes see it. A failed leader is only a missing leader to them. */
     default ServingState elsewhere() {
         if (!(this instanceof Poisoned p)) return this;
-        return new NotServing("the leader is poisoned: " + p.cause());
+        return new NotServing("the leader has failed: " + p.cause());
     }
 }

@@ -42,6 +42,7 @@ final class CommandTree {
                     "restore",
                     "export",
                     "import",
+                    "new-epoch",
                     "promote",
                     "step-down",
                     "transfer",
@@ -113,6 +114,7 @@ final class CommandTree {
             case "restore" -> RecoveryCommands.Restore.class;
             case "export" -> KeyFiles.Export.class;
             case "import" -> KeyFiles.Import.class;
+            case "new-epoch" -> GroupCommands.NewEpoch.class;
             case "promote" -> GroupCommands.Promote.class;
             case "step-down" -> GroupCommands.StepDown.class;
             case "transfer" -> GroupCommands.Transfer.class;

@@ -87,13 +87,20 @@ final class GroupCommands {
         }
     }
 
-    @Command(name = "promote", description = "Makes the leader begin a new epoch on its node.")
-    static final class Promote extends Leadership {
+    @Command(name = "new-epoch", description = "Makes the leader begin a new epoch on its node.")
+    static class NewEpoch extends Leadership {
         @Override
         public Integer call() {
+            // The route that nodes of every version have.
             return move(client().request("/v1/leader/promote").as("POST"));
         }
     }
+
+    /** Not an alias, because the settings of a command go by its name. */
+    @Command(
+            name = "promote",
+            description = "Deprecated name of new-epoch. To move the leader, use transfer.")
+    static final class Promote extends NewEpoch {}
 
     @Command(
             name = "step-down",

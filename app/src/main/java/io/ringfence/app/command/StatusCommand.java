@@ -128,7 +128,9 @@ final class StatusCommand extends ClientCommand {
     /** What one that is away was when it was last seen is no news of today. */
     private static String role(JsonNode r, long leaderEpoch) {
         boolean past = !isReachable(r) || r.path("term").asLong() < leaderEpoch;
-        return isLeader(r) && past ? "was leader" : r.path("role").asText();
+        if (isLeader(r) && past) return "was leader";
+        String role = r.path("role").asText();
+        return role.equals("amnesiac") ? "recovering" : role;
     }
 
     private static Object[] cells(JsonNode r, long commit, long leaderEpoch) {

@@ -93,7 +93,7 @@ final class DemoGuide {
     private static final String SERVICE =
             """
 
-            A service of yours (docs/embedding.md) joins these nodes with
+            A service of yours (docs/use/java-api.md) joins these nodes with
 
               akka.cluster.seed-nodes = %s
             """;

@@ -236,7 +236,7 @@ class ClientCommandsTest extends ServedCommands {
     @Test
     @DisplayName("F16 a promote says who leads in which epoch")
     void aPromoteSaysWhoLeads() throws IOException {
-        assertThat(run("promote", "--json")).isZero();
+        assertThat(run("new-epoch", "--json")).isZero();
         JsonNode promoted = json();
         long first = promoted.path("epoch").asLong();
         assertThat(promoted.path("leader").asText()).isEqualTo("r1");

@@ -353,7 +353,7 @@ public final class DowningActor extends AbstractActorWithTimers {
         reachability.suspected(member.address().toString(), false);
     }
 
-    /** The others took this node for dead, so it ends its actor system and starts another one. */
+    /** The others downed this node, so it ends its actor system and starts another one. */
     private void onQuarantined(ThisActorSystemQuarantinedEvent m) {
         UniqueAddress by =
                 UniqueAddress.apply(m.remoteAddress().address(), m.remoteAddress().uid());

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the actor systems of one node, one after another, over its database. An actor system ends
- * when the cluster took it for dead, or when its replica cannot serve a leader; the next one joins
- * as a new member, over the same journal. For one thread.
+ * when the cluster downed it, or when its replica cannot serve a leader; the next one joins as a
+ * new member, over the same journal. For one thread.
  */
 public final class NodeRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * The files of an embedded PostgreSQL, its data directory: what the server reads and writes there,
  * and what we do.
  *
- * <p>Made once, under another name until it is whole, and never removed. Only who holds the {@link
+ * <p>Made once, under another name until it is whole, and never removed. Only who holds the {@code
  * DirectoryLock} of the directory around it may change anything.
  */
 public final class PostgresDataDirectory {

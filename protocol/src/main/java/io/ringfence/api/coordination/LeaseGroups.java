@@ -57,7 +57,7 @@ final class LeaseGroups implements Extension {
                     throw new IllegalArgumentException(
                             "machine is '"
                                     + machine
-                                    + "': it has to be suite, what the application hosts, or"
+                                    + "': it has to be suite, what ./ringfence hosts, or"
                                     + " writer-lease");
         };
     }

@@ -215,7 +215,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private void onOpened(ClientWire.Connected connected) {
         boolean known = door.equals(Optional.of(connected.door()));
         if (known || !(door.isEmpty() || connected.leads())) return;
-        // It said so before it ended, or before the cluster took its node for dead.
+        // It said so before it ended, or before the cluster downed its node.
         if (pendingRequests.hasEnded(connected.door())) return;
         if (doubted.contains(nodes.addressOf(connected.door()))) return;
         if (!nodes.isReachable(connected.door())) return;

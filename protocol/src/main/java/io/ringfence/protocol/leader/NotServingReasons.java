@@ -102,13 +102,13 @@ final class NotServingReasons {
         List<LogSummary> all = LogSummary.ofAll(s.election().probed());
         int voters = quorum.all().size();
         long apart = all.stream().filter(LogSummary::isApart).count();
-        if (apart > 1) return "a group is founded anew from one replica only";
+        if (apart > 1) return "a group is recovered from one replica only";
         if (apart == 1 && counted(quorum, s.election().probed()) < voters) {
-            return "founding anew needs all " + voters + " voters";
+            return "the recovery needs all " + voters + " voters";
         }
         Optional<EntryId> lacking = lacking(all);
         if (lacking.isPresent()) {
-            return "the group was founded anew from a log up to "
+            return "the group was recovered from a log up to "
                     + lacking.get()
                     + ", and needs all of its first voters until a quorum holds that";
         }

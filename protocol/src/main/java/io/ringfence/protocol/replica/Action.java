@@ -16,7 +16,7 @@ import java.util.List;
 public sealed interface Action {
     /**
      * Send the answer to the leader that it names. Results of snapshots also go to the leader,
-     * whose node {@link LeaderId#home} names.
+     * whose node {@link LeaderId#replica} names.
      */
     record Reply(Message.Answer answer) implements Action {}
 

@@ -138,8 +138,8 @@ public final class FoundingAnew {
                 .map(
                         as ->
                                 s.replica()
-                                        + " writes its state, from which the group is founded"
-                                        + " anew as entry "
+                                        + " writes its state, from which the group is recovered as"
+                                        + " entry "
                                         + as);
     }
 

@@ -99,7 +99,7 @@ final class ReplicaHandshake {
     private static String otherGroup(ReplicaState s, Founding theirs) {
         String names = "two groups of one name: " + s.replica();
         if (s.isApart()) {
-            return names + " is of one to be founded anew, the leader of " + theirs.group();
+            return names + " is of one to be recovered, the leader of " + theirs.group();
         }
         return names
                 + " is of "

@@ -57,7 +57,7 @@ public final class ReplicaReads {
         }
         for (Gap gap : s.log().origin().gaps()) {
             if (!gap.has(index)) continue;
-            String why = "it was founded anew from entry " + gap.after();
+            String why = "it was recovered from entry " + gap.after();
             return ofAnotherHistory(index.toString(), why);
         }
         Optional<EntryId> here = contradiction(s.log(), wanted);

@@ -270,13 +270,13 @@ class LeaderFailuresTest {
                         new LeaderAction.Reject(
                                 3,
                                 new Rejection.NotServing(
-                                        "the leader is poisoned: the journal is unreadable")));
+                                        "the leader has failed: the journal is unreadable")));
     }
 
     @Test
     void nobodyElseIsPoisonedByIt() {
         assertThat(new ServingState.Poisoned("broken").elsewhere())
-                .isEqualTo(new ServingState.NotServing("the leader is poisoned: broken"));
+                .isEqualTo(new ServingState.NotServing("the leader has failed: broken"));
         ServingState serves = new ServingState.Serving(Term.of(5));
         assertThat(serves.elsewhere()).isEqualTo(serves);
     }

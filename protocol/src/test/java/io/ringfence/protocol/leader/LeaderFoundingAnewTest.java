@@ -111,7 +111,7 @@ class LeaderFoundingAnewTest {
         assertThat(leader.phase()).isEqualTo(LeaderPhase.PROBING);
         leader.after(1_000);
         assertThat(leader.reason())
-                .startsWith("the group was founded anew from a log up to 3/2, and needs all");
+                .startsWith("the group was recovered from a log up to 3/2, and needs all");
     }
 
     @Test
@@ -143,7 +143,7 @@ class LeaderFoundingAnewTest {
         probed(R3, "0/0");
         leader.after(1_000);
         assertThat(leader.reason())
-                .startsWith("a group is founded anew from one replica only: ")
+                .startsWith("a group is recovered from one replica only: ")
                 .contains("r1 is set apart, up to 3/2", "r2 is set apart, up to 3/1");
     }
 
@@ -175,6 +175,6 @@ class LeaderFoundingAnewTest {
         probed(R1, "3/2");
         probed(R2, "0/0");
         leader.after(1_000);
-        assertThat(leader.reason()).startsWith("founding anew needs all 3 voters: r1 is set apart");
+        assertThat(leader.reason()).startsWith("the recovery needs all 3 voters: r1 is set apart");
     }
 }

@@ -178,7 +178,7 @@ class FoundingAnewTest {
                                 new Message.OpenStream(
                                         Term.of(TERM + 9), L1, new StreamId(1), FOUNDING));
         assertThat(r2.answer(Message.Refused.class).reason())
-                .contains("r2 is of one to be founded anew", "g:g1");
+                .contains("r2 is of one to be recovered", "g:g1");
         assertThat(r2.state().log()).isEqualTo(CHOSEN.log());
     }
 
@@ -248,7 +248,7 @@ class FoundingAnewTest {
         r2.on(requestVote(60_000_001, L1));
         assertThat(r2.answer(Message.Refused.class).reason())
                 .isEqualTo(
-                        "r2 writes its state, from which the group is founded anew as entry "
+                        "r2 writes its state, from which the group is recovered as entry "
                                 + MINUTE);
 
         r2.on(new Message.Recovered());

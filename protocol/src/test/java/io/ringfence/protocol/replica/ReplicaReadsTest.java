@@ -106,7 +106,7 @@ class ReplicaReadsTest {
         ReplicaState anew = STATE.apply(new Event.SnapshotInstalled(begun));
         Wanted lost = new Wanted(Term.ZERO, Index.of(64), Optional.empty());
         assertOfAnotherHistory(
-                ReplicaReads.judge(anew, id("9/1000"), lost), "founded anew from entry 24");
+                ReplicaReads.judge(anew, id("9/1000"), lost), "recovered from entry 24");
         Log cut = anew.log().append(entries("9/1001 9/1002")).cutBefore(Index.of(1001));
         assertThat(cut.origin().gaps()).containsExactly(new Gap(Index.of(24), Index.of(1000)));
         Wanted saw = new Wanted(Term.ZERO, Index.of(24), Optional.empty());

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 
 /**
  * An interaction script: what exactly happens when these replicas meet. Stanzas of commands, then
- * {@code ----}, then the exact output; {@code docs/testing.md} lists the commands.
+ * {@code ----}, then the exact output; {@code docs/internals/testing.md} lists the commands.
  */
 final class Script {
     private static final Pattern LEADER_NAME = Pattern.compile("\\br\\d+-[0-9a-z]{6,}\\b");

@@ -168,7 +168,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("L11 where nobody places leaders, one serves in time, whoever tries to")
+    @DisplayName("G11 where nobody places leaders, one serves in time, whoever tries to")
     void oneServesWhereNobodyPlacesLeaders() throws IOException {
         long only = Long.getLong("seed", 0);
         long first = only > 0 ? only : 1;

@@ -1,0 +1,51 @@
+package io.ringfence;
+
+import io.ringfence.protocol.ServingState;
+import java.util.Optional;
+
+/**
+ * Whether a group can count on the replica of a node: the group serves, and that replica votes and
+ * is not behind. A rollout waits for this before it stops the next node.
+ *
+ * @param reason a sentence for people
+ */
+public record Readiness(boolean ready, String reason) {
+    /** From what one node knows about its group and its own replica. */
+    public static Readiness of(ServingState state, ReplicaStatus status) {
+        if (state instanceof ServingState.NotServing s) return not(s.reason());
+        if (state instanceof ServingState.Poisoned s) return not(s.cause());
+        ServingState.Serving serving = (ServingState.Serving) state;
+        return missing(status, serving)
+                .map(Readiness::not)
+                .orElseGet(() -> new Readiness(true, "serving in epoch " + serving.epoch()));
+    }
+
+    static Readiness not(String reason) {
+        return new Readiness(false, reason);
+    }
+
+    /** Why its replica does not count, if it does not. */
+    private static Optional<String> missing(ReplicaStatus status, ServingState.Serving serving) {
+        if (status.role().equals("removed")) {
+            return Optional.of("the replica here was removed from the group");
+        }
+        boolean counts = status.role().equals("leader") || status.role().equals("follower");
+        if (!counts) {
+            String role =
+                    switch (status.role()) {
+                        case "learner" -> "a learner";
+                        case "amnesiac" -> "recovering";
+                        default -> status.role();
+                    };
+            return Optional.of(
+                    "the group serves, but the replica here has no vote yet: it is " + role);
+        }
+        Optional<String> halted = status.rules().flatMap(RulesStatus::halted);
+        if (halted.isPresent()) return halted;
+        boolean behind = status.last().epoch().isBefore(serving.epoch());
+        if (status.resync().isPresent() || behind) {
+            return Optional.of("the group serves, but the replica here is behind");
+        }
+        return Optional.empty();
+    }
+}
