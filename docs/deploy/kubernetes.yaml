@@ -4,7 +4,7 @@
 #   kubectl apply -f kubernetes.yaml
 #
 # A replica's id is its pod's name, so it is for ever the same for the same volume. RINGFENCE_VOTERS says who founded the
-# group: leave it as it is. docs/members.md tells how to scale.
+# group: leave it as it is. docs/operate/members.md tells how to scale.
 apiVersion: v1
 kind: Service
 metadata:

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes are replaced one by one, by the releases that {@code docs/changing.md} shows: each
- * example has a group of its own.
+ * Three nodes are replaced one by one, by the releases that {@code docs/use/state-machines.md}
+ * shows: each example has a group of its own.
  */
 class ChangingPageTest {
-    private static final String PAGE = "changing.md";
+    private static final String PAGE = "state-machines.md";
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final List<String> COUNTERS = List.of("counter-rule", "counter-kind");
     private static final List<String> STOCKS =
@@ -58,9 +58,7 @@ class ChangingPageTest {
         add("event", stock, second, "A new event");
         String imports = "import io.ringfence.api.*;\n\n";
         DocumentedRelease counter =
-                new DocumentedRelease(
-                        "Counter",
-                        imports + block("embedding.md", "Your own state machine", "java"));
+                new DocumentedRelease("Counter", imports + block(PAGE, "A `StateMachine`", "java"));
         add("counter-rule", counter, counter, "Another rule in a `StateMachine`");
         add("counter-kind", counter, counter, "From `StateMachine` to `EventSourced`");
     }

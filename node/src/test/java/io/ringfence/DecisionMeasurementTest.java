@@ -27,8 +27,8 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * What decisions cost, run by hand only ({@code docs/testing.md}): the same map by commands and by
- * events, each on three nodes in this JVM with their PostgreSQL.
+ * What decisions cost, run by hand only ({@code docs/internals/testing.md}): the same map by
+ * commands and by events, each on three nodes in this JVM with their PostgreSQL.
  */
 @EnabledIfSystemProperty(named = "decisions.pairs", matches = "\\d+")
 class DecisionMeasurementTest {

@@ -24,7 +24,7 @@ import javax.tools.ToolProvider;
  * @param name of the class
  */
 record DocumentedRelease(String name, String source) {
-    private static final Path DOCS = Path.of("../docs");
+    private static final Path DOCS = Path.of("../docs/use");
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
 
     /** The blocks of that language below a heading, in order. */

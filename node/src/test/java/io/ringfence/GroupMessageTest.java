@@ -91,7 +91,7 @@ class GroupMessageTest {
         counter.tell(new GroupMessage.SubscribeServing<>(probe.getRef()));
         assertThat(probe.receiveMessage(TestNode.PATIENCE))
                 .isEqualTo(new ServingState.Serving(Term.of(1)));
-        node.group().promote(TestNode.PATIENCE).toCompletableFuture().join();
+        node.group().newEpoch(TestNode.PATIENCE).toCompletableFuture().join();
         ServingState last = probe.receiveMessage(TestNode.PATIENCE);
         while (!(last instanceof ServingState.Serving)) {
             last = probe.receiveMessage(TestNode.PATIENCE);

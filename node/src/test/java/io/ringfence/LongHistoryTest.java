@@ -36,8 +36,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Run by hand only ({@code docs/testing.md}): so many writes of 100 bytes to 10,000 keys of a group
- * of one, and the size of its database meanwhile; prints figures.
+ * Run by hand only ({@code docs/internals/testing.md}): so many writes of 100 bytes to 10,000 keys
+ * of a group of one, and the size of its database meanwhile; prints figures.
  */
 @EnabledIfSystemProperty(named = "history.writes", matches = "\\d+")
 class LongHistoryTest {

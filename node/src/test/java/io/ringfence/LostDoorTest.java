@@ -28,7 +28,7 @@ class LostDoorTest {
     private static final int MEMBERS = 4;
     private static final Duration SOON = Duration.ofSeconds(2);
 
-    /** With what {@code docs/existing-cluster.md} has members with a replica set. */
+    /** With what {@code docs/use/existing-cluster.md} has members with a replica set. */
     private static final Config RESOLVER =
             ConfigFactory.parseString(
                     """

@@ -63,7 +63,7 @@ class LostNodeTest {
     void aFollowersLossIsNoFailoverOfALaterEpoch() {
         nodes.get(2).close();
         nodes.get(0).awaitMembersUp(2);
-        assertThat(nodes.get(0).group().promote(TestNode.PATIENCE).toCompletableFuture().join())
+        assertThat(nodes.get(0).group().newEpoch(TestNode.PATIENCE).toCompletableFuture().join())
                 .isInstanceOf(Outcome.Done.class);
         assertThat(nodes.get(0).status().lastFailover()).isEmpty();
     }

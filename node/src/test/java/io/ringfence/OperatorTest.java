@@ -104,7 +104,7 @@ class OperatorTest {
     @Test
     @DisplayName("F16 a promote, asked at any node: the next epoch is durable on a quorum")
     void aPromoteIsDurableOnAQuorum() {
-        EntryId fence = done(nodes.get(2).group().promote(WITHIN).toCompletableFuture().join());
+        EntryId fence = done(nodes.get(2).group().newEpoch(WITHIN).toCompletableFuture().join());
         long epoch = fence.epoch().value();
         assertThat(epoch).isGreaterThan(1);
         List<ReplicaStatus> all = nodes.get(1).cluster();

@@ -34,7 +34,7 @@ class PromoteTest {
     }
 
     private Outcome<EntryId> promote(Duration within) {
-        return node.group().promote(within).toCompletableFuture().join();
+        return node.group().newEpoch(within).toCompletableFuture().join();
     }
 
     private EntryId promoted() {

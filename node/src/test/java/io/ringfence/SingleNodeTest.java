@@ -95,7 +95,7 @@ class SingleNodeTest {
         disk.fail(1, Event.VoteGranted.class);
         disk.failReads(2);
         Outcome<EntryId> promoted =
-                node.group().promote(TestNode.PATIENCE).toCompletableFuture().join();
+                node.group().newEpoch(TestNode.PATIENCE).toCompletableFuture().join();
         assertThat(promoted).isInstanceOf(Outcome.Done.class);
         assertThat(disk.isReadable()).isTrue();
         assertThat(retries()).isGreaterThan(before);
@@ -124,7 +124,7 @@ class SingleNodeTest {
             Term epoch = serves().epoch();
             disk.fail(3, Event.EntriesAppended.class);
             Outcome<EntryId> promoted =
-                    node.group().promote(TestNode.PATIENCE).toCompletableFuture().join();
+                    node.group().newEpoch(TestNode.PATIENCE).toCompletableFuture().join();
             assertThat(promoted).isInstanceOf(Outcome.Done.class);
             assertThat(serves().epoch()).isGreaterThan(epoch);
             assertThat(retries()).isGreaterThan(before);

@@ -14,8 +14,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What timestamps cost, run by hand only ({@code docs/testing.md}): three nodes in this JVM, each
- * with its PostgreSQL. In turns they are taken by a command each, and given by the leader.
+ * What timestamps cost, run by hand only ({@code docs/internals/testing.md}): three nodes in this
+ * JVM, each with its PostgreSQL. In turns they are taken by a command each, and given by the
+ * leader.
  */
 @EnabledIfSystemProperty(named = "timestamps.pairs", matches = "\\d+")
 class TimestampMeasurementTest {

@@ -17,7 +17,7 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a reader copies out of {@code docs/client.md}. */
+/** What a reader copies out of {@code docs/use/java-client.md}. */
 class DocumentedClientTest {
     private static final String ADDRESS = "http://127.0.0.1:8081";
 
@@ -66,7 +66,7 @@ class DocumentedClientTest {
     }
 
     private static List<String> pieces() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "client.md"));
+        String page = Files.readString(Path.of("..", "docs", "use/java-client.md"));
         Matcher each = Pattern.compile("(?ms)^```java\n(.*?)^```$").matcher(page);
         List<String> found = new ArrayList<>();
         while (each.find()) found.add(each.group(1));

@@ -28,7 +28,7 @@ class LeaderHttpTest {
     @Test
     @DisplayName("F16 a promote answers with the next epoch, the entry it began with, and whose")
     void aPromoteAnswersWithTheNewEpoch() {
-        JsonNode first = post("promote", "").json();
+        JsonNode first = post("new-epoch", "").json();
         JsonNode second = post("promote", "").json();
         assertThat(second.path("leader").asText()).isEqualTo("r1");
         assertThat(second.path("epoch").asLong()).isEqualTo(first.path("epoch").asLong() + 1);

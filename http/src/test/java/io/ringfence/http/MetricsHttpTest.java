@@ -124,7 +124,7 @@ class MetricsHttpTest {
     }
 
     private static String chapter() throws IOException {
-        String all = Files.readString(DOCS.resolve("metrics.md"));
+        String all = Files.readString(DOCS.resolve("operate/monitoring.md"));
         return all.substring(all.indexOf("\n## Metrics\n"));
     }
 
@@ -150,7 +150,7 @@ class MetricsHttpTest {
     void onlyCountersHaveRates() throws IOException {
         String queries =
                 Files.readString(DOCS.resolve("grafana/ringfence.json"))
-                        + Files.readString(DOCS.resolve("metrics.md"));
+                        + Files.readString(DOCS.resolve("operate/monitoring.md"));
         assertThat(named(RATED, queries))
                 .hasSizeGreaterThan(10)
                 .noneMatch(name -> text.contains("# TYPE " + name + " gauge"));

@@ -58,10 +58,24 @@ class PathsHttpTest {
         assertThat(send("DELETE", lease, token.toString()).status()).isEqualTo(200);
     }
 
+    @Test
+    void theDocumentedTransactionIsTaken() throws IOException {
+        String manual = Files.readString(Path.of("../docs/use/http.md"));
+        int begin = manual.indexOf("{\"if\":");
+        Answer answer =
+                send(
+                        "POST",
+                        "/v1/transactions",
+                        manual.substring(begin, manual.indexOf("\n\n", begin)));
+        assertThat(answer.json().at("/results/0/get").asText())
+                .as(answer.toString())
+                .isEqualTo("stock");
+    }
+
     /** Also when the method is another one, or the request is refused. */
     @Test
     void eachDocumentedRouteIsCountedUnderItsOwnName() throws IOException {
-        String manual = Files.readString(Path.of("../docs/http.md"));
+        String manual = Files.readString(Path.of("../docs/use/http.md"));
         String table = manual.substring(manual.indexOf("| route |"), manual.indexOf("A key has"));
         List<String> routes = new ArrayList<>();
         for (MatchResult found : DOCUMENTED.matcher(table).results().toList()) {

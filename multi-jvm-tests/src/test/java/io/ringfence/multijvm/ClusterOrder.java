@@ -13,8 +13,13 @@ final class ClusterOrder implements ClassOrderer {
     public void orderClasses(ClassOrdererContext context) {
         context.getClassDescriptors()
                 .sort(
-                        Comparator.comparing(ClusterOrder::cluster)
+                        Comparator.comparing(ClusterOrder::needsBuild)
+                                .thenComparing(ClusterOrder::cluster)
                                 .thenComparing(c -> c.getTestClass().getName()));
+    }
+
+    private static boolean needsBuild(ClassDescriptor ofClass) {
+        return !BuildsAhead.of(ofClass.getTestClass()).isEmpty();
     }
 
     private static String cluster(ClassDescriptor ofClass) {

@@ -137,7 +137,7 @@ class DatabaseFaultsIT {
 
     @Test
     @DisplayName(
-            "L4 a database that the node was given hangs: another node leads, and the actor system"
+            "G4 a database that the node was given hangs: another node leads, and the actor system"
                     + " stays")
     void theActorSystemStaysWhenAGivenDatabaseHangs(TestCluster cluster) {
         withAGivenDatabase(

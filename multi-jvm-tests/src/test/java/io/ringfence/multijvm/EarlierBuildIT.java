@@ -27,7 +27,7 @@ class EarlierBuildIT {
 
     @BeforeAll
     static void startTheEarlierBuild() throws IOException {
-        ReleasedBuild earlier = ReleasedBuild.of(BEFORE_VERSIONS);
+        ReleasedBuild earlier = released();
         today = ShopRelease.of(Kind.COMMANDS_ONE);
         cluster =
                 ShopCluster.start(
@@ -46,6 +46,11 @@ class EarlierBuildIT {
     @AfterAll
     static void end() {
         if (cluster != null) cluster.close();
+    }
+
+    @BuildsAhead.Build
+    static ReleasedBuild released() throws IOException {
+        return ReleasedBuild.of(BEFORE_VERSIONS);
     }
 
     @Test

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A team with a cluster does what {@code docs/existing-cluster.md} says, and sees what it says. */
+/**
+ * A team with a cluster does what {@code docs/use/existing-cluster.md} says, and sees what it says.
+ */
 class ExistingClusterIT {
     private static final List<String> REPLICAS = List.of("r1", "r2", "r3");
 
@@ -32,7 +34,7 @@ class ExistingClusterIT {
     }
 
     @Test
-    @DisplayName("each file, command and answer of the page on existing clusters is as it says")
+    @DisplayName("G9 each file, command and answer of the page on existing clusters is as it says")
     void thePageIsTrue() throws IOException {
         Map<String, String> ports = new TreeMap<>();
         for (int port = 2551; port <= 2554; port++) {
@@ -40,9 +42,11 @@ class ExistingClusterIT {
         }
         TutorialPage page = TutorialPage.read("existing-cluster.md", ports);
         TutorialProject project = new TutorialProject(root);
+        Map<String, String> build = TutorialPage.read("tutorial.md", Map.of()).takeFiles();
+        build.keySet().removeIf(name -> name.endsWith(".java") || name.endsWith(".conf"));
+        project.write(build);
         project.write(page.takeFiles());
-        project.checkVersions();
-        LocalRepository.make(page.takeCommand());
+        LocalRepository.makeOnce();
         assertThat(project.build(page.takeCommand())).contains("BUILD SUCCESS");
         terminals.start(Map.of("till", page.takeCommand()));
         Map<String, String> members = new TreeMap<>();

@@ -30,11 +30,16 @@ class LeaderUpgradeIT {
     /** An old leader whose singleton nobody takes over ends 5.4 s after it was asked to. */
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(5);
 
+    @BuildsAhead.Build
+    static ReleasedBuild released() throws IOException {
+        return ReleasedBuild.of(SINGLETON_LEADERS);
+    }
+
     @ParameterizedTest(name = "the leader''s node is number {0}")
     @ValueSource(ints = {2, 3})
-    @DisplayName("a rolling upgrade under writes, its second node killed: nothing is lost")
+    @DisplayName("G10 a rolling upgrade under writes, its second node killed: nothing is lost")
     void leadersBeginToMove(int leadersTurn) throws IOException {
-        ReleasedBuild released = ReleasedBuild.of(SINGLETON_LEADERS);
+        ReleasedBuild released = released();
         try (TestCluster cluster = TestCluster.prepare(plan("leader-upgrade"))) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
             ReplicaView first = cluster.awaitLevel(TestCluster.FORMING);
@@ -69,7 +74,7 @@ class LeaderUpgradeIT {
     @Test
     @DisplayName("an old node that is the oldest stands by while a new node leads")
     void theOldSingletonStandsBy() throws IOException {
-        ReleasedBuild released = ReleasedBuild.of(SINGLETON_LEADERS);
+        ReleasedBuild released = released();
         try (TestCluster cluster = TestCluster.prepare(plan("old-singleton"))) {
             cluster.start("r1");
             cluster.start("r2");
@@ -107,7 +112,7 @@ class LeaderUpgradeIT {
     @Test
     @DisplayName("operators of both versions are refused a move, or it is done as before")
     void leadersMoveAsTheirVersionCan() throws IOException {
-        ReleasedBuild released = ReleasedBuild.of(SINGLETON_LEADERS);
+        ReleasedBuild released = released();
         try (TestCluster cluster = TestCluster.prepare(plan("two-versions"))) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
             assertThat(cluster.awaitLevel(TestCluster.FORMING).replica()).isEqualTo("r1");

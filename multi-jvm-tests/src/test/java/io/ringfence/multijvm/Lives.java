@@ -8,7 +8,7 @@ import java.util.TreeMap;
 record Lives(String leader, long epoch, Map<String, Life> ofNodes) {
     /**
      * @param joinings how often its process replaced its actor system
-     * @param downings how often a node took it for dead
+     * @param downings how often a node downed it
      */
     record Life(long pid, long joinings, long downings) {}
 

@@ -19,16 +19,18 @@ import java.util.stream.Stream;
  * build of these tests has is there by links.
  */
 final class LocalRepository {
+    /** How one installs our modules from a clone. */
+    private static final String INSTALL = "mvn install -Dmaven.test.skip";
+
     private static final Path TARGET = Path.of("target").toAbsolutePath();
     private static final Path ROOT = TARGET.resolve("local-repository");
     private static final Path CHECKOUT = TARGET.resolve("checkout");
 
     /** What a build made, and is spared here; it makes the rest again, jars above all. */
-    private static final Set<String> COMPILED = Set.of("classes", "test-classes");
+    private static final Set<String> COMPILED = Set.of("classes");
 
-    /** Classes that are there are taken as they are, whatever Maven thinks of where they are. */
-    private static final String COMPILED_BEFORE =
-            " -Dmaven.main.skip -Dmaven.compiler.useIncrementalCompilation=false";
+    /** The build that runs these tests compiles the sources, and checks their layout. */
+    private static final String COMPILED_BEFORE = " -Dmaven.main.skip -Dspotless.check.skip";
 
     private static final Duration BUILD = Duration.ofMinutes(5);
 
@@ -36,39 +38,50 @@ final class LocalRepository {
 
     private LocalRepository() {}
 
-    /** Makes it, unless a story before this one did. */
+    /** Makes it as the README says, unless a story before this one did. */
     static void makeOnce() throws IOException {
-        if (!made) make("mvn -q install -DskipTests");
-    }
-
-    /**
-     * Makes it, instead of the one that was made before.
-     *
-     * @param command of Maven's, by which one installs our modules from a clone
-     */
-    static void make(String command) throws IOException {
-        delete(ROOT);
+        if (made) return;
+        assertThat(Path.of("../README.md")).content().contains(INSTALL);
+        linkAllButOurs(ROOT);
         delete(CHECKOUT);
-        // Maven tells it to each test.
-        Path outer = Path.of(System.getProperty("localRepository"));
-        link(outer, ROOT, "io");
-        link(outer.resolve("io"), ROOT.resolve("io"), "ringfence");
         copy(Path.of("..").toAbsolutePath().normalize(), CHECKOUT);
-        Terminal maven = run(command + COMPILED_BEFORE, CHECKOUT, "install");
         try {
-            assertThat(maven.exitCode(BUILD)).as(maven::said).isZero();
+            run(INSTALL + COMPILED_BEFORE, CHECKOUT, "install").succeeds(BUILD);
             made = true;
         } finally {
-            maven.kill();
             delete(CHECKOUT);
         }
     }
 
+    /**
+     * Another one, with the modules of a release.
+     *
+     * @param ours the directory of our group in that release
+     */
+    static Path with(Path ours) throws IOException {
+        Path root = TARGET.resolve("release-repository");
+        linkAllButOurs(root);
+        Files.createSymbolicLink(root.resolve("io/ringfence"), ours);
+        return root;
+    }
+
+    private static void linkAllButOurs(Path root) throws IOException {
+        delete(root);
+        // Maven tells it to each test.
+        Path outer = Path.of(System.getProperty("localRepository"));
+        link(outer, root, "io");
+        link(outer.resolve("io"), root.resolve("io"), "ringfence");
+    }
+
     /** Has Maven do it in that directory, with this repository. */
     static Terminal run(String command, Path directory, String name) {
+        return run(ROOT, command, directory, name);
+    }
+
+    static Terminal run(Path repository, String command, Path directory, String name) {
         return Terminal.run(
                 "%s/bin/%s -B -ntp -Dmaven.repo.local='%s'"
-                        .formatted(System.getProperty("maven.home"), command, ROOT),
+                        .formatted(System.getProperty("maven.home"), command, repository),
                 directory,
                 name);
     }

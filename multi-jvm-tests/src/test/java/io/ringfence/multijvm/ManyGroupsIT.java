@@ -97,7 +97,7 @@ class ManyGroupsIT {
     }
 
     @Test
-    @DisplayName("L6 12 groups: each node has 4 leaders, and a killed one stops only those")
+    @DisplayName("G6 12 groups: each node has 4 leaders, and a killed one stops only those")
     void aKilledNodeStopsOnlyWhatItLed() {
         start(12, 50, "ringfence.profile=fast");
         ManyGroupsNode killed = nodes.get(2);
@@ -121,7 +121,7 @@ class ManyGroupsIT {
     }
 
     @Test
-    @DisplayName("L8 the journal of one group is damaged: the others on that node go on")
+    @DisplayName("G8 the journal of one group is damaged: the others on that node go on")
     void aDamagedJournalHarmsItsOwnGroupOnly() {
         start(4, 50, "ringfence.profile=fast");
         ManyGroupsNode damaged = nodes.get(1);
@@ -147,7 +147,7 @@ class ManyGroupsIT {
     }
 
     @Test
-    @DisplayName("L7 50 groups with default settings serve, with 8 connections a node")
+    @DisplayName("G7 50 groups with default settings serve, with 8 connections a node")
     void fiftyGroupsServe() {
         long begun = System.nanoTime();
         start(50, 1_000);

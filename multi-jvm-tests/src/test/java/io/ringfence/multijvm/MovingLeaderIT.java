@@ -46,7 +46,7 @@ class MovingLeaderIT {
 
     @Test
     @DisplayName(
-            "transfers and step-downs under 200 writes a second: no error, no member leaves, and"
+            "G2 transfers and step-downs under 200 writes a second: no error, no member leaves, and"
                     + " actors beside the replicas keep what they have in memory")
     void nobodyLeavesWhenTheLeaderMoves(TestCluster cluster) {
         Map<String, Life> lives = Lives.of(cluster, cluster.nodes()).ofNodes();

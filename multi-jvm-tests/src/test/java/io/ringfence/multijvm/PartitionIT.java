@@ -62,7 +62,7 @@ class PartitionIT {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource
-    @DisplayName("F10 a leader loses the others: they go on without it, and it rejoins")
+    @DisplayName("F10, G5 a leader loses the others: they go on without it, and it rejoins")
     void theOthersGoOn(Loss loss, TestCluster cluster) {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
         String prefix = "f10-" + loss;

@@ -11,7 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * connections, and below that of embedded databases, so that nobody takes a node's port while the
  * node is down.
  */
-final class Ports {
+public final class Ports {
     private static final int FIRST = 20_000;
     private static final int LAST = 26_000;
     private static int next = ThreadLocalRandom.current().nextInt(FIRST, LAST);
@@ -19,7 +19,7 @@ final class Ports {
     private Ports() {}
 
     /** One that nothing listens on, and that this process was never given before. */
-    static synchronized int free() {
+    public static synchronized int free() {
         for (int tried = FIRST; tried < LAST; tried++) {
             next = next + 1 < LAST ? next + 1 : FIRST;
             if (isFree(next)) return next;

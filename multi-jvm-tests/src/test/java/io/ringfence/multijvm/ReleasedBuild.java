@@ -20,7 +20,7 @@ record ReleasedBuild(Path root) {
 
     private static final Path BUILDS = Path.of("target", "released").toAbsolutePath();
     private static final Duration GIT = Duration.ofMinutes(1);
-    private static final Duration BUILD = Duration.ofMinutes(10);
+    private static final Duration BUILD = Duration.ofMinutes(30);
 
     /** What an operator waits for another leader. */
     private static final Duration OPERATOR = Duration.ofSeconds(60);
@@ -50,13 +50,16 @@ record ReleasedBuild(Path root) {
         String archive = "git -C ../../.. archive --output='%s/released.tar' %s";
         check(run(archive.formatted(directory, commit), BUILDS, "archive", GIT));
         check(run("tar xf released.tar", directory, "unpack", GIT));
+        // The linter takes most of the time of a build, and changes no class.
+        Path pom = directory.resolve("pom.xml");
+        Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne.*", ""));
         // What it needs the build of these tests has fetched already, or else Maven does.
         String maven =
                 "%s/bin/mvn -B -ntp package -pl node -am -Dmaven.test.skip -Dmaven.repo.local='%s'"
                         .formatted(
                                 System.getProperty("maven.home"),
                                 System.getProperty("localRepository"));
-        check(run(maven, directory, "build", BUILD));
+        check(run(BuildsAhead.WHEN_IDLE + maven, directory, "build", BUILD));
         Files.move(directory, built, StandardCopyOption.ATOMIC_MOVE);
     }
 

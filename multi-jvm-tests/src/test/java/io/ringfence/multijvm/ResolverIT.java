@@ -22,7 +22,7 @@ class ResolverIT {
 
     @Test
     @DisplayName(
-            "a leader is killed in a cluster with Akka's resolver, again and again: another"
+            "G1 a leader is killed in a cluster with Akka's resolver, again and again: another"
                     + " leads at once, and the killed node returns")
     void nobodyWaitsForTheResolver(TestCluster cluster) {
         List<Kill> kills = LeaderKills.run(cluster, "resolver", KILLS);

@@ -19,7 +19,7 @@ class RollingRestartIT {
             new ClusterExtension(ClusterPlan.three("default-profile").withProfile("default"));
 
     @Test
-    @DisplayName("L14 all nodes are restarted in turn under load: no client sees an error")
+    @DisplayName("L14, G3 all nodes are restarted in turn under load: no client sees an error")
     void aRollingRestartIsNoErrorToAnybody(TestCluster cluster) {
         try (WriteLoad load = WriteLoad.startMoving(cluster, "rolling", 4, 50, CLIENT)) {
             for (Node node : cluster.nodes()) {

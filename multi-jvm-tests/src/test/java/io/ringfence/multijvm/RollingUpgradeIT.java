@@ -28,12 +28,17 @@ class RollingUpgradeIT {
     private static final ClusterPlan PLAN =
             ClusterPlan.three("upgrade").withProfile("default").withConfig("short-log.conf");
 
+    @BuildsAhead.Build
+    static ReleasedBuild released() throws IOException {
+        return ReleasedBuild.get();
+    }
+
     @Test
     @DisplayName(
             "all nodes of the release are replaced in turn under load: no client sees an error of"
                     + " today's nodes, and nothing is lost")
     void aRollingUpgradeIsNoErrorToAnybody() throws IOException {
-        ReleasedBuild released = ReleasedBuild.get();
+        ReleasedBuild released = released();
         try (TestCluster cluster = TestCluster.prepare(PLAN)) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
             long first = cluster.awaitLevel(TestCluster.FORMING).commitIndex() + 1;
@@ -93,7 +98,7 @@ class RollingUpgradeIT {
             "M19 replicas of the release and of today send one another snapshots, lead one another,"
                     + " and answer alike")
     void eachVersionCuresAndLeadsTheOther() throws Exception {
-        ReleasedBuild released = ReleasedBuild.get();
+        ReleasedBuild released = released();
         try (TestCluster cluster = TestCluster.prepare(PLAN)) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
             cluster.awaitLevel(TestCluster.FORMING);
@@ -133,7 +138,7 @@ class RollingUpgradeIT {
     @Test
     @DisplayName("M20 the release refuses the data of a group whose members changed, and keeps it")
     void theReleaseRefusesChangedMembers() throws IOException {
-        ReleasedBuild released = ReleasedBuild.get();
+        ReleasedBuild released = released();
         try (TestCluster cluster = TestCluster.start(ClusterPlan.one("downgrade"))) {
             Node node = cluster.node("r1");
             assertThat(MemberRequests.of(cluster).change("add", "r9")).containsExactly("r1");

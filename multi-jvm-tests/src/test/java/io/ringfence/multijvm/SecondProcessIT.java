@@ -219,7 +219,7 @@ class SecondProcessIT {
 
     @Test
     @DisplayName(
-            "F18, L4 the session of the leader's node was ended: it takes the lock again, and its"
+            "F18, G4 the session of the leader's node was ended: it takes the lock again, and its"
                     + " actor system stays")
     void aNodeTakesTheLockAgain(TestCluster cluster) {
         cluster.awaitLeaderAt("r1");

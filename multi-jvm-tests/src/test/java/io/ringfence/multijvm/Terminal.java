@@ -1,5 +1,7 @@
 package io.ringfence.multijvm;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -97,9 +99,23 @@ final class Terminal {
         return process.exitValue();
     }
 
+    /** Waits for its end, which has to be a good one. Nothing of it runs on. */
+    void succeeds(Duration atMost) {
+        try {
+            assertThat(exitCode(atMost)).as(this::said).isZero();
+        } finally {
+            kill();
+        }
+    }
+
+    /** Asks it to end. */
+    void terminate() {
+        process.destroy();
+    }
+
     /** Asks it to end, and waits until it did. */
     void end() {
-        process.destroy();
+        terminate();
         exitCode();
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A newcomer does what {@code docs/tutorial.md} says, and sees what it says. */
+/** A newcomer does what {@code docs/use/tutorial.md} says, and sees what it says. */
 class TutorialIT {
     private static final List<String> REPLICAS = List.of("r1", "r2", "r3");
 
@@ -41,7 +41,7 @@ class TutorialIT {
         TutorialProject project = new TutorialProject(root);
         project.write(page.takeFiles());
         project.checkVersions();
-        LocalRepository.make(page.takeCommand());
+        LocalRepository.makeOnce();
         assertThat(project.build(page.takeCommand()))
                 .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
         Map<String, String> nodes = new TreeMap<>();
@@ -77,7 +77,7 @@ class TutorialIT {
 
     /** The page on changes shows how the project's test finds one. */
     private static void makeMistake(TutorialProject project) throws IOException {
-        TutorialPage page = TutorialPage.read("changing.md", Map.of());
+        TutorialPage page = TutorialPage.read("state-machines.md", Map.of());
         page.takeOnly("## A test finds mistakes");
         project.change(page.takeChanges());
         assertThat(project.buildInVain("mvn test").lines().toList())

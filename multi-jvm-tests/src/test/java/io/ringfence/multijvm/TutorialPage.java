@@ -38,7 +38,7 @@ final class TutorialPage {
     static TutorialPage read(String name, Map<String, String> replaced) {
         TutorialPage page = new TutorialPage();
         try {
-            String text = Files.readString(Path.of("../docs", name));
+            String text = Files.readString(Path.of("../docs/use", name));
             for (Map.Entry<String, String> each : replaced.entrySet()) {
                 text = text.replace(each.getKey(), each.getValue());
             }
@@ -62,7 +62,10 @@ final class TutorialPage {
             int end = i + 1;
             while (!lines.get(end).equals("```")) end++;
             String text = String.join("\n", lines.subList(i + 1, end)) + "\n";
-            blocks.add(new Block(heading, before, line.substring(3), text));
+            String language = line.substring(3);
+            for (String each : language.equals("sh") ? text.lines().toList() : List.of(text)) {
+                blocks.add(new Block(heading, before, language, each));
+            }
             i = end;
         }
     }

@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The project that a page makes, built by Maven. */
 final class TutorialProject {
@@ -40,6 +42,18 @@ final class TutorialProject {
                         throw new UncheckedIOException(e);
                     }
                 });
+    }
+
+    /** With the files of a project that is in our checkout. */
+    void copy(Path sources) throws IOException {
+        try (Stream<Path> files = Files.walk(sources)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path name = sources.relativize(file);
+                // What somebody made who tried it in place.
+                if (name.getNameCount() > 1 && !name.startsWith("src")) continue;
+                write(Map.of(name.toString(), Files.readString(file)));
+            }
+        }
     }
 
     /**
@@ -71,7 +85,9 @@ final class TutorialProject {
     void checkVersions() throws IOException {
         Map<String, String> named = versions(root.resolve("pom.xml"));
         assertThat(named.values().remove("1")).as("its own version is 1").isTrue();
-        assertThat(named).containsKey("ringfence-parent");
+        assertThat(named).containsKey("ringfence-bom");
+        // The project's own choice.
+        named.keySet().removeAll(Set.of("slf4j-simple", "junit-jupiter"));
         assertThat(versions(Path.of("../pom.xml"))).containsAllEntriesOf(named);
     }
 

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The command line, as its help tells it: {@code get --consistency=}, {@code get KEY}. */
-final class CommandNames {
+public final class CommandNames {
     /** The names of a command. */
     private static final Pattern COMMAND =
             Pattern.compile("(?m)^  ([a-z][a-z-]*(?:, [a-z][a-z-]*)*)  ");
@@ -25,7 +25,7 @@ final class CommandNames {
 
     private CommandNames() {}
 
-    static List<String> offered() {
+    public static List<String> offered() {
         return below(List.of()).sorted().toList();
     }
 

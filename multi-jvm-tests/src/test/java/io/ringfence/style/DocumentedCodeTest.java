@@ -1,5 +1,6 @@
 package io.ringfence.style;
 
+import static io.ringfence.style.Pages.blocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -9,57 +10,94 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.RingfenceClient;
+import io.ringfence.multijvm.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Set;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a reader copies out of the README and {@code docs/embedding.md}. */
+/** The code that a reader copies out of the documents. */
 class DocumentedCodeTest {
-    private static final String EMBEDDING = "docs/embedding.md";
+    private static final String API = "docs/use/java-api.md";
+    private static final String EXAMPLE = "examples/spring-boot/";
+
+    /** Each has a test of its own. */
+    private static final Set<String> RUN_ELSEWHERE =
+            Set.of(
+                    "docs/use/tutorial.md",
+                    "docs/use/existing-cluster.md",
+                    "docs/use/java-client.md");
+
     private static final String DOWNING = "akka.cluster.downing-provider-class";
 
-    /** What each piece of code stands in, with what the text before it explains. */
-    private static final String AROUND =
+    private static final String IMPORTS =
             """
             import static java.nio.charset.StandardCharsets.UTF_8;
+            import static org.junit.jupiter.api.Assertions.assertEquals;
 
             import akka.actor.BootstrapSetup;
             import akka.actor.setup.ActorSystemSetup;
             import akka.actor.typed.ActorRef;
             import akka.actor.typed.ActorSystem;
             import akka.actor.typed.Behavior;
+            import akka.actor.typed.Props;
             import akka.actor.typed.javadsl.AskPattern;
             import akka.actor.typed.javadsl.Behaviors;
+            import akka.pattern.StatusReply;
             import com.typesafe.config.*;
             import io.ringfence.*;
             import io.ringfence.api.*;
-            import io.ringfence.http.OperatorHttp;
+            import io.ringfence.fence.*;
             import io.ringfence.machines.*;
             import io.ringfence.machines.CounterCommand.Add;
+            import io.ringfence.machines.CounterCommand.CompareAndSet;
+            import io.ringfence.machines.LeaseCommand.Acquire;
+            import io.ringfence.machines.RegistryCommand.*;
+            import io.ringfence.machines.Transaction.Check;
             import io.ringfence.persistence.*;
-            import io.ringfence.protocol.ReplicaId;
+            import io.ringfence.protocol.*;
             import io.ringfence.testkit.MachineCheck;
             import java.nio.file.Path;
             import java.time.Duration;
             import java.util.concurrent.CompletionStage;
+            import org.junit.jupiter.api.Test;
+            import org.junit.jupiter.api.io.TempDir;
+            """;
 
+    /** What statements stand in, with what the text before them explains. */
+    private static final String AROUND =
+            """
             abstract class Code%d {
-                @interface Bean {}
+                interface Disk { void append(EntryId token, String line); }
 
                 ActorSystem<Void> system;
                 RegistryCommand command;
                 GroupClient<RegistryCommand, RegistryReply> registry;
+                GroupClient<LeaseCommand, LeaseReply> leases;
                 Group<?, RegistryCommand, RegistryReply> group;
-                ReplicaHost<RegistryCommand, RegistryReply> host;
+                Outcome.Done<RegistryReply> listing;
+                javax.sql.DataSource dataSource;
+                java.sql.Connection connection;
+                EntryId token;
+                Duration within;
+                Disk disk;
+                String line;
+                byte[] less, order;
+
+                abstract void write(java.sql.Connection connection);
+                abstract void learn(RegistryReply change, EntryId at);
+                abstract void stopWorking();
+                abstract Exception refused();
 
                 void run() throws Exception {
             %s
@@ -70,24 +108,33 @@ class DocumentedCodeTest {
     @TempDir Path root;
 
     @Test
-    void itCompiles() throws IOException {
-        List<String> pieces = new ArrayList<>(blocks("README.md", "java"));
-        assertThat(pieces).isNotEmpty();
-        List<String> embedding = blocks(EMBEDDING, "java");
-        assertThat(embedding).isNotEmpty();
-        pieces.addAll(embedding);
-        // ChangingPageTest runs what is a class of its own.
-        pieces.removeIf(piece -> piece.startsWith("public final class "));
+    void itCompilesAndTheTestOfAnActorPasses() throws Exception {
+        StringBuilder source = new StringBuilder(IMPORTS);
+        for (String page : Pages.manual()) {
+            if (RUN_ELSEWHERE.contains(page)) continue;
+            for (String piece : blocks(page, "java")) source.append(type(piece, source.length()));
+        }
+        compile(source.toString().replace(":2551", ":" + Ports.free()));
+        try (URLClassLoader loader = new URLClassLoader(new URL[] {root.toUri().toURL()})) {
+            Class<?> test = loader.loadClass("Documented");
+            Method method = test.getDeclaredMethod("theFirstOrderIsNumberOne", Path.class);
+            method.setAccessible(true);
+            method.invoke(test.getConstructor().newInstance(), root.resolve("data"));
+        }
+    }
 
+    private static String type(String piece, int number) {
+        if (piece.startsWith("@Bean")) return "";
+        if (piece.startsWith("@Test")) return "public class Documented {" + piece + "}";
+        if (piece.startsWith("interface ")) return piece;
+        if (piece.startsWith("public ")) return piece.substring("public ".length());
+        return AROUND.formatted(number, piece);
+    }
+
+    private void compile(String source) throws IOException {
         List<String> words = new ArrayList<>(List.of("--release", "17", "-proc:none"));
         words.addAll(List.of("-cp", System.getProperty("java.class.path"), "-d", root.toString()));
-        for (int i = 0; i < pieces.size(); i++) {
-            Path file = root.resolve("Code" + i + ".java");
-            String piece = pieces.get(i);
-            if (piece.startsWith("@Bean")) piece = "class Beans { " + piece + " }";
-            Files.writeString(file, AROUND.formatted(i, piece));
-            words.add(file.toString());
-        }
+        words.add(Files.writeString(root.resolve("Documented.java"), source).toString());
         StringWriter said = new StringWriter();
         PrintWriter out = new PrintWriter(said, true);
         int code =
@@ -97,15 +144,27 @@ class DocumentedCodeTest {
         assertThat(code).as(said::toString).isZero();
     }
 
+    /** {@code ReleaseIT} builds and runs it. */
     @Test
-    void aReplicaTakesItsSettings() throws IOException {
+    void beansAndDependenciesAreThoseOfTheExample() {
+        String application = Pages.text(EXAMPLE + "src/main/java/orders/Application.java");
+        assertThat(blocks(API, "java"))
+                .filteredOn(piece -> piece.startsWith("@Bean"))
+                .isNotEmpty()
+                .allSatisfy(beans -> assertThat(application).containsIgnoringWhitespaces(beans));
+        assertThat(Pages.text(EXAMPLE + "build.gradle"))
+                .containsIgnoringWhitespaces(blocks("README.md", "groovy").get(0));
+    }
+
+    @Test
+    void aReplicaTakesItsSettings() {
         Config config = RingfenceConfig.load(settings(0));
         assertThatCode(() -> RingfenceConfig.check(config)).doesNotThrowAnyException();
     }
 
     /** Akka lets nobody join a cluster who has another downing provider than its members. */
     @Test
-    void aServiceWithoutAReplicaStartsWithItsSettings() throws IOException {
+    void aServiceWithoutAReplicaStartsWithItsSettings() {
         Config config =
                 ConfigFactory.parseString(
                                 """
@@ -125,16 +184,7 @@ class DocumentedCodeTest {
         }
     }
 
-    private static Config settings(int which) throws IOException {
-        return ConfigFactory.parseString(blocks(EMBEDDING, "hocon").get(which));
-    }
-
-    /** The code of that language on a page, in order. */
-    private static List<String> blocks(String page, String language) throws IOException {
-        Pattern block = Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$");
-        Matcher each = block.matcher(Files.readString(Path.of("..").resolve(page)));
-        List<String> found = new ArrayList<>();
-        while (each.find()) found.add(each.group(1));
-        return found;
+    private static Config settings(int which) {
+        return ConfigFactory.parseString(blocks(API, "hocon").get(which));
     }
 }

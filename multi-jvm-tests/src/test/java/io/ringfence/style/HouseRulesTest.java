@@ -49,7 +49,7 @@ class HouseRulesTest {
     /** A reader follows a write by these names. */
     @Test
     void theWayOfAWriteIsThere() throws IOException {
-        String text = Files.readString(Path.of("..", "docs", "architecture.md"));
+        String text = Files.readString(Path.of("..", "docs", "internals/architecture.md"));
         Matcher step = Pattern.compile("(?m)^\\| \\d+ \\| `(\\w+)\\.(\\w+)` ").matcher(text);
         Set<String> classes = new TreeSet<>();
         while (step.find()) {
@@ -66,7 +66,7 @@ class HouseRulesTest {
 
     @Test
     void testsThatADocumentNamesAreThere() throws IOException {
-        String text = Files.readString(Path.of("..", "docs", "testing.md"));
+        String text = Files.readString(Path.of("..", "docs", "internals/testing.md"));
         Matcher named = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`").matcher(text);
         int found = 0;
         for (; named.find(); found++) {
@@ -82,7 +82,7 @@ class HouseRulesTest {
 
     @Test
     void scenariosThatTestsNameAreExplained() throws IOException {
-        String explained = Files.readString(Path.of("..", "docs", "scenarios.md"));
+        String explained = Files.readString(Path.of("..", "docs", "internals/testing.md"));
         Pattern name = Pattern.compile("@DisplayName\\(\\s*\"([A-Z]\\d{1,2})\\b");
         Set<String> ids = new TreeSet<>();
         for (Path source : HERE.sources()) {

@@ -25,9 +25,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What snapshots cost, run by hand only ({@code docs/testing.md}): writes, reads and removes a
- * state of so many megabytes, so many times, while a journal beside it is written to; prints
- * figures.
+ * What snapshots cost, run by hand only ({@code docs/internals/testing.md}): writes, reads and
+ * removes a state of so many megabytes, so many times, while a journal beside it is written to;
+ * prints figures.
  */
 @EnabledIfSystemProperty(named = "chunks.megabytes", matches = "\\d+")
 class ChunkMeasurementTest {

@@ -206,7 +206,7 @@ class TokenFenceTableTest {
     }
 
     private static List<String> documented() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "leases.md"));
+        String page = Files.readString(Path.of("..", "docs", "use/leases.md"));
         Matcher sql = Pattern.compile("(?ms)^```sql\n(.*?)^```$").matcher(page);
         assertThat(sql.find()).isTrue();
         return List.of(sql.group(1).split(";\n"));

@@ -66,7 +66,7 @@ class ServingHistoryTest {
     void aNodeThatIsPoisonedServesNobodyElse() {
         history.add(new ServingState.Poisoned("bad"));
         assertThat(history.since(AT_FIRST).look())
-                .contains(told(1, new ServingState.NotServing("the leader is poisoned: bad")));
+                .contains(told(1, new ServingState.NotServing("the leader has failed: bad")));
     }
 
     @Test

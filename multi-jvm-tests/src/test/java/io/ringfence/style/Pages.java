@@ -1,0 +1,50 @@
+package io.ringfence.style;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The README and the pages of {@code docs}, by their paths in the checkout. */
+final class Pages {
+    static final Path ROOT = Path.of("..");
+
+    private Pages() {}
+
+    static List<String> all() {
+        try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+            Stream<String> docs = files.map(file -> ROOT.relativize(file).toString());
+            return Stream.concat(Stream.of("README.md"), docs.filter(name -> name.endsWith(".md")))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Without the decisions, which also name what was not chosen. */
+    static List<String> manual() {
+        return all().stream().filter(page -> !page.startsWith("docs/adr/")).toList();
+    }
+
+    static String text(String file) {
+        try {
+            return Files.readString(ROOT.resolve(file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The code of that language on a page, in order. */
+    static List<String> blocks(String page, String language) {
+        return found("(?ms)^```" + language + "\n(.*?)^```$", text(page));
+    }
+
+    /** The first group of each match. */
+    static List<String> found(String pattern, String text) {
+        return Pattern.compile(pattern).matcher(text).results().map(m -> m.group(1)).toList();
+    }
+}
