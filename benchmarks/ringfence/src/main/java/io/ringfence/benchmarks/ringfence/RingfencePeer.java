@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Ringfence by its actor API: the client is a member of the cluster that has no replica. */
 public final class RingfencePeer extends RingfenceNodes {
-    /** As {@code docs/embedding.md} has it for a service without a replica. */
+    /** As {@code docs/use/java-api.md} has it for a service without a replica. */
     private static final String SETTINGS =
             """
             akka {
