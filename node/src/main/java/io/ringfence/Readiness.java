@@ -42,7 +42,7 @@ public record Readiness(boolean ready, String reason) {
         }
         Optional<String> halted = status.rules().flatMap(RulesStatus::halted);
         if (halted.isPresent()) return halted;
-        boolean behind = status.last().epoch().isBefore(serving.epoch());
+        boolean behind = serving.isAheadOf(status.last());
         if (status.resync().isPresent() || behind) {
             return Optional.of("the group serves, but the replica here is behind");
         }

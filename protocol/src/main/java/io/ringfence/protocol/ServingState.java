@@ -6,7 +6,12 @@ public sealed interface ServingState {
     record NotServing(String reason) implements ServingState {}
 
     /** Takes requests, in that epoch; published only after its fence entry is committed. */
-    record Serving(Term epoch) implements ServingState {}
+    record Serving(Term epoch) implements ServingState {
+        /** Whether a log that ends with that entry has nothing of this epoch yet. */
+        public boolean isAheadOf(EntryId last) {
+            return last.epoch().isBefore(epoch);
+        }
+    }
 
     /** Serves nothing more on this node until the process is replaced. */
     record Poisoned(String cause) implements ServingState {}
