@@ -166,7 +166,7 @@ final class Connection implements AutoCloseable {
         try {
             out.write(message);
         } catch (IOException e) {
-            if (endNanos - System.nanoTime() <= 0) throw tooLate();
+            if (written.isCompletedExceptionally()) throw tooLate();
             throw e;
         } finally {
             written.complete(null);

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,8 +177,8 @@ class ConnectionsTest {
         over.complete(null);
     }
 
-    /** As a process that is stopped. */
-    @Test
+    /** As a process that is stopped. Only some timers fire a moment before the deadline. */
+    @RepeatedTest(15)
     void aRequestThatNobodyReadsEndsWithItsTime() {
         CompletableFuture<Void> over = new CompletableFuture<>();
         serving((in, out) -> over.join());
