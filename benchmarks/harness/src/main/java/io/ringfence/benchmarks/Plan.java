@@ -17,14 +17,26 @@ final class Plan {
     private static final int SETTLE_SECONDS = 3;
     private static final int IDLE_SECONDS = 110;
     private static final int COMMANDS_SECONDS = 100;
+    private static final int OPERATE_SECONDS = 30;
+    private static final int FILLED_PER_SECOND = 5_000;
     private static final String BASELINE = "baseline";
 
-    /** What there is to measure; {@code COMMANDS} is Ringfence's alone. */
+    /** What there is to measure; {@code COMMANDS} and {@code SIZES} are Ringfence's alone. */
     private enum Kind {
         WRITES,
         READS,
         IDLE,
-        COMMANDS
+        COMMANDS,
+        SIZES;
+
+        /** Whoever asks them, the processes are the same. */
+        boolean isOfServers() {
+            return this == COMMANDS || this == IDLE || this == SIZES;
+        }
+
+        boolean isOfRingfence() {
+            return this == COMMANDS || this == SIZES;
+        }
     }
 
     /** One column. */
@@ -48,7 +60,8 @@ final class Plan {
             description =
                     "Of writes, reads (linearizable), idle (a node's processor time a minute after"
                             + " its start), commands (what ./ringfence get and ./ringfence demo"
-                            + " take; default: all).")
+                            + " take); default: all of these. Also sizes (writes, heap, backup and"
+                            + " restart with --keys and --value-bytes).")
     private List<String> figures;
 
     @Option(
@@ -120,11 +133,8 @@ final class Plan {
         for (int round = 0; round < rounds; round++) {
             for (Kind kind : kinds) {
                 for (Column column : columns) {
-                    if (kind == Kind.COMMANDS || kind == Kind.IDLE) {
-                        // They are the same processes, whoever asks them.
-                        if (column.subject().isOnlyAnotherClient()) continue;
-                    }
-                    if (kind == Kind.COMMANDS && !column.subject().isRingfence()) continue;
+                    if (kind.isOfServers() && column.subject().isOnlyAnotherClient()) continue;
+                    if (kind.isOfRingfence() && !column.subject().isRingfence()) continue;
                     Path directory = benchmarks.resolve("target/runs/" + turns.size());
                     turns.add(turn(kind, column, directory));
                 }
@@ -160,6 +170,7 @@ final class Plan {
                         directory);
         int load = warmUpSeconds + outstanding.size() * (SETTLE_SECONDS + seconds);
         int duration = kind == Kind.IDLE ? IDLE_SECONDS : START_SECONDS + load;
+        if (kind == Kind.SIZES) duration += OPERATE_SECONDS + keys / FILLED_PER_SECOND;
         return turn(column, Measurement.class, task.words(), duration);
     }
 
@@ -191,7 +202,7 @@ final class Plan {
         return Arrays.stream(Kind.values())
                 .filter(kind -> kind.name().toLowerCase().equals(name))
                 .findFirst()
-                .orElseThrow(() -> refusal("--figures", "of writes, reads, idle, commands"));
+                .orElseThrow(() -> refusal("--figures", "of writes, reads, idle, commands, sizes"));
     }
 
     private static void require(boolean holds, String option, String wanted) {

@@ -37,6 +37,11 @@ class PlanTest {
     }
 
     @Test
+    void sizesAreOfRingfenceAlone() {
+        assertThat(systems("--rounds=1", "--figures=sizes")).containsExactly("ringfence");
+    }
+
+    @Test
     void aBaselineFollowsRingfence() throws Exception {
         Path clone = root.resolve("before");
         Files.createDirectories(clone.resolve("node/target"));

@@ -7,5 +7,7 @@ public enum Figure {
     /** Linearizable reads of keys that all have a value. */
     READS,
     /** What a server costs that nobody asks for anything. */
-    IDLE
+    IDLE,
+    /** Writes, and what operators wait for, with as many keys as the task says. */
+    SIZES
 }

@@ -56,6 +56,7 @@ public final class Measurement {
         servers.start();
         if (task.figure() == Figure.IDLE) idle();
         else load();
+        if (task.figure() == Figure.SIZES) operate();
         servers.requireAlive();
         done = true;
     }
@@ -83,6 +84,26 @@ public final class Measurement {
         result("idle node, % of a core", share * 100 / Site.SERVERS);
     }
 
+    /** Another server than the first, which most often leads. */
+    private void operate() throws Exception {
+        OperatedPeer operated = (OperatedPeer) peer;
+        result(task.about() + "heap of a node, MB", servers.liveHeapBytes(1) / 1e6);
+        long begun = System.nanoTime();
+        operated.backup(site, site.directory().resolve("backup"));
+        result(task.about() + "backup, s", secondsSince(begun));
+        begun = System.nanoTime();
+        servers.restart(1);
+        while (!operated.isReady(site, 1)) {
+            servers.requireAlive();
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        }
+        result(task.about() + "restart of a killed node, s", secondsSince(begun));
+    }
+
+    private static double secondsSince(long begun) {
+        return (System.nanoTime() - begun) / 1e9;
+    }
+
     private void load() throws Exception {
         try (Client client = connected()) {
             byte[] value = new byte[task.valueBytes()];
@@ -97,7 +118,10 @@ public final class Measurement {
             warmUp.stop();
             for (int outstanding : task.outstanding()) {
                 measure(
-                        (reads ? "reads, " : "writes, ") + outstanding + " outstanding: ",
+                        task.about()
+                                + (reads ? "reads, " : "writes, ")
+                                + outstanding
+                                + " outstanding: ",
                         ClosedLoop.start(request, outstanding));
             }
         }

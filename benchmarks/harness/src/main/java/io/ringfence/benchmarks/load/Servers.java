@@ -1,5 +1,6 @@
 package io.ringfence.benchmarks.load;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
@@ -26,14 +27,37 @@ final class Servers implements AutoCloseable {
 
     synchronized void start() throws IOException {
         if (closed) throw new IOException("the run was ended");
-        for (int i = 0; i < Site.SERVERS; i++) {
-            // Their input stays open for as long as we live; Tethered says what for.
-            processes.add(
-                    new ProcessBuilder(peer.server(i, site))
-                            .directory(site.directory(i).toFile())
-                            .redirectErrorStream(true)
-                            .redirectOutput(Redirect.appendTo(log(i).toFile()))
-                            .start());
+        for (int i = 0; i < Site.SERVERS; i++) processes.add(start(i));
+    }
+
+    /** Their input stays open for as long as we live; {@link Tethered} says what for. */
+    private Process start(int server) throws IOException {
+        return new ProcessBuilder(peer.server(server, site))
+                .directory(site.directory(server).toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(Redirect.appendTo(log(server).toFile()))
+                .start();
+    }
+
+    /** Kills it first. */
+    synchronized void restart(int server) throws IOException {
+        if (closed) throw new IOException("the run was ended");
+        processes.get(server).destroyForcibly().onExit().join();
+        processes.set(server, start(server));
+    }
+
+    /** What its JVM has in use after a full collection. */
+    synchronized long liveHeapBytes(int server) throws IOException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        String pid = String.valueOf(processes.get(server).pid());
+        Process asked = new ProcessBuilder(jcmd, pid, "GC.class_histogram").start();
+        try (BufferedReader lines = asked.inputReader()) {
+            // Total, instances, bytes.
+            return lines.lines()
+                    .filter(line -> line.startsWith("Total"))
+                    .mapToLong(line -> Long.parseLong(line.split(" +")[2]))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("jcmd did not tell the heap of " + pid));
         }
     }
 

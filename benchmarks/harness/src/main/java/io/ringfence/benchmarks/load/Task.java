@@ -37,6 +37,11 @@ public record Task(
                 directory.toString());
     }
 
+    /** Begins the names of results that are compared by the size of the state. */
+    String about() {
+        return figure == Figure.SIZES ? "%,d keys of %,d bytes: ".formatted(keys, valueBytes) : "";
+    }
+
     static Task of(String... words) {
         if (words.length != WORDS) {
             throw new IllegalArgumentException("no task: " + String.join(" ", words));

@@ -1,6 +1,6 @@
 package io.ringfence.benchmarks.ringfence;
 
-import io.ringfence.benchmarks.load.Peer;
+import io.ringfence.benchmarks.load.OperatedPeer;
 import io.ringfence.benchmarks.load.Site;
 import java.io.IOException;
 import java.net.URI;
@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Three nodes, started as a service starts them, each with a PostgreSQL of its own. */
-abstract class RingfenceNodes implements Peer {
+abstract class RingfenceNodes implements OperatedPeer {
     static final int CLUSTER = 0;
     private static final int HTTP = 1;
     private static final String LEADS = "\"role\":\"leader\"";
@@ -57,5 +57,33 @@ abstract class RingfenceNodes implements Peer {
             }
         }
         throw new IOException("no node leads yet");
+    }
+
+    @Override
+    public final void backup(Site site, Path file) throws IOException, InterruptedException {
+        String url = "http://" + site.address(0, HTTP);
+        Process command =
+                new ProcessBuilder(
+                                home.resolve("ringfence").toString(),
+                                "backup",
+                                file.toString(),
+                                "--url",
+                                url)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+        int code = command.waitFor();
+        if (code != 0) throw new IOException("the backup ended with " + code);
+    }
+
+    @Override
+    public final boolean isReady(Site site, int server) throws InterruptedException {
+        URI ready = URI.create("http://" + site.address(server, HTTP) + "/health/ready");
+        HttpRequest request = HttpRequest.newBuilder(ready).timeout(Duration.ofSeconds(2)).build();
+        try {
+            return http.send(request, BodyHandlers.discarding()).statusCode() == 200;
+        } catch (IOException e) {
+            return false; // It does not listen yet.
+        }
     }
 }
