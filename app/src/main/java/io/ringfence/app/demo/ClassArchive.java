@@ -9,12 +9,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
  * Writes an archive of the classes that a node loads, which a JVM maps into its memory with {@code
- * -XX:SharedArchiveFile}: with it a node starts faster. It records a node of one replica that
- * serves for a moment, with this JVM's options.
+ * -XX:SharedArchiveFile}: with it a node starts faster. It records one of two nodes, with this
+ * JVM's options, while the leader moves between them. So a node's first takeover is faster too.
  *
  * <p>{@code java -cp ringfence.jar io.ringfence.app.demo.ClassArchive FILE}
  */
@@ -61,36 +62,53 @@ public final class ClassArchive {
     }
 
     private static void record(Path directory, Path archive) throws InterruptedException {
-        List<HostPort> addresses = DemoPlan.freeAddresses(2);
-        HostPort own = addresses.get(0);
-        DemoNode node =
+        List<HostPort> addresses = DemoPlan.freeAddresses(4);
+        List<String> group = List.of("--voters", "r1,r2", "--seeds", addresses.get(0).toString());
+        DemoNode recorded =
                 new DemoNode(
                         "r1",
-                        directory,
-                        own,
+                        directory.resolve("r1"),
+                        addresses.get(0),
                         addresses.get(1).port(),
-                        List.of("--voters", "r1", "--seeds", own.toString()),
+                        group,
                         List.of("-XX:ArchiveClassesAtExit=" + archive));
+        DemoNode other =
+                new DemoNode(
+                        "r2",
+                        directory.resolve("r2"),
+                        addresses.get(2),
+                        addresses.get(3).port(),
+                        group);
+        List<DemoNode> nodes = List.of(other, recorded);
         try {
-            node.start();
-            serve(node);
-            node.askToStop();
+            nodes.forEach(DemoNode::start);
+            NodeProbe probe = new NodeProbe();
+            for (DemoNode next : List.of(recorded, other, recorded)) {
+                await(nodes, () -> probe.transfers(recorded, next) && probe.isUsed(recorded));
+            }
         } finally {
-            node.awaitStop(STOP);
+            // The recorded node is the last, and sees a process end.
+            for (DemoNode node : nodes) {
+                node.askToStop();
+                node.awaitStop(STOP);
+            }
         }
         if (!Files.exists(archive)) {
-            throw new DemoException("this JVM writes no archive of classes: " + node.lastLine());
+            throw new DemoException(
+                    "this JVM writes no archive of classes: " + recorded.lastLine());
         }
     }
 
-    private static void serve(DemoNode node) throws InterruptedException {
-        NodeProbe probe = new NodeProbe();
+    private static void await(List<DemoNode> nodes, BooleanSupplier served)
+            throws InterruptedException {
         long begun = System.nanoTime();
-        while (!probe.isUsed(node)) {
+        while (!served.getAsBoolean()) {
             boolean late = System.nanoTime() - begun > START.toNanos();
-            if (late || !node.alive()) {
-                throw new DemoException(
-                        "the node does not serve, and said last: " + node.lastLine());
+            for (DemoNode node : nodes) {
+                if (late || !node.alive()) {
+                    throw new DemoException(
+                            "a node does not serve, and said last: " + node.lastLine());
+                }
             }
             Thread.sleep(LOOK.toMillis());
         }

@@ -62,6 +62,16 @@ final class NodeProbe {
         return written && leadership(node).isPresent();
     }
 
+    /** Asks that the leader moves there; false when it is not there yet. */
+    boolean transfers(DemoNode asked, DemoNode to) {
+        if (!readiness(asked).ready()) return false;
+        String body = JSON.createObjectNode().put("to", to.replica()).toString();
+        HttpRequest transfer = HttpRequest.get("/v1/leader/transfer").as("POST");
+        return send(asked, transfer.body(body.getBytes(StandardCharsets.UTF_8)))
+                .filter(HttpResponse::isOk)
+                .isPresent();
+    }
+
     private Optional<HttpResponse> get(DemoNode node, String path) {
         return send(node, HttpRequest.get(path));
     }
