@@ -91,7 +91,7 @@ class ConfigValidatorTest {
 
     @ParameterizedTest
     @CsvSource({
-        "ringfence.coordination.lease, would wait for the next leader",
+        "ringfence.coordination.lease, would down all members",
         "akka.coordination.lease, ''"
     })
     void aResolverThatWouldWaitForItselfIsRefused(String lease, String reason) {

@@ -14,7 +14,7 @@ import java.util.function.BiFunction;
  * the group is one of the actor system's own cluster.
  *
  * <p>Akka's Split Brain Resolver wants it, with {@code lease-majority}: whoever decides which half
- * of a cluster lives must not ask a group whose leader waits for just that.
+ * of a cluster lives must not ask a group that the same partition may have stopped.
  */
 public final class LeaseGroupSetup extends Setup {
     private final BiFunction<LeaseSettings, LeaseClock, KeptLease<?>> keeper;

@@ -16,7 +16,7 @@ public final class MajorityLease {
     private MajorityLease() {}
 
     /**
-     * Why Akka's resolver and the group would wait for each other; empty when they would not.
+     * Why Akka's resolver cannot rely on the group; empty when it does not try to.
      *
      * @param config of an actor system in the cluster of the group that has its leases
      */
@@ -30,11 +30,10 @@ public final class MajorityLease {
         if (!ours) return Optional.empty();
         return Optional.of(
                 STRATEGY
-                        + " is lease-majority with a lease of this very cluster's group: when the"
-                        + " group's leader is lost, the resolver would wait for the next leader,"
-                        + " and that one for the resolver; leave "
-                        + DOWNING
-                        + " out, or hand over a group of another cluster by "
+                        + " is lease-majority with a lease of this very cluster's group: where no"
+                        + " side has a majority of its voters, nobody gets the lease, and the"
+                        + " resolver would down all members; choose another strategy, or hand over"
+                        + " a group of another cluster by "
                         + LeaseGroupSetup.class.getName());
     }
 }

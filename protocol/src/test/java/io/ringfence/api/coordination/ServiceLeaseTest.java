@@ -57,6 +57,6 @@ class ServiceLeaseTest {
                         .formatted(PATH);
         assertThatThrownBy(() -> lease(settings))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("would wait for the next leader");
+                .hasMessageContaining("would down all members");
     }
 }
