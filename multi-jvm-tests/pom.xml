@@ -16,6 +16,8 @@
         <!-- Tags of the stories to run, and of those to leave out. These are the ones that show the promises. -->
         <stories>promise</stories>
         <stories.excluded>soak</stories.excluded>
+        <!-- Whether two stories run at a time. What they measure is then slower than on a machine of their own. -->
+        <stories.parallel>false</stories.parallel>
         <!-- Here are only tests: there is no artifact to install or deploy. -->
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
@@ -38,6 +40,11 @@
         <dependency>
             <groupId>io.ringfence</groupId>
             <artifactId>ringfence-testkit</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>com.typesafe.akka</groupId>
+            <artifactId>akka-cluster-sharding_${scala.binary.version}</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -76,6 +83,7 @@
                             <excludedGroups>${stories.excluded}</excludedGroups>
                             <groups>${stories}</groups>
                             <systemPropertyVariables>
+                                <junit.jupiter.execution.parallel.enabled>${stories.parallel}</junit.jupiter.execution.parallel.enabled>
                                 <ringfence.jar>${project.basedir}/../node/target/ringfence.jar</ringfence.jar>
                                 <!-- The tutorial has a project of its own built. -->
                                 <maven.home>${maven.home}</maven.home>
@@ -112,6 +120,7 @@
             <properties>
                 <stories/>
                 <stories.excluded>promise,soak</stories.excluded>
+                <stories.parallel>true</stories.parallel>
             </properties>
         </profile>
         <profile>
@@ -133,6 +142,7 @@
             <properties>
                 <stories/>
                 <stories.excluded/>
+                <stories.parallel>false</stories.parallel>
             </properties>
         </profile>
     </profiles>

@@ -23,6 +23,8 @@ final class KillReport {
                 "%s, %d kills: from the signal to the next write %s",
                 what, kills.size(), summary(Kill::outage));
         Report.line("%s, nothing acknowledged for %s", what, summary(Kill::gap));
+        Report.line(
+                "%s, what was under way had its outcome after %s", what, summary(Kill::outcomes));
         printOutages();
         phases().forEach((phase, each) -> Report.line("  %s", phaseLine(phase, each)));
     }
@@ -32,7 +34,8 @@ final class KillReport {
         return percentile(sorted(Kill::outage), percent);
     }
 
-    private String summary(Function<Kill, Duration> of) {
+    /** The median and the longer ones of a time that each kill took. */
+    String summary(Function<Kill, Duration> of) {
         List<Duration> sorted = sorted(of);
         return "median %d ms, p90 %d ms, p99 %d ms, longest %d ms"
                 .formatted(

@@ -49,22 +49,26 @@ final class LeaderKills {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
         long killedNanos = cluster.kill(old.replica());
         load.awaitAcknowledgedAbove(old.servingEpoch(), TestCluster.FAILOVER);
-        Kill kill = cost(load.tally(), old, killedNanos);
-        kills.add(kill);
+        ReplicaView leader = cluster.awaitLeaderAbove(old.servingEpoch(), TestCluster.FAILOVER);
         cluster.start(old.replica());
         cluster.await(
                 old.replica() + " is back and follows",
                 TestCluster.FORMING,
                 () -> cluster.node(old.replica()).view().filter(this::follows).isPresent());
+        Kill kill = cost(load.tally(), old, leader, killedNanos);
+        kills.add(kill);
         return kill;
     }
 
-    private Kill cost(Tally tally, ReplicaView old, long killedNanos) {
+    private static Kill cost(Tally tally, ReplicaView old, ReplicaView leader, long killedNanos) {
         Attempt next = tally.acknowledgedAbove(old.servingEpoch()).orElseThrow();
         Duration outage = Duration.ofNanos(next.answeredNanos() - killedNanos);
-        ReplicaView leader = cluster.awaitLeaderAbove(old.servingEpoch(), TestCluster.FAILOVER);
         return new Kill(
-                outage, tally.gapAfter(old.servingEpoch()), phases(leader.failover(), outage));
+                killedNanos,
+                outage,
+                tally.gapAfter(old.servingEpoch()),
+                tally.outcomesSince(killedNanos),
+                phases(leader.failover(), outage));
     }
 
     /** How long each took, and what is not in any: before the loss was seen, and the write. */

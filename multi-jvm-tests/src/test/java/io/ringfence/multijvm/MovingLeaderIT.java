@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An operator moves the leader under load, in actor systems that also have other work. */
+@SharesCluster
 class MovingLeaderIT {
     private static final int MOVES = Integer.getInteger("moves", 6);
     private static final int CLIENTS = 8;
@@ -40,18 +42,33 @@ class MovingLeaderIT {
                 .withJvm(
                         "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                         "-cp",
-                        NodeProcess.jar() + File.pathSeparator + tests,
+                        String.join(
+                                File.pathSeparator,
+                                NodeProcess.jar().toString(),
+                                tests.toString(),
+                                sharding()),
                         "io.ringfence.app.Main");
+    }
+
+    /** Its jar, which the application brings. */
+    private static String sharding() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(jar -> jar.contains("akka-cluster-sharding_"))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
     @DisplayName(
             "G2 transfers and step-downs under 200 writes a second: no error, no member leaves, and"
-                    + " actors beside the replicas keep what they have in memory")
+                    + " sharded entities beside the replicas keep what they have in memory")
     void nobodyLeavesWhenTheLeaderMoves(TestCluster cluster) {
         Map<String, Life> lives = Lives.of(cluster, cluster.nodes()).ofNodes();
         Map<String, Integer> counted = new HashMap<>();
-        for (Node node : cluster.nodes()) counted.put(node.replica(), counts(node).size());
+        for (Node node : cluster.nodes()) {
+            cluster.await("the entity counts", TestCluster.FORMING, () -> !counts(node).isEmpty());
+            counted.put(node.replica(), counts(node).size());
+        }
         move(cluster, "warm-up");
         List<Long> gaps = move(cluster, "moves").stream().map(Duration::toMillis).toList();
         Report.line("the leader moves, gaps in ms: %s", gaps);
@@ -59,7 +76,7 @@ class MovingLeaderIT {
         assertThat(Lives.of(cluster, cluster.nodes()).ofNodes()).isEqualTo(lives);
         for (Node node : cluster.nodes()) {
             List<Long> counts = counts(node);
-            // A new actor would begin with 1.
+            // A new entity would begin with 1.
             List<Long> meanwhile = counts.subList(counted.get(node.replica()), counts.size());
             assertThat(meanwhile).as("at " + node.replica()).isNotEmpty().doesNotContain(1L);
         }
@@ -98,7 +115,7 @@ class MovingLeaderIT {
         assertThat(after.leader()).isNotEqualTo(old);
     }
 
-    /** What the actor beside the replica counted, in all lives of the process. */
+    /** What the entity beside the replica counted, in all lives of the process. */
     private static List<Long> counts(Node node) {
         String prefix = Counting.prefix("ringfence");
         return node.process().output().stream()

@@ -4,16 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A cluster that keeps Akka's Split Brain Resolver, which downs nobody before 20 s are over. */
+@SharesCluster
 class ResolverIT {
     private static final int KILLS = Integer.getInteger("kills", 3);
 
     /** Far above what is measured, and far below what the resolver takes. */
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(5);
+
+    private static final String RESOLVER =
+            "-Dakka.cluster.downing-provider-class=akka.cluster.sbr.SplitBrainResolverProvider";
 
     @RegisterExtension
     static final ClusterExtension CLUSTER =
@@ -23,11 +28,25 @@ class ResolverIT {
     @Test
     @DisplayName(
             "G1 a leader is killed in a cluster with Akka's resolver, again and again: another"
-                    + " leads at once, and the killed node returns")
+                    + " leads at once, for clients with and without a replica, and the killed node"
+                    + " returns")
     void nobodyWaitsForTheResolver(TestCluster cluster) {
-        List<Kill> kills = LeaderKills.run(cluster, "resolver", KILLS);
-        new KillReport(kills).print("Akka's resolver, profile fast");
-        assertThat(kills).hasSize(KILLS);
-        assertThat(kills).allMatch(kill -> kill.outage().compareTo(OUTAGE_MAX) < 0);
+        try (ServiceLoad service = new ServiceLoad(cluster, RESOLVER)) {
+            service.begin();
+            List<Kill> kills = LeaderKills.run(cluster, "resolver", KILLS);
+            Function<Kill, Duration> outage = kill -> service.outageSince(kill.signalNanos());
+            Function<Kill, Duration> outcomes = kill -> service.outcomesSince(kill.signalNanos());
+            KillReport report = new KillReport(kills);
+            report.print("Akka's resolver, profile fast");
+            Report.line("a service, from the signal to its next write %s", report.summary(outage));
+            Report.line("a service had its outcomes after %s", report.summary(outcomes));
+            assertThat(kills).hasSize(KILLS);
+            assertThat(kills).map(Kill::outage).allMatch(ResolverIT::isShort);
+            assertThat(kills).map(outage).allMatch(ResolverIT::isShort);
+        }
+    }
+
+    private static boolean isShort(Duration outage) {
+        return outage.compareTo(OUTAGE_MAX) < 0;
     }
 }

@@ -7,9 +7,17 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@SharesCluster
 class RollingRestartIT {
     /** SIGTERM, which a JVM that ends in order makes of it. */
     private static final int TERMINATED = 143;
+
+    private static final int CLIENTS = 8;
+    private static final int WRITES_PER_SECOND = 200;
+    private static final int WRITES_BETWEEN = 200;
+
+    /** Far above what is measured, and below the silence after which a leader is replaced. */
+    private static final Duration GAP_MAX = Duration.ofSeconds(2);
 
     /** What a client's user waits for a write. */
     private static final Duration CLIENT = Duration.ofSeconds(10);
@@ -21,11 +29,12 @@ class RollingRestartIT {
     @Test
     @DisplayName("L14, G3 all nodes are restarted in turn under load: no client sees an error")
     void aRollingRestartIsNoErrorToAnybody(TestCluster cluster) {
-        try (WriteLoad load = WriteLoad.startMoving(cluster, "rolling", 4, 50, CLIENT)) {
+        try (WriteLoad load =
+                WriteLoad.startMoving(cluster, "rolling", CLIENTS, WRITES_PER_SECOND, CLIENT)) {
             for (Node node : cluster.nodes()) {
-                load.awaitMore(50, TestCluster.FAILOVER);
+                load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
                 assertThat(cluster.stop(node.replica())).isIn(0, TERMINATED);
-                load.awaitMore(50, TestCluster.FAILOVER);
+                load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
                 cluster.start(node.replica());
                 cluster.awaitBack(node.replica(), TestCluster.FORMING);
             }
@@ -34,6 +43,7 @@ class RollingRestartIT {
             Report.line(
                     "rolling restart, longest gap %d ms: %s", tally.longestGap().toMillis(), tally);
             assertThat(tally.errors()).isEmpty();
+            assertThat(tally.longestGap()).isLessThan(GAP_MAX);
             tally.verify(cluster.node(after.replica()).client());
             tally.verifyEpochsDoNotOverlap();
         }

@@ -40,8 +40,11 @@ final class ServiceDoor implements Door, AutoCloseable {
         this.process = process;
     }
 
-    static ServiceDoor open(TestCluster cluster) {
-        ServiceDoor door = new ServiceDoor(ServiceJvm.launch(cluster, MAIN, NAME));
+    /**
+     * @param jvm options of the service's JVM
+     */
+    static ServiceDoor open(TestCluster cluster, String... jvm) {
+        ServiceDoor door = new ServiceDoor(ServiceJvm.launch(cluster, MAIN, NAME, jvm));
         door.reader.setDaemon(true);
         door.reader.start();
         return door;

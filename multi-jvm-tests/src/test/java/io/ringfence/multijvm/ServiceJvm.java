@@ -72,9 +72,11 @@ final class ServiceJvm implements AutoCloseable {
 
     /**
      * @param main a class of the tests, told its port and the nodes
+     * @param jvm options of its JVM
      */
-    static NodeProcess launch(TestCluster cluster, String main, String name) {
-        return launch(cluster, main, name, List.of(Integer.toString(Ports.free())));
+    static NodeProcess launch(TestCluster cluster, String main, String name, String... jvm) {
+        List<String> first = List.of(Integer.toString(Ports.free()));
+        return launch(cluster, main, name, first, PROTOCOL, jvm);
     }
 
     /**
@@ -86,9 +88,15 @@ final class ServiceJvm implements AutoCloseable {
     }
 
     private static NodeProcess launch(
-            TestCluster cluster, String main, String name, List<String> first, Path protocol) {
+            TestCluster cluster,
+            String main,
+            String name,
+            List<String> first,
+            Path protocol,
+            String... jvm) {
         String classPath = classPath(Path.of("target", "test-classes"), protocol);
-        List<String> words = new ArrayList<>(List.of(home(cluster, name), "-cp", classPath, main));
+        List<String> words = new ArrayList<>(List.of(jvm));
+        words.addAll(List.of(home(cluster, name), "-cp", classPath, main));
         words.addAll(first);
         cluster.nodes().forEach(node -> words.add(node.address()));
         return NodeProcess.launch(words, cluster.directory(), name);

@@ -62,6 +62,16 @@ record Tally(String prefix, List<Attempt> attempts) {
         return Duration.ofNanos(first - last);
     }
 
+    /** From then until each write that had been sent had an outcome, whichever. */
+    Duration outcomesSince(long nanos) {
+        return Duration.ofNanos(
+                attempts.stream()
+                        .filter(a -> a.sentNanos() - nanos <= 0)
+                        .mapToLong(a -> Math.max(0, a.answeredNanos() - nanos))
+                        .max()
+                        .orElseThrow());
+    }
+
     /** The longest time in which nothing was acknowledged. */
     Duration longestGap() {
         return longestGap(acknowledged());

@@ -20,12 +20,16 @@ final class WriteLoad implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private static final Duration STOP = Duration.ofSeconds(20);
+
+    /** After all nodes have refused. */
     private static final Duration PAUSE = Duration.ofMillis(50);
+
     private static final int NOT_SERVING = 503;
 
     private final TestCluster cluster;
     private final String prefix;
     private final long intervalNanos;
+    private final long begunNanos = System.nanoTime();
     private final Duration moves;
     private final Map<Node, Long> restUntilNanos = new ConcurrentHashMap<>();
     private final Queue<Attempt> attempts = new ConcurrentLinkedQueue<>();
@@ -144,13 +148,14 @@ final class WriteLoad implements AutoCloseable {
 
     private void write(int client) {
         try {
-            long next = System.nanoTime();
+            long next = begunNanos + intervalNanos * client / clients.size();
             for (int number = 0; !stopped; number++) {
+                LockSupport.parkNanos(next - System.nanoTime());
                 Attempt attempt = attempt(client, number);
                 attempts.add(attempt);
                 if (attempt.answer().isDone()) acknowledged.incrementAndGet();
-                next = Math.max(System.nanoTime(), next + intervalNanos);
-                LockSupport.parkNanos(next - System.nanoTime());
+                // Clients that waited together keep their own turns, or the load came in bursts.
+                next += intervalNanos * Math.max(1, (System.nanoTime() - next) / intervalNanos);
             }
         } catch (RuntimeException | AssertionError e) {
             failure = e;
@@ -163,6 +168,7 @@ final class WriteLoad implements AutoCloseable {
         int turn = settled ? client : client + number;
         Attempt attempt = attempt(key, turn, sent);
         for (int moved = 1; goesOn(attempt); moved++) {
+            if (moved % cluster.nodes().size() == 0) LockSupport.parkNanos(PAUSE.toNanos());
             attempt = attempt(key, turn + moved, sent);
         }
         return attempt;
@@ -196,10 +202,7 @@ final class WriteLoad implements AutoCloseable {
         boolean elsewhere =
                 attempt.answer().isRejected(NOT_SERVING)
                         || attempt.answer().isRejected(Answer.UNREACHED);
-        if (!elsewhere || attempt.answeredNanos() - attempt.sentNanos() > moves.toNanos()) {
-            return false;
-        }
-        LockSupport.parkNanos(PAUSE.toNanos());
-        return !stopped;
+        long waited = attempt.answeredNanos() - attempt.sentNanos();
+        return elsewhere && waited <= moves.toNanos() && !stopped;
     }
 }

@@ -2,15 +2,27 @@ package io.ringfence.sample;
 
 import akka.actor.AbstractActorWithTimers;
 import akka.actor.AbstractExtensionId;
+import akka.actor.ActorRef;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Extension;
 import akka.actor.ExtensionIdProvider;
+import akka.actor.PoisonPill;
 import akka.actor.Props;
+import akka.cluster.Cluster;
+import akka.cluster.sharding.ClusterSharding;
+import akka.cluster.sharding.ClusterShardingSettings;
+import akka.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
+import akka.cluster.sharding.ShardRegion;
+import akka.dispatch.Futures;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import scala.collection.immutable.IndexedSeq;
+import scala.concurrent.Future;
 
 /**
- * An actor beside a replica, in each actor system of its node. It counts in memory alone, and
- * writes each count as a line: so it shows whether it lives on.
+ * A sharded entity beside a replica, one on each node. It counts in memory alone, and writes each
+ * count as a line: so it shows whether it lives on.
  */
 public final class Counting extends AbstractExtensionId<Counting.Started>
         implements ExtensionIdProvider {
@@ -25,29 +37,74 @@ public final class Counting extends AbstractExtensionId<Counting.Started>
     public static final class Started implements Extension {}
 
     private static final class Counter extends AbstractActorWithTimers {
-        private static final String NEXT = "next";
+        private static final Integer STEP = 1;
 
         private long count;
 
         @Override
-        public void preStart() {
-            getTimers().startTimerWithFixedDelay(NEXT, NEXT, PAUSE);
+        public Receive createReceive() {
+            return receiveBuilder()
+                    .match(String.class, id -> begin())
+                    .match(Integer.class, this::count)
+                    .build();
+        }
+
+        private void begin() {
+            getTimers().startTimerWithFixedDelay(STEP, STEP, PAUSE);
+        }
+
+        private void count(int step) {
+            count += step;
+            System.out.println(prefix(getContext().getSystem().name()) + count);
+        }
+    }
+
+    /** A message is the id of its entity, and of that one's shard. */
+    private static final class Ids implements ShardRegion.MessageExtractor {
+        @Override
+        public String entityId(Object message) {
+            return message instanceof String id ? id : null;
         }
 
         @Override
-        public Receive createReceive() {
-            return receiveBuilder().matchEquals(NEXT, next -> count()).build();
+        public Object entityMessage(Object message) {
+            return message;
         }
 
-        private void count() {
-            count++;
-            System.out.println(prefix(getContext().getSystem().name()) + count);
+        @Override
+        public String shardId(Object message) {
+            return entityId(message);
+        }
+    }
+
+    /** A shard lives on the node that asked for it first. */
+    private static final class WhereAsked extends AbstractShardAllocationStrategy {
+        @Override
+        public Future<ActorRef> allocateShard(
+                ActorRef requester, String shard, Map<ActorRef, IndexedSeq<String>> shards) {
+            return Futures.successful(requester);
+        }
+
+        @Override
+        public Future<Set<String>> rebalance(
+                Map<ActorRef, IndexedSeq<String>> shards, Set<String> moving) {
+            return Futures.successful(Set.of());
         }
     }
 
     @Override
     public Started createExtension(ExtendedActorSystem system) {
-        system.systemActorOf(Props.create(Counter.class, Counter::new), "counting");
+        ActorRef region =
+                ClusterSharding.get(system)
+                        .start(
+                                "counter",
+                                Props.create(Counter.class, Counter::new),
+                                ClusterShardingSettings.create(system),
+                                new Ids(),
+                                new WhereAsked(),
+                                PoisonPill.getInstance());
+        String id = "at-" + Cluster.get(system).selfAddress().getPort().orElseThrow();
+        region.tell(id, ActorRef.noSender());
         return new Started();
     }
 

@@ -73,7 +73,9 @@ public final class SampleService {
                 }
                 """
                         .formatted(arguments.get(0), seeds);
-        return ConfigFactory.parseString(settings).withFallback(ConfigFactory.load());
+        return ConfigFactory.load(
+                ConfigFactory.parseString(settings)
+                        .withFallback(ConfigFactory.defaultApplication()));
     }
 
     private void put(String line) {
