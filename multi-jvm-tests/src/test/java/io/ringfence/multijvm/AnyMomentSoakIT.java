@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * of that, on a machine that has other work. Two of three run and reach each other, so they serve.
  */
 @Tag("soak")
+@SharesCluster
 class AnyMomentSoakIT {
     private static final int KILLS = Integer.getInteger("kills", 10);
     private static final long SEED = Long.getLong("seed", System.nanoTime());

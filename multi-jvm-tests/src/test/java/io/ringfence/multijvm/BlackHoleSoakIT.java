@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code mvn verify -Psoak}: what it costs that the leader's packets are lost, measured often. */
 @Tag("soak")
+@SharesCluster
 class BlackHoleSoakIT {
     private static final int ROUNDS = Integer.getInteger("rounds", 20);
     private static final int CLIENTS_PER_NODE = 4;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code mvn verify -Psoak}: a machine on which everything else wants all processors, too. */
 @Tag("soak")
+@SharesCluster
 class BusyMachineSoakIT {
     private static final Duration BUSY = Duration.ofSeconds(Long.getLong("busy.seconds", 30));
     private static final Duration PROGRESS = Duration.ofSeconds(30);

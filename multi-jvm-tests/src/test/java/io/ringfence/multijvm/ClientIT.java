@@ -7,6 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@SharesCluster
 class ClientIT {
     private static final int WRITES = 2_000;
     private static final int BEFORE = 200;

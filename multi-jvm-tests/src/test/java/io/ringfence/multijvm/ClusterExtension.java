@@ -7,6 +7,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Gives stories a cluster, settled before each of them, and puts the end of its logs into the
@@ -35,6 +36,9 @@ final class ClusterExtension
 
     @Override
     public void beforeAll(ExtensionContext context) {
+        if (context.getExecutionMode() != ExecutionMode.SAME_THREAD) {
+            throw new IllegalStateException(context.getDisplayName() + " lacks @SharesCluster");
+        }
         context.getRoot().getStore(HERE).put("end", (AutoCloseable) ClusterExtension::end);
         if (!plan.equals(running)) end();
     }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A replica's data directory is copied, and the copy is used. */
+@SharesCluster
 class CopiedReplicaIT {
     private static final Duration END = Duration.ofSeconds(90);
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The database of the leader's home fails under load, each time in another way. */
+@SharesCluster
 class DatabaseFaultsIT {
     /** Clients whose history is recorded, beside those that write each key once. */
     private static final int JUDGED = 4;

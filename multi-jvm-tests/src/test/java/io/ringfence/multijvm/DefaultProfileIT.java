@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What the profile promises that every node has unless told otherwise. */
+@SharesCluster
 class DefaultProfileIT {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Snapshots every 200 entries, of which 50 stay in the log. */
+@SharesCluster
 class FoundAnewIT {
     private static final Duration COMMAND = Duration.ofSeconds(60);
     private static final int KEYS = 450;

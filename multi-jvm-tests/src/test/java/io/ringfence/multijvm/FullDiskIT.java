@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @EnabledIf(
         value = "io.ringfence.multijvm.SmallDisk#isAllowed",
         disabledReason = "this user may mount no file system; DatabaseFaultsIT plays a full disk")
+@SharesCluster
 class FullDiskIT {
     /** A new database takes about 60 MiB, and its log of writes grows by files of 16 MiB. */
     private static final int DISK_MEBIBYTES = 256;

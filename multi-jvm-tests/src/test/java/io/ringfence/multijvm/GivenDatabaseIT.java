@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The database that a node gets here is one that a killed node left running. */
+@SharesCluster
 class GivenDatabaseIT {
     private static final Duration COMMAND = Duration.ofSeconds(60);
 

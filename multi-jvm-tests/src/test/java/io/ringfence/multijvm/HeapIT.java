@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A state that is written anew, faster than its snapshot, in a heap that does not hold both. */
+@SharesCluster
 class HeapIT {
     private static final int NODES = Integer.getInteger("heap.nodes", 1);
     private static final int MEBIBYTES = Integer.getInteger("heap.mebibytes", 128);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What concurrent clients are told through all faults can be explained. */
+@SharesCluster
 class HistoryIT {
     private static final int CLIENTS = 8;
     private static final int STUBBORN = 2;

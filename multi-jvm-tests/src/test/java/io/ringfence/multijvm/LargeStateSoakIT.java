@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code mvn verify -Psoak}: a state of 200 MB in JVMs of 512 MB. */
 @Tag("soak")
+@SharesCluster
 class LargeStateSoakIT {
     private static final int VALUES = 2_000;
     private static final String LARGE = "x".repeat(100_000);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("promise")
+@SharesCluster
 class LeaderKillIT {
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(5);
 

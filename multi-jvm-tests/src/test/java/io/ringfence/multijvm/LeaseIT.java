@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("promise")
+@SharesCluster
 class LeaseIT {
     private static final Duration AT_MOST = TestCluster.FAILOVER;
     private static final int WRITTEN_BETWEEN = 10;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Leaders that answer reads by themselves for a second after a majority confirmed them. */
+@SharesCluster
 class LeaseReadsIT {
     private static final String LEASE = "lease";
     private static final int CLIENTS = 8;

@@ -39,7 +39,7 @@ final class LocalRepository {
     private LocalRepository() {}
 
     /** Makes it as the README says, unless a story before this one did. */
-    static void makeOnce() throws IOException {
+    static synchronized void makeOnce() throws IOException {
         if (made) return;
         assertThat(Path.of("../README.md")).content().contains(INSTALL);
         linkAllButOurs(ROOT);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * More clients that watch, and say nothing else, than a node has room for. They come at once, and
  * none of them hangs up.
  */
+@SharesCluster
 class ManyWatchesIT {
     private static final int CLIENTS = 4_200;
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What nodes measure, against what happened to them. */
+@SharesCluster
 class MetricsIT {
     private static final Duration OPERATOR = Duration.ofSeconds(60);
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What an operator does to the leader, under a light load. */
+@SharesCluster
 class OperatorIT {
     /** What a client's user waits for a write. */
     private static final Duration CLIENT = Duration.ofSeconds(10);

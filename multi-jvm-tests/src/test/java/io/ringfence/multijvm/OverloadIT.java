@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A node that takes few requests at a time, over a slow disk: so a machine that is slow itself can
  * offer it far more.
  */
+@SharesCluster
 class OverloadIT {
     private static final String SLOW =
             """

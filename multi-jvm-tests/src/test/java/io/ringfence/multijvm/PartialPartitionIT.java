@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Networks that are bad, and not so bad that a quorum had to do without its leader. */
+@SharesCluster
 class PartialPartitionIT {
     /** Longer than a node of the profile default may be silent. */
     private static final Duration HOLE = Duration.ofMillis(3_500);

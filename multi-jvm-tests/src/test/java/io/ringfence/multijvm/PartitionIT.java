@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Networks that fail between nodes, while clients reach all of them. */
+@SharesCluster
 class PartitionIT {
     private static final int CLIENTS = 4;
 

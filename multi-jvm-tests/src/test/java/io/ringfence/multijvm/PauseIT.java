@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@SharesCluster
 class PauseIT {
     private static final int ASKED_WHILE_PAUSED = 5;
 

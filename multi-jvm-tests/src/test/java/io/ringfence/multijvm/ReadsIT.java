@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Reads that a node's own replica answers. */
+@SharesCluster
 class ReadsIT {
     private static final int WRITES = 50;
     private static final Duration PAUSE = Duration.ofSeconds(2);

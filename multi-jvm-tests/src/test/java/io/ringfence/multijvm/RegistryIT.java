@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("promise")
+@SharesCluster
 class RegistryIT {
     private static final int VALUE_BYTES_MAX = 128 * 1024;
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@SharesCluster
 class RestartIT {
     @RegisterExtension
     static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The state is some 1,000 pieces, so that a transfer, and the writing of a snapshot, take long
  * enough to be hit. Each story has a state of its own, and takes it away again.
  */
+@SharesCluster
 class ResyncFaultsIT {
     private static final int VALUES = 40;
     private static final String LARGE = "x".repeat(100 * 1024);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Replicas keep 50 entries behind a snapshot, which they take every 200. */
+@SharesCluster
 class ResyncIT {
     private static final int SNAPSHOT_ENTRIES = 200;
 

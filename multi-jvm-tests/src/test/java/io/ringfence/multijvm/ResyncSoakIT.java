@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code mvn verify -Psoak}: a follower comes back, often, and behind much. */
 @Tag("soak")
+@SharesCluster
 class ResyncSoakIT {
     private static final Duration AWAY = Duration.ofSeconds(20);
     private static final Duration WRITING = Duration.ofMinutes(30);

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The database of r1 is one that others can connect to, and a second process is started as r1, with
  * a data directory of its own.
  */
+@SharesCluster
 class SecondProcessIT {
     private static final Duration END = Duration.ofSeconds(90);
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The same of clients of the actor API, at the keys that others ask for over HTTP. */
+@SharesCluster
 class ServiceHistoryIT {
     /** One of those whose door is the service. */
     private static final String SERVED = "c2";

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@SharesCluster
 class ServiceIT {
     private static final int BEFORE = 50;
     private static final int AFTER = 50;

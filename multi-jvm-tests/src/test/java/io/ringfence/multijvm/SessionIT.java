@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Replicas keep 50 entries behind a snapshot, which they take every 200. */
 @Tag("promise")
+@SharesCluster
 class SessionIT {
     private static final int CLIENTS = 16;
     private static final int KILLS_MAX = 30;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@SharesCluster
 class SingletonLeaseIT {
     private static final Duration AT_MOST = TestCluster.FAILOVER;
     private static final int WRITTEN_BETWEEN = 20;

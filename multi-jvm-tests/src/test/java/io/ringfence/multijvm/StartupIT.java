@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One node, a group of its own, beside which others are started that must not run. */
+@SharesCluster
 class StartupIT {
     private static final Duration END = Duration.ofSeconds(40);
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * while clients write. It asks for nothing but that all be right in the end.
  */
 @Tag("soak")
+@SharesCluster
 class StrictSoakIT {
     private static final Duration LENGTH =
             Duration.ofSeconds(Integer.getInteger("strict.seconds", 600));

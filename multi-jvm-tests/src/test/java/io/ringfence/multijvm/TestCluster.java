@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -157,7 +158,14 @@ final class TestCluster implements AutoCloseable {
 
     /** SIGKILL to all JVMs, as close together as can be. */
     void killAll() {
-        nodes.values().parallelStream().filter(Node::isRunning).forEach(Node::kill);
+        nodes.values().stream()
+                .filter(Node::isRunning)
+                .map(
+                        node ->
+                                CompletableFuture.runAsync(
+                                        node::kill, kill -> new Thread(kill).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 
     /** SIGKILL to the JVM and to its PostgreSQL, and an empty disk. */

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** On nodes of which no two have the same time. */
 @Tag("promise")
+@SharesCluster
 class TimestampIT {
     private static final Duration AT_MOST = TestCluster.FAILOVER;
     private static final int TAKEN_BETWEEN = 40;

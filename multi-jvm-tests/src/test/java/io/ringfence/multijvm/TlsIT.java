@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes that talk by TLS only, and whoever else comes to their ports. */
+@SharesCluster
 class TlsIT {
     private static final Duration JOIN = Duration.ofSeconds(40);
     private static final Duration LOOK = Duration.ofSeconds(10);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("soak")
+@SharesCluster
 class TlsSoakIT {
     private static final Duration LONG = Duration.ofMinutes(3);
     private static final Duration CLIENT = Duration.ofSeconds(10);

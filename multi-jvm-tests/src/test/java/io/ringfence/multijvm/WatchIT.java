@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("promise")
+@SharesCluster
 class WatchIT {
     private static final Duration TOLD = Duration.ofSeconds(30);
 
