@@ -36,7 +36,7 @@ class LeaderUpgradeIT {
     }
 
     @ParameterizedTest(name = "the leader''s node is number {0}")
-    @ValueSource(ints = {2, 3})
+    @ValueSource(ints = {1, 2, 3})
     @DisplayName("G10 a rolling upgrade under writes, its second node killed: nothing is lost")
     void leadersBeginToMove(int leadersTurn) throws IOException {
         ReleasedBuild released = released();
