@@ -28,12 +28,20 @@ final class LeaderKills {
 
     /** What each kill cost; afterwards every write has been accounted for. */
     static List<Kill> run(TestCluster cluster, String prefix, int kills) {
+        return run(cluster, prefix, kills, () -> {});
+    }
+
+    /**
+     * @param stopOthers ends what else writes: only then do the replicas become level
+     */
+    static List<Kill> run(TestCluster cluster, String prefix, int kills, Runnable stopOthers) {
         LeaderKills story = new LeaderKills(cluster);
         try (WriteLoad load = WriteLoad.start(cluster, prefix, CLIENTS, WRITES_PER_SECOND)) {
             for (int kill = 1; kill <= kills; kill++) {
                 Kill done = story.kill(load);
                 Report.line("kill %d of %d: %d ms", kill, kills, done.outage().toMillis());
             }
+            stopOthers.run();
             Tally tally = load.stop();
             ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
             Report.line("%s: %s", prefix, tally);

@@ -33,7 +33,7 @@ class ResolverIT {
     void nobodyWaitsForTheResolver(TestCluster cluster) {
         try (ServiceLoad service = new ServiceLoad(cluster, RESOLVER)) {
             service.begin();
-            List<Kill> kills = LeaderKills.run(cluster, "resolver", KILLS);
+            List<Kill> kills = LeaderKills.run(cluster, "resolver", KILLS, service::stop);
             Function<Kill, Duration> outage = kill -> service.outageSince(kill.signalNanos());
             Function<Kill, Duration> outcomes = kill -> service.outcomesSince(kill.signalNanos());
             KillReport report = new KillReport(kills);

@@ -74,9 +74,14 @@ final class ServiceLoad implements AutoCloseable {
                         .orElseThrow());
     }
 
+    /** No further write begins. */
+    void stop() {
+        pace.shutdownNow();
+    }
+
     @Override
     public void close() {
-        pace.shutdownNow();
+        stop();
         writers.shutdown();
         door.close();
     }
