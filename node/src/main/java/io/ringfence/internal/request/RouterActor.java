@@ -14,10 +14,10 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.ClientRequest;
+import io.ringfence.api.internal.DeathWatch;
 import io.ringfence.api.internal.PendingRequests;
 import io.ringfence.api.internal.RequestBatches;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.membership.DeathWatch;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.RouterMessage.AwaitOutcomes;
@@ -63,6 +63,8 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
 
     /** It ended, and what it answered before has had its time to come. */
     private record Silent(ActorRef<?> leader) implements RouterMessage {}
+
+    private record Forget(ActorRef<?> leader) implements RouterMessage {}
 
     /** If nobody listens there again, every leader heard of at that address meanwhile had ended. */
     private record StillEnded(String address) implements RouterMessage {}
@@ -163,6 +165,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
                 .onMessage(Unheard.class, m -> onUnheard())
                 .onMessage(BacklogRead.class, m -> this)
                 .onMessage(Silent.class, m -> onSilent(m.leader()))
+                .onMessage(Forget.class, this::onForget)
                 .onMessage(ProcessEnded.class, this::onProcessEnded)
                 .onMessage(ProcessReturned.class, this::onProcessReturned)
                 .onMessage(StillEnded.class, this::onStillEnded)
@@ -332,11 +335,17 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
 
     private Behavior<RouterMessage> onLeaderEnded(ActorRef<?> leader) {
         pendingRequests.ended(leader);
+        plan(PendingRequests.LAST_WORDS, new Forget(leader));
         boolean ours = hint.word().leader().filter(leader::equals).isPresent();
         if (ours) follow(hint.told(hint.epoch(), Word.none("the leader is gone")));
         // A leader that moves answers everything that it accepted before it ends.
         if (leaving.filter(leader::equals).isEmpty()) return onSilent(leader);
         plan(LAST_ANSWERS, new Silent(leader));
+        return this;
+    }
+
+    private Behavior<RouterMessage> onForget(Forget m) {
+        pendingRequests.forget(m.leader());
         return this;
     }
 

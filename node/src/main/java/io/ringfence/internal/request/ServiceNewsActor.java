@@ -8,7 +8,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import io.ringfence.api.internal.ClientWire;
-import io.ringfence.internal.membership.DeathWatch;
+import io.ringfence.api.internal.DeathWatch;
 import io.ringfence.internal.membership.ProcessProbes;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.ServingState;

@@ -135,6 +135,23 @@ class RouterActorTest {
     }
 
     @Test
+    @DisplayName("G1 a leader that was taken for ended, and goes on announcing itself, is followed")
+    void aLeaderThatLivesIsHeardAgain() {
+        router.tell(new RouterMessage.SubscribeServing(subscriber.getRef()));
+        subscriber.expectMessage(BEGUN);
+        says(3, serving(3));
+        subscriber.expectMessage(serving(3));
+        router.tell(new RouterMessage.LeaderEnded(leader.getRef()));
+        subscriber.expectMessage(new NotServing("the leader is gone"));
+        subscriber.awaitAssert(
+                Duration.ofSeconds(10),
+                () -> {
+                    says(3, serving(3));
+                    return assertThat(shared.published().serving()).isEqualTo(serving(3));
+                });
+    }
+
+    @Test
     @DisplayName("L14 What a leader that hands over answered counts, though its end is heard first")
     void lastAnswersCountAfterTheEnd() {
         router.tell(new RouterMessage.SubscribeServing(subscriber.getRef()));

@@ -3,7 +3,6 @@ package io.ringfence.api.internal;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
-import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -52,11 +51,16 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     /** Requests that arrived before this message are sent together. */
     private record Dispatch() implements Command {}
 
+    private record DoorEnded(ActorRef<?> door) implements Command {}
+
+    private record Forget(ActorRef<?> door) implements Command {}
+
     /** Time passed. */
     private record Wake() implements Command {}
 
     private final String group;
     private final HostingNodes nodes;
+    private final DeathWatch doors;
     private final int requestsMax;
     private final Duration tick;
     private final PendingRequests<ActorRef<ClientWire.ToNode>> pendingRequests;
@@ -90,6 +94,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         context.setLoggerName(ClientActor.class);
         this.group = group;
         this.nodes = new HostingNodes(context.getSystem(), group);
+        this.doors = DeathWatch.of(context, DoorEnded::new);
         this.requestsMax = settings.getInt("requests");
         this.tick = settings.getDuration("tick");
         String idle = "no node that hosts the group " + group + " is known yet";
@@ -107,7 +112,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                 .onMessage(Told.class, this::onTold)
                 .onMessage(Judged.class, this::onJudged)
                 .onMessage(Wake.class, m -> onWake())
-                .onSignal(Terminated.class, this::onTerminated)
+                .onMessage(DoorEnded.class, this::onDoorEnded)
+                .onMessage(Forget.class, this::onForget)
                 .onSignal(PostStop.class, m -> onEnd())
                 .build();
     }
@@ -221,7 +227,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         if (!nodes.isReachable(connected.door())) return;
         door = Optional.of(connected.door());
         takesBundles = connected.takesBundles();
-        getContext().watch(connected.door());
+        doors.watch(connected.door());
         getContext().getLog().info("using group {} at {}", group, connected.door());
     }
 
@@ -260,11 +266,19 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         }
     }
 
-    private Behavior<Command> onTerminated(Terminated m) {
-        pendingRequests.ended(m.getRef());
-        pendingRequests.gone(m.getRef(), "the node that had the request is gone");
-        if (door.filter(m.getRef()::equals).isPresent()) door = Optional.empty();
+    private Behavior<Command> onDoorEnded(DoorEnded m) {
+        pendingRequests.ended(m.door());
+        getContext()
+                .scheduleOnce(
+                        PendingRequests.LAST_WORDS, getContext().getSelf(), new Forget(m.door()));
+        pendingRequests.gone(m.door(), "the node that had the request is gone");
+        if (door.filter(m.door()::equals).isPresent()) door = Optional.empty();
         return dispatch();
+    }
+
+    private Behavior<Command> onForget(Forget m) {
+        pendingRequests.forget(m.door());
+        return this;
     }
 
     private Behavior<Command> onEnd() {

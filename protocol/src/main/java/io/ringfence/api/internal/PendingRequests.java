@@ -4,10 +4,10 @@ import io.ringfence.api.Outcome;
 import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,8 @@ public final class PendingRequests<T> {
     private static final int DOUBLINGS_MAX = 5;
 
     /** More than end while news of one of them is on the way. */
-    private static final int ENDED_MAX = 64;
+    /** After a receiver's end, what it had sent before arrives within this time. */
+    public static final Duration LAST_WORDS = Duration.ofSeconds(2);
 
     /**
      * One request.
@@ -92,8 +93,8 @@ public final class PendingRequests<T> {
     /** Wait for a while before they wait for somebody to be handed to. */
     private final TreeMap<Long, PendingRequest<T>> paused = new TreeMap<>();
 
-    /** Who ended, the latest last. */
-    private final Deque<Object> ended = new ArrayDeque<>();
+    /** Who ended a moment ago. */
+    private final Set<Object> ended = new HashSet<>();
 
     private final TreeSet<Deadline> deadlines =
             new TreeSet<>(
@@ -189,9 +190,12 @@ public final class PendingRequests<T> {
 
     /** That receiver takes nothing more. Answers that it gave before may still be on the way. */
     public void ended(Object target) {
-        if (hasEnded(target)) return;
-        ended.addLast(target);
-        if (ended.size() > ENDED_MAX) ended.removeFirst();
+        ended.add(target);
+    }
+
+    /** {@link #LAST_WORDS} after its end. If it is still heard then, the news of that was wrong. */
+    public void forget(Object target) {
+        ended.remove(target);
     }
 
     /** Its end may be heard of before its last words, which then count for nothing. */

@@ -1,4 +1,4 @@
-package io.ringfence.internal.membership;
+package io.ringfence.api.internal;
 
 import akka.actor.ActorIdentity;
 import akka.actor.Address;
@@ -16,13 +16,16 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
  * Tells an actor when others have ended. Akka's own death watch goes by addresses: it also reports
  * living actors, when their node was started again at its address and is not {@code Up} yet, or
- * when the cluster removes the process that was there before. So while a member has that address,
- * the actor is asked.
+ * when the cluster removes the process that was there before. So the actor is asked. Its silence
+ * counts as its end only while no member has that address. Even then it may live, on a node whose
+ * joining is not known here yet.
  */
 public final class DeathWatch {
     private final ActorRef<Object> watcher;
@@ -64,6 +67,7 @@ public final class DeathWatch {
 
         private final TimerScheduler<Object> timers;
         private final Told told;
+        private final Set<ActorRef<?>> unanswered = new HashSet<>();
 
         static Behavior<Object> create(Told told) {
             return Behaviors.setup(
@@ -94,24 +98,23 @@ public final class DeathWatch {
         private Behavior<Object> onEnd(End m) {
             getContext().unwatch(m.watched());
             timers.cancel(m.watched());
+            unanswered.remove(m.watched());
             return this;
         }
 
         private Behavior<Object> onTerminated(Terminated m) {
             ActorRef<?> watched = m.getRef();
-            if (!isAtMember(watched.path().address())) {
-                told.ended(watched);
-                return this;
-            }
+            Address address = watched.path().address();
+            if (address.hasLocalScope()) return ended(watched);
+            if (unanswered.contains(watched) && !isAtMember(address)) return ended(watched);
+            unanswered.add(watched);
             akka.actor.ActorRef self = Adapter.toClassic(getContext().getSelf());
             Adapter.toClassic(watched).tell(new Identify(watched), self);
             timers.startSingleTimer(watched, new Begin(watched), AGAIN);
             return this;
         }
 
-        /** Not when it is on this node: then Akka knows. */
         private boolean isAtMember(Address address) {
-            if (address.hasLocalScope()) return false;
             Cluster cluster = Cluster.get(getContext().getSystem());
             for (Member member : cluster.state().getMembers()) {
                 boolean there = member.address().equals(address);
@@ -122,9 +125,17 @@ public final class DeathWatch {
 
         private Behavior<Object> onIdentity(ActorIdentity m) {
             ActorRef<?> watched = (ActorRef<?>) m.correlationId();
+            if (m.getActorRef().isPresent()) {
+                unanswered.remove(watched);
+                return this;
+            }
             // Watched again, or no more: then that tells.
-            if (m.getActorRef().isPresent() || !timers.isTimerActive(watched)) return this;
+            return timers.isTimerActive(watched) ? ended(watched) : this;
+        }
+
+        private Behavior<Object> ended(ActorRef<?> watched) {
             timers.cancel(watched);
+            unanswered.remove(watched);
             told.ended(watched);
             return this;
         }
