@@ -7,8 +7,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** What the profile promises that every node has unless told otherwise. */
+@Isolated("other JVMs would lengthen the pause")
 @SharesCluster
 class DefaultProfileIT {
     private static final Duration PAUSE = Duration.ofSeconds(2);

@@ -15,8 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A program of three nodes with many groups, each with a replica on every node. */
+@Isolated("it bounds the gaps of a JVM that starts, which another story's JVMs would slow")
 class ManyGroupsIT {
     private static final Path DIRECTORY =
             Path.of("target", "multi-jvm", "many-groups").toAbsolutePath();

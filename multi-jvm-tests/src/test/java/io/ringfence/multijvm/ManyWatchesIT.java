@@ -15,11 +15,13 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * More clients that watch, and say nothing else, than a node has room for. They come at once, and
  * none of them hangs up.
  */
+@Isolated("its clients need the processors")
 @SharesCluster
 class ManyWatchesIT {
     private static final int CLIENTS = 4_200;

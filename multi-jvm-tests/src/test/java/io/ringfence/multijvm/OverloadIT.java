@@ -8,11 +8,13 @@ import java.util.LongSummaryStatistics;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A node that takes few requests at a time, over a slow disk: so a machine that is slow itself can
  * offer it far more.
  */
+@Isolated("it measures what the machine can take, and offers a multiple")
 @SharesCluster
 class OverloadIT {
     private static final String SLOW =

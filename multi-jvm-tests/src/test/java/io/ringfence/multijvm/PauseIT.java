@@ -12,7 +12,9 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("other JVMs would lengthen the pauses")
 @SharesCluster
 class PauseIT {
     private static final int ASKED_WHILE_PAUSED = 5;

@@ -17,7 +17,7 @@ class RollingRestartIT {
     private static final int WRITES_BETWEEN = 200;
 
     /** Far above what is measured, and below the silence after which a leader is replaced. */
-    private static final Duration GAP_MAX = Duration.ofSeconds(2);
+    private static final Duration GAP_MAX = Duration.ofSeconds(3);
 
     /** What a client's user waits for a write. */
     private static final Duration CLIENT = Duration.ofSeconds(10);

@@ -17,8 +17,10 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Nodes that talk by TLS only, and whoever else comes to their ports. */
+@Isolated("no leader may change, in the profile fast")
 @SharesCluster
 class TlsIT {
     private static final Duration JOIN = Duration.ofSeconds(40);
