@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * Writes an archive of the classes that a node loads, which a JVM maps into its memory with {@code
  * -XX:SharedArchiveFile}: with it a node starts faster. It records one of two nodes, with this
- * JVM's options, while the leader moves between them. So a node's first takeover is faster too.
+ * JVM's options, while the leader moves between them. So it has the classes of a takeover too.
  *
  * <p>{@code java -cp ringfence.jar io.ringfence.app.demo.ClassArchive FILE}
  */

@@ -31,7 +31,6 @@ public final class PendingRequests<T> {
 
     private static final int DOUBLINGS_MAX = 5;
 
-    /** More than end while news of one of them is on the way. */
     /** After a receiver's end, what it had sent before arrives within this time. */
     public static final Duration LAST_WORDS = Duration.ofSeconds(2);
 
