@@ -28,11 +28,11 @@ class HeldFoundingTest {
             assertThat(there.done("1")).isEqualTo(1);
             IsolationMonitor monitor = monitor(here, there);
             here.join(here);
-            here.await(() -> assertThat(monitor.isToBeLeft(System.nanoTime())).isTrue());
+            here.await(() -> assertThat(monitor.reasonToLeave(System.nanoTime())).isPresent());
             assertThat(here.status().groupId()).isEmpty();
 
             there.crash();
-            here.await(() -> assertThat(monitor.isToBeLeft(System.nanoTime())).isFalse());
+            here.await(() -> assertThat(monitor.reasonToLeave(System.nanoTime())).isEmpty());
             assertThat(here.done("1")).isEqualTo(1);
         }
     }
@@ -52,12 +52,12 @@ class HeldFoundingTest {
             here.join(here);
             here.await(
                     () -> {
-                        assertThat(monitor.isToBeLeft(System.nanoTime())).isFalse();
+                        assertThat(monitor.reasonToLeave(System.nanoTime())).isEmpty();
                         assertThat(reachability.isFounding()).isTrue();
                         assertThat(reachability.isFoundingHeld()).isTrue();
                     });
             long muchLater = System.nanoTime() + Duration.ofHours(1).toNanos();
-            assertThat(monitor.isToBeLeft(muchLater)).isFalse();
+            assertThat(monitor.reasonToLeave(muchLater)).isEmpty();
             assertThat(here.status().groupId()).isEmpty();
         }
     }

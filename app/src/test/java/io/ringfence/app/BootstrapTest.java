@@ -224,8 +224,8 @@ class BootstrapTest {
                 new IsolationMonitor(
                         node.settings().place(), node.system(), node.bootstrap()::nodes);
         long now = System.nanoTime();
-        assertThat(isolationMonitor.isToBeLeft(now)).isFalse();
-        return isolationMonitor.isToBeLeft(now + Duration.ofSeconds(15).toNanos());
+        assertThat(isolationMonitor.reasonToLeave(now)).isEmpty();
+        return isolationMonitor.reasonToLeave(now + Duration.ofSeconds(15).toNanos()).isPresent();
     }
 
     @Test

@@ -63,11 +63,6 @@ final class LeaderKills {
                 old.replica() + " is back and follows",
                 TestCluster.FORMING,
                 () -> cluster.node(old.replica()).view().filter(this::follows).isPresent());
-        // The next kill could end the only node that knows of it: see docs/adr/0008.
-        cluster.await(
-                "all nodes know that " + old.replica() + " has joined",
-                TestCluster.FORMING,
-                () -> cluster.nodes().stream().allMatch(LeaderKills::reachesAll));
         Kill kill = cost(load.tally(), old, leader, killedNanos);
         kills.add(kill);
         return kill;
@@ -95,11 +90,6 @@ final class LeaderKills {
         }
         phases.put("the rest", outage.toMillis() - before);
         return phases;
-    }
-
-    private static boolean reachesAll(Node node) {
-        Answer<List<ReplicaView>> replicas = node.client().cluster();
-        return replicas.isDone() && replicas.done().stream().allMatch(ReplicaView::reachable);
     }
 
     /** Under load nobody is ever quite level; but it has applied more than when it was killed. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,6 +21,8 @@ class ResolverIT {
     private static final String RESOLVER =
             "-Dakka.cluster.downing-provider-class=akka.cluster.sbr.SplitBrainResolverProvider";
 
+    private static final Pattern UP = Pattern.compile("moving node \\[(\\S+)] to \\[Up]");
+
     @RegisterExtension
     static final ClusterExtension CLUSTER =
             new ClusterExtension(
@@ -33,6 +36,9 @@ class ResolverIT {
     void nobodyWaitsForTheResolver(TestCluster cluster) {
         try (ServiceLoad service = new ServiceLoad(cluster, RESOLVER)) {
             service.begin();
+            // A service does not join again by itself when the only node that knows it is killed.
+            cluster.await(
+                    "the service is a full member", TestCluster.FORMING, () -> allUp(cluster));
             List<Kill> kills = LeaderKills.run(cluster, "resolver", KILLS, service::stop);
             Function<Kill, Duration> outage = kill -> service.outageSince(kill.signalNanos());
             Function<Kill, Duration> outcomes = kill -> service.outcomesSince(kill.signalNanos());
@@ -44,6 +50,17 @@ class ResolverIT {
             assertThat(kills).map(Kill::outage).allMatch(ResolverIT::isShort);
             assertThat(kills).map(outage).allMatch(ResolverIT::isShort);
         }
+    }
+
+    private static boolean allUp(TestCluster cluster) {
+        long up =
+                cluster.nodes().stream()
+                        .flatMap(node -> node.process().output().stream())
+                        .flatMap(line -> UP.matcher(line).results())
+                        .map(found -> found.group(1))
+                        .distinct()
+                        .count();
+        return up > cluster.nodes().size();
     }
 
     private static boolean isShort(Duration outage) {

@@ -108,14 +108,18 @@ public final class NodeGroups {
         GroupContext shared = site(roster(group), group.machine());
         hosted.started(group.name());
         LocalGroupHandle<C, R> handle = start(group, shared);
-        reachability.addGroup(() -> shared.members().voters(), () -> isFounding(shared));
+        reachability.addGroup(
+                () -> shared.members().voters(), () -> isFounding(shared), () -> isServed(shared));
         started.put(group.name(), new Started<>(group, handle));
         return handle;
     }
 
     private static boolean isFounding(GroupContext shared) {
-        boolean serves = shared.published().serving() instanceof ServingState.Serving;
-        return !serves && shared.members().named().isEmpty();
+        return !isServed(shared) && shared.members().named().isEmpty();
+    }
+
+    private static boolean isServed(GroupContext shared) {
+        return shared.published().serving() instanceof ServingState.Serving;
     }
 
     private Roster roster(Group<?, ?, ?> group) {

@@ -29,6 +29,7 @@ public final class ReachabilityState {
     private final Timers timers = Timers.system();
     private final List<Supplier<SortedSet<ReplicaId>>> groups = new CopyOnWriteArrayList<>();
     private final List<BooleanSupplier> foundings = new CopyOnWriteArrayList<>();
+    private final List<BooleanSupplier> servings = new CopyOnWriteArrayList<>();
     private final Set<String> gone = ConcurrentHashMap.newKeySet();
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
     private final Set<String> suspected = ConcurrentHashMap.newKeySet();
@@ -68,10 +69,20 @@ public final class ReachabilityState {
     /**
      * @param voters tells those of today
      * @param founding tells whether the group is still to be founded, as far as this node knows
+     * @param served tells whether this node hears a leader that serves
      */
-    public void addGroup(Supplier<SortedSet<ReplicaId>> voters, BooleanSupplier founding) {
+    public void addGroup(
+            Supplier<SortedSet<ReplicaId>> voters,
+            BooleanSupplier founding,
+            BooleanSupplier served) {
         groups.add(voters);
         foundings.add(founding);
+        servings.add(served);
+    }
+
+    /** Whether a leader serves any group that was started on this node. */
+    public boolean isServed() {
+        return servings.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
     /** Whether a group that was started on this node is still to be founded. */

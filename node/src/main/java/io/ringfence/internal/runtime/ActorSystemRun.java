@@ -116,7 +116,7 @@ final class ActorSystemRun {
         try {
             boolean moved = !databases.running().equals(database);
             if (moved) rejoin("the database has another address now");
-            else if (isolation.isToBeLeft(System.nanoTime())) leaveIsland();
+            else isolation.reasonToLeave(System.nanoTime()).ifPresent(this::leaveIsland);
         } catch (StartupException e) {
             LOG.warn("{}", e.getMessage());
         } catch (InterruptedException e) {
@@ -125,8 +125,8 @@ final class ActorSystemRun {
     }
 
     /** No other node could agree that this one leaves, so it downs itself. */
-    private void leaveIsland() {
-        LOG.info("leaving this cluster: there is a larger cluster");
+    private void leaveIsland(String reason) {
+        LOG.info("leaving this cluster: {}", reason);
         Cluster cluster = Cluster.get(system);
         cluster.manager().tell(new Down(cluster.selfMember().address()));
     }

@@ -1,5 +1,6 @@
 package io.ringfence.internal.runtime;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
@@ -44,6 +45,12 @@ public final class IsolationMonitor {
 
     private static final Duration AWAITING = Duration.ofSeconds(3);
 
+    /**
+     * A leader that is no member here may be an {@link UnknownMember}, which joins again by itself.
+     * So a node that it serves stays, but no longer than this.
+     */
+    private static final Duration SERVED = Duration.ofSeconds(30);
+
     /** Whoever listens for so long and says nothing is no node, or one that is paused. */
     private static final Duration SILENCE = Duration.ofSeconds(60);
 
@@ -60,7 +67,9 @@ public final class IsolationMonitor {
     private final Duration patience =
             PATIENCE.plusMillis(ThreadLocalRandom.current().nextLong(SPREAD.toMillis()));
 
+    private final UnknownMember unknown = new UnknownMember();
     private long reachableSinceNanos = -1;
+    private long unservedSinceNanos;
 
     /**
      * @param nodes where the actors of all nodes listen, as far as that is known now; may wait
@@ -75,16 +84,22 @@ public final class IsolationMonitor {
     }
 
     /**
-     * Whether the others could be reached for long enough, and did not come. Asked repeatedly. A
-     * guest leaves no cluster by itself: who is a member is for the application to say.
+     * Why this node is to leave its cluster now, if it is. Asked repeatedly. A guest leaves no
+     * cluster by itself: who is a member is for the application to say.
      */
-    public boolean isToBeLeft(long nowNanos) {
-        boolean left = isAbandoned(nowNanos);
-        return left && !GuestConfig.isGuest(system.settings().config());
+    public Optional<String> reasonToLeave(long nowNanos) {
+        Cluster cluster = Cluster.get(Adapter.toClassic(system));
+        boolean abandoned = isAbandoned(cluster, nowNanos);
+        if (GuestConfig.isGuest(system.settings().config())) return Optional.empty();
+        if (abandoned) return Optional.of("there is a larger cluster");
+        Set<Address> seenBy = cluster.state().getSeenBy();
+        return unknown.staysUnknown(cluster.selfMember(), reached(cluster), seenBy, nowNanos)
+                ? Optional.of("its members have not heard that this node joined")
+                : Optional.empty();
     }
 
-    private boolean isAbandoned(long nowNanos) {
-        Cluster cluster = Cluster.get(Adapter.toClassic(system));
+    /** Whether the others could be reached for long enough, and did not come. */
+    private boolean isAbandoned(Cluster cluster, long nowNanos) {
         if (!HERE.contains(cluster.selfMember().status())) {
             reachableSinceNanos = -1;
             return false;
@@ -100,12 +115,14 @@ public final class IsolationMonitor {
             reachability.holdFounding(false);
             return false;
         }
+        if (reachableSinceNanos < 0 || reachability.isServed()) unservedSinceNanos = nowNanos;
         if (reachableSinceNanos < 0) reachableSinceNanos = nowNanos;
         long waitedNanos = nowNanos - reachableSinceNanos;
         Map<String, Optional<ReplicaStatus>> others = ask(there);
         if (founding) return isFoundedBy(others, waitedNanos);
         reachability.holdFounding(true);
-        return waitedNanos >= patience(others).toNanos();
+        return nowNanos - unservedSinceNanos >= patience(others).toNanos()
+                || waitedNanos >= SERVED.toNanos();
     }
 
     private Map<String, Optional<ReplicaStatus>> ask(List<HostPort> there) {

@@ -1,0 +1,94 @@
+package io.ringfence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.Address;
+import akka.cluster.typed.Cluster;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.runtime.IsolationMonitor;
+import io.ringfence.internal.runtime.NodePlace;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/**
+ * r2 lets r1 join, and is killed before its gossip has told r3. Akka at r3 ignores the gossip of a
+ * node that it does not know, so r1 never becomes a member there.
+ */
+class UnknownMemberTest {
+    private static final String[] VOTERS = {"r1", "r2", "r3"};
+    private static final Config NO_GOSSIP =
+            ConfigFactory.parseString(
+                    """
+                    akka.cluster {
+                      downing-provider-class = akka.cluster.sbr.SplitBrainResolverProvider
+                      split-brain-resolver.stable-after = 1 h
+                      gossip-interval = 1 h
+                    }
+                    """);
+
+    @Test
+    @DisplayName("G1 a node that no member knows joins again, and those that it leads stay")
+    void theUnknownNodeLeaves() {
+        try (TestNode r1 = start("r1");
+                TestNode r2 = start("r2");
+                TestNode r3 = start("r3")) {
+            List<HostPort> seeds = Stream.of(r1, r2, r3).map(UnknownMemberTest::address).toList();
+            r2.join(r2).awaitMembersUp(1);
+            r3.join(r2);
+            r2.awaitMembersUp(2);
+            r1.join(r2);
+            assertThat(r2.done("1")).isEqualTo(1);
+            r2.lead().awaitLevel();
+            IsolationMonitor joined = monitor(r1, seeds);
+            IsolationMonitor survivor = monitor(r3, seeds);
+            assertThat(joined.reasonToLeave(seconds(0))).isEmpty();
+            assertThat(joined.reasonToLeave(seconds(60))).isEmpty();
+
+            r2.crash();
+            r1.awaitUnreachable(1);
+            r3.awaitUnreachable(1);
+            assertThat(r3.done("1")).isEqualTo(2);
+            for (int second = 100; second < 120; second++) {
+                assertThat(survivor.reasonToLeave(seconds(second)))
+                        .as("r3 at %d s", second)
+                        .isEmpty();
+            }
+            assertThat(joined.reasonToLeave(seconds(100))).isEmpty();
+            assertThat(joined.reasonToLeave(seconds(109))).isEmpty();
+            assertThat(joined.reasonToLeave(seconds(110))).isPresent();
+            // r3 does not wait for ever.
+            assertThat(survivor.reasonToLeave(seconds(130))).isPresent();
+
+            r1.down(r1);
+            assertThat(r1.system().getWhenTerminated()).succeedsWithin(TestNode.PATIENCE);
+            assertThat(Ringfence.afterwards(r1.system())).isEqualTo(Ringfence.Afterwards.REJOIN);
+        }
+    }
+
+    private static long seconds(int count) {
+        return Duration.ofSeconds(count).toNanos();
+    }
+
+    private static TestNode start(String replica) {
+        return TestNode.start(replica, Disk.empty(), new Counter(false), NO_GOSSIP, VOTERS);
+    }
+
+    private static IsolationMonitor monitor(TestNode node, List<HostPort> seeds) {
+        ReplicaId replica = ReplicaId.of(node.status().replica());
+        Roster roster = Roster.of(node.status().group(), VOTERS);
+        NodePlace place = new NodePlace(roster, replica, address(node).toString(), seeds);
+        return new IsolationMonitor(place, node.system(), () -> seeds);
+    }
+
+    private static HostPort address(TestNode node) {
+        Address address = Cluster.get(node.system()).selfMember().address();
+        return new HostPort(address.getHost().orElseThrow(), address.getPort().orElseThrow());
+    }
+}
