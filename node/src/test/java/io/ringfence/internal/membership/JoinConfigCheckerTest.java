@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.cluster.ConfigValidation;
 import akka.cluster.Invalid;
+import akka.cluster.JoinConfigCompatCheckCluster;
 import akka.cluster.Valid$;
+import akka.cluster.typed.internal.receptionist.ClusterReceptionistConfigCompatChecker;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.RingfenceConfig;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.CollectionConverters;
@@ -56,6 +61,25 @@ class JoinConfigCheckerTest {
         Config other = with("ringfence { replica = \"\", profile = fast }");
         assertThat(check.check(other, OURS)).isSameAs(Valid$.MODULE$);
         assertThat(check.check(OURS, other)).isSameAs(Valid$.MODULE$);
+    }
+
+    @Test
+    void noSettingThatIsComparedIsHiddenFromTheCheck() {
+        String settings = "ringfence { replica = r1, actor-system = alone }";
+        Config alone = RingfenceConfig.load(ConfigFactory.parseString(settings));
+        List<String> hidden =
+                alone.getStringList(
+                        "akka.cluster.configuration-compatibility-check"
+                                + ".sensitive-config-paths.ringfence");
+        List<String> compared =
+                Stream.of(
+                                check,
+                                new JoinConfigCompatCheckCluster(),
+                                new ClusterReceptionistConfigCompatChecker())
+                        .flatMap(one -> CollectionConverters.asJava(one.requiredKeys()).stream())
+                        .toList();
+        assertThat(hidden).isNotEmpty();
+        assertThat(compared).noneMatch(key -> hidden.stream().anyMatch(key::startsWith));
     }
 
     @Test
