@@ -12,9 +12,14 @@ class RollingRestartIT {
     /** SIGTERM, which a JVM that ends in order makes of it. */
     private static final int TERMINATED = 143;
 
-    private static final int CLIENTS = 8;
+    /** So many that a node that starts, and is slow to refuse, does not hold up all of them. */
+    private static final int CLIENTS = 40;
+
     private static final int WRITES_PER_SECOND = 200;
     private static final int WRITES_BETWEEN = 200;
+
+    /** The nodes that a rolling restart finds have run for a while. */
+    private static final int WRITES_BEFORE = 1_600;
 
     /** Far above what is measured, and below the silence after which a leader is replaced. */
     private static final Duration GAP_MAX = Duration.ofSeconds(3);
@@ -31,6 +36,8 @@ class RollingRestartIT {
     void aRollingRestartIsNoErrorToAnybody(TestCluster cluster) {
         try (WriteLoad load =
                 WriteLoad.startMoving(cluster, "rolling", CLIENTS, WRITES_PER_SECOND, CLIENT)) {
+            load.awaitMore(WRITES_BEFORE, TestCluster.FORMING);
+            long begunNanos = System.nanoTime();
             for (Node node : cluster.nodes()) {
                 load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
                 assertThat(cluster.stop(node.replica())).isIn(0, TERMINATED);
@@ -40,10 +47,10 @@ class RollingRestartIT {
             }
             Tally tally = load.stop();
             ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
-            Report.line(
-                    "rolling restart, longest gap %d ms: %s", tally.longestGap().toMillis(), tally);
+            Duration gap = tally.longestGapSince(begunNanos);
+            Report.line("rolling restart, longest gap %d ms: %s", gap.toMillis(), tally);
             assertThat(tally.errors()).isEmpty();
-            assertThat(tally.longestGap()).isLessThan(GAP_MAX);
+            assertThat(gap).isLessThan(GAP_MAX);
             tally.verify(cluster.node(after.replica()).client());
             tally.verifyEpochsDoNotOverlap();
         }

@@ -3,7 +3,6 @@ package io.ringfence.internal;
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.DispatcherSelector;
@@ -59,21 +58,15 @@ import io.ringfence.internal.request.StatusActor;
 import io.ringfence.internal.request.WatchersActor;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.ReplicaId;
-import java.time.Duration;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** The parent of one group's actors on one node. */
 public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     /** Services know this name: {@link ClientWire#pathOf}. */
-    /** A group that nobody leads holds up no node that ends for longer. */
-    private static final Duration LAST_OUTCOMES = Duration.ofSeconds(2);
-
     private static final String DOOR = "door";
 
     private static final String WATCHERS = "watchers";
@@ -152,72 +145,14 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                         refs::take, router, () -> shared.published().fence().isPresent()),
                 DOOR,
                 here);
-        endWatchesOnceLeaving(context.getSystem(), shared, watchers);
-        moveLeaderOnceLeaving(context.getSystem(), shared, leadership);
-        awaitOutcomesOnceLeaving(context.getSystem(), shared, router);
+        GroupShutdown shutdown = new GroupShutdown(context.getSystem(), shared, router);
+        shutdown.endWatches(watchers);
+        shutdown.moveLeader(leadership);
+        shutdown.awaitOutcomes();
         context.spawn(
                 DuplicateReplicaActor.create(shared, sole, context.getSelf()), "duplicate", here);
         context.watch(replica);
         subscribe(context);
-    }
-
-    /** Watches go to another node at once, and not only when this one has ended. */
-    private static void endWatchesOnceLeaving(
-            ActorSystem<?> system, GroupContext shared, ActorRef<WatchersMessage> watchers) {
-        CoordinatedShutdown.get(system)
-                .addTask(
-                        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-                        "ringfence-watches-of-" + shared.group(),
-                        () -> {
-                            watchers.tell(new WatchersMessage.Leave());
-                            return CompletableFuture.completedFuture(Done.getInstance());
-                        });
-    }
-
-    /** First it moves, so that nobody misses it; one that could not ends with the node. */
-    private static void moveLeaderOnceLeaving(
-            ActorSystem<?> system,
-            GroupContext shared,
-            ActorRef<LeadershipTransferMessage> leadership) {
-        Map<String, Boolean> phases =
-                Map.of(
-                        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-                        false,
-                        CoordinatedShutdown.PhaseClusterExiting(),
-                        true);
-        phases.forEach(
-                (phase, last) ->
-                        CoordinatedShutdown.get(system)
-                                .addTask(
-                                        phase,
-                                        "ringfence-leader-of-" + shared.group(),
-                                        () -> {
-                                            CompletableFuture<Done> done =
-                                                    new CompletableFuture<>();
-                                            leadership.tell(
-                                                    new LeadershipTransferMessage.Leave(
-                                                            last, done));
-                                            return done;
-                                        }));
-    }
-
-    /**
-     * The next leader may have the requests of this node's clients by now, and answers them here.
-     */
-    private static void awaitOutcomesOnceLeaving(
-            ActorSystem<?> system, GroupContext shared, ActorRef<RouterMessage> router) {
-        CoordinatedShutdown.get(system)
-                .addTask(
-                        CoordinatedShutdown.PhaseServiceRequestsDone(),
-                        "ringfence-requests-of-" + shared.group(),
-                        () -> {
-                            CompletableFuture<Done> done = new CompletableFuture<>();
-                            router.tell(new RouterMessage.AwaitOutcomes(done));
-                            return done.completeOnTimeout(
-                                    Done.getInstance(),
-                                    LAST_OUTCOMES.toMillis(),
-                                    TimeUnit.MILLISECONDS);
-                        });
     }
 
     private static void subscribe(ActorContext<GroupActorMessage> context) {

@@ -69,6 +69,9 @@ public interface RouterMessage {
     /** Is done once each request that was taken has its outcome. */
     record AwaitOutcomes(CompletableFuture<Done> done) implements RouterMessage {}
 
+    /** Is done once a leader serves. */
+    record AwaitServing(CompletableFuture<Done> done) implements RouterMessage {}
+
     /** This node serves nothing more. */
     record Poison(String cause) implements RouterMessage {}
 

@@ -21,6 +21,7 @@ import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.RouterMessage.AwaitOutcomes;
+import io.ringfence.internal.message.RouterMessage.AwaitServing;
 import io.ringfence.internal.message.RouterMessage.LeaderEnded;
 import io.ringfence.internal.message.RouterMessage.LeaderLearnt;
 import io.ringfence.internal.message.RouterMessage.Poison;
@@ -161,6 +162,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
                 .onMessage(LeaderLearnt.class, this::onLeaderLearnt)
                 .onMessage(SubscribeServing.class, this::onSubscribe)
                 .onMessage(AwaitOutcomes.class, this::onAwaitOutcomes)
+                .onMessage(AwaitServing.class, this::onAwaitServing)
                 .onMessage(Poison.class, this::onPoison)
                 .onMessage(Unheard.class, m -> onUnheard())
                 .onMessage(BacklogRead.class, m -> this)
@@ -319,7 +321,15 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
 
     private Behavior<RouterMessage> onAwaitOutcomes(AwaitOutcomes m) {
         if (pendingRequests.size() == 0) m.done().complete(Done.getInstance());
-        else plan(LOOK, m);
+        if (!m.done().isDone()) plan(LOOK, m);
+        return this;
+    }
+
+    private Behavior<RouterMessage> onAwaitServing(AwaitServing m) {
+        if (hint.word().serving() instanceof ServingState.Serving) {
+            m.done().complete(Done.getInstance());
+        }
+        if (!m.done().isDone()) plan(LOOK, m);
         return this;
     }
 

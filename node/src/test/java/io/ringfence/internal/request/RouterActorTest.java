@@ -135,6 +135,20 @@ class RouterActorTest {
     }
 
     @Test
+    @DisplayName("G3 a node whose leader has moved waits until the successor serves")
+    void whoLeavesWaitsForTheSuccessor() {
+        NotServing moves = new NotServing("the leader hands over");
+        says(3, moves);
+        CompletableFuture<Done> done = new CompletableFuture<>();
+        router.tell(new RouterMessage.AwaitServing(done));
+        router.tell(new RouterMessage.SubscribeServing(subscriber.getRef()));
+        subscriber.expectMessage(moves);
+        assertThat(done).isNotDone();
+        says(4, serving(4));
+        assertThat(done).succeedsWithin(Duration.ofSeconds(20));
+    }
+
+    @Test
     @DisplayName("G1 a leader that was taken for ended, and goes on announcing itself, is followed")
     void aLeaderThatLivesIsHeardAgain() {
         router.tell(new RouterMessage.SubscribeServing(subscriber.getRef()));
