@@ -9,6 +9,7 @@ import io.ringfence.protocol.replica.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -108,8 +109,26 @@ class DivergenceTest {
         for (int i = 2; i <= COMMANDS; i++) {
             if (nodes.get(1).submit("1") instanceof Outcome.Done) done++;
         }
+        assertHomeIsRebuilt(done);
+    }
+
+    @Test
+    @DisplayName("N11 the home's state answers until a majority has reported its own: ADR 10")
+    void aHomeThatMiscountsAnswersUntilItIsFound() {
+        CompletableFuture<Void> late = new CompletableFuture<>();
+        MemoryChunks.delaySnapshots(disks.get(1).name(), late);
+        start(0);
+        for (int i = 2; i <= COMMANDS; i++) nodes.get(1).done("1");
+        assertThat(nodes.get(1).get()).isEqualTo(COMMANDS + Counter.ERROR);
+
+        late.complete(null);
+        assertHomeIsRebuilt(COMMANDS);
+    }
+
+    private void assertHomeIsRebuilt(long done) {
+        nodes.get(1).await(() -> assertFoundByItsState(0));
         long sum = nodes.get(1).get();
-        assertThat(sum).isBetween((long) done, (long) COMMANDS);
+        assertThat(sum).isBetween(done, (long) COMMANDS);
 
         nodes.get(1).awaitLevel();
         assertThat(nodes.get(0).status().role()).isEqualTo("follower");

@@ -43,6 +43,9 @@ public final class MemoryChunks implements ChunkStores {
     /** Of disks, how often their drafts were removed. */
     private static final Map<String, AtomicInteger> TIDIED = new ConcurrentHashMap<>();
 
+    /** Of disks, what their own snapshots wait for before they are whole. */
+    private static final Map<String, CompletionStage<Void>> DELAYS = new ConcurrentHashMap<>();
+
     private final String disk;
 
     public MemoryChunks(Config config) {
@@ -87,6 +90,11 @@ public final class MemoryChunks implements ChunkStores {
     /** True once that chunk was read. */
     public static boolean hasGarbled(String disk) {
         return GARBLED.get(DISKS.get(disk)).get() <= 0;
+    }
+
+    /** No snapshot that is taken on a disk from now on is whole before that is done. */
+    public static void delaySnapshots(String disk, CompletionStage<Void> until) {
+        DELAYS.put(disk, until);
     }
 
     /** Of the pieces that a disk receives from now on, only so many are written: the rest waits. */
@@ -285,8 +293,8 @@ public final class MemoryChunks implements ChunkStores {
 
         @Override
         public CompletionStage<Void> seal(ChunkedSnapshot snapshot) {
-            chunks.forEach((number, chunk) -> store.put(snapshot, number, chunk));
-            return CompletableFuture.completedFuture(null);
+            return DELAYS.getOrDefault(store.disk(), CompletableFuture.completedFuture(null))
+                    .thenRun(() -> chunks.forEach((n, chunk) -> store.put(snapshot, n, chunk)));
         }
 
         @Override
