@@ -107,8 +107,7 @@ final class LeaderWarmup {
         leader = decision.state();
         for (LeaderAction action : decision.actions()) {
             if (action instanceof LeaderAction.Send send) {
-                byte[] bytes = MessageCodec.encode(send.message());
-                onItsWay.add(() -> carryOut(send.to(), MessageCodec.decode(bytes)));
+                onItsWay.add(() -> carryOut(send.to(), sent(send.message())));
             }
         }
     }
@@ -121,7 +120,12 @@ final class LeaderWarmup {
         for (Action action : decision.actions()) {
             if (action instanceof Action.Keep keep)
                 volatileStates.put(replica, keep.volatileState());
-            if (action instanceof Action.Reply reply) onItsWay.add(() -> decide(reply.answer()));
+            if (action instanceof Action.Reply reply) onItsWay.add(() -> decide(sent(reply.answer())));
         }
+    }
+
+    /** As another node receives it: equal, and not the same. */
+    private static Message sent(Message message) {
+        return MessageCodec.decode(MessageCodec.encode(message));
     }
 }

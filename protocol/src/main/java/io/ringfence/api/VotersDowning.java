@@ -17,6 +17,7 @@ import scala.concurrent.duration.FiniteDuration;
 public final class VotersDowning extends DowningProvider {
     private static final String ROLE = "ringfence";
     private static final String ACTOR = "ringfence.downing.actor";
+    private static final String DISPATCHER = "ringfence.downing.dispatcher";
 
     private final ActorSystem system;
 
@@ -35,7 +36,10 @@ public final class VotersDowning extends DowningProvider {
     public Option<Props> downingActorProps() {
         Config config = system.settings().config();
         boolean hosts = Cluster.get(system).getSelfRoles().contains(ROLE);
-        return hosts ? Option.apply(props(config.getString(ACTOR))) : Option.empty();
+        if (!hosts) return Option.empty();
+        Props props = props(config.getString(ACTOR));
+        String dispatcher = config.getString(DISPATCHER);
+        return Option.apply(dispatcher.isEmpty() ? props : props.withDispatcher(dispatcher));
     }
 
     private static Props props(String actor) {
