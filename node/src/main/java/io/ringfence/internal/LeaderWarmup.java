@@ -120,7 +120,8 @@ final class LeaderWarmup {
         for (Action action : decision.actions()) {
             if (action instanceof Action.Keep keep)
                 volatileStates.put(replica, keep.volatileState());
-            if (action instanceof Action.Reply reply) onItsWay.add(() -> decide(sent(reply.answer())));
+            if (action instanceof Action.Reply reply)
+                onItsWay.add(() -> decide(sent(reply.answer())));
         }
     }
 

@@ -74,7 +74,7 @@ public interface StateMachine<S, C, R> {
      * The change that a command made, for watches. Empty when it changed nothing, or when the
      * machine cannot be watched. Called right after {@link #apply}, with its arguments and its
      * result. Returns one value for everything that the command changed. After an exception,
-     * watches have to start again.
+     * watches have to start again. They may see the value as the codec decodes it.
      */
     default Optional<R> change(S before, Context context, C command, Applied<S, R> applied) {
         return Optional.empty();

@@ -74,9 +74,9 @@ final class RegistryMachine
             Context context,
             RegistryCommand command,
             Applied<TreePMap<String, Value>, RegistryReply> applied) {
-        if (command instanceof Put c && applied.reply() instanceof Stored) {
-            return Optional.of(
-                    new Changed(c.key(), Optional.ofNullable(applied.state().get(c.key()))));
+        if (command instanceof Put c && applied.reply() instanceof Stored stored) {
+            Value value = new Value(stored.version(), c.value());
+            return Optional.of(new Changed(c.key(), Optional.of(value)));
         }
         if (command instanceof Delete c && applied.reply() instanceof Deleted) {
             return Optional.of(new Changed(c.key(), Optional.empty()));
@@ -107,9 +107,11 @@ final class RegistryMachine
 
     private static Applied<TreePMap<String, Value>, RegistryReply> put(
             TreePMap<String, Value> state, Index version, Put c) {
-        Optional<Index> current = version(state, c.key());
-        if (!holds(c.condition(), current)) {
-            return new Applied<>(state, new ConditionFailed(current));
+        if (!(c.condition() instanceof Condition.None)) {
+            Optional<Index> current = version(state, c.key());
+            if (!holds(c.condition(), current)) {
+                return new Applied<>(state, new ConditionFailed(current));
+            }
         }
         Value value = new Value(version, c.value());
         return new Applied<>(state.plus(c.key(), value), new Stored(version));

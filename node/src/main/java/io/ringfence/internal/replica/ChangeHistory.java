@@ -7,9 +7,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -29,25 +27,22 @@ public final class ChangeHistory<R> {
     static final int READ_MAX = 256;
 
     /**
-     * A change, and its size as the codec encodes it.
-     *
-     * @param bytes without the overhead
-     */
-    record Kept<R>(Change<R> change, int bytes) {}
-
-    /**
      * Some that are there.
      *
      * @param first those from there on are kept
      * @param changes in order, from the index that was asked for on
      * @param next from where to read on
      */
-    record Section<R>(Index first, List<Kept<R>> changes, Index next) {}
+    record Section<R>(Index first, List<KeptChange<R>> changes, Index next) {}
 
     private final Codec<?, R> codec;
     private final int changeBytesMax;
     private final LongSupplier bytesMax;
-    private final NavigableMap<Index, Kept<R>> kept = new TreeMap<>();
+
+    /** In the order of their indexes, from {@link #oldest} on. */
+    private final List<KeptChange<R>> kept = new ArrayList<>();
+
+    private int oldest;
     private volatile Runnable reader = () -> {};
     private Index first = Index.of(1);
     private Index reached = Index.ZERO;
@@ -66,6 +61,11 @@ public final class ChangeHistory<R> {
     /** The largest size of a change, and of all changes in one answer. */
     int changeBytesMax() {
         return changeBytesMax;
+    }
+
+    /** On any thread. */
+    Change<R> decoded(KeptChange<R> change) {
+        return change.change(codec);
     }
 
     /** On any thread. */
@@ -89,6 +89,7 @@ public final class ChangeHistory<R> {
 
     private void forgetUpTo(Index index) {
         kept.clear();
+        oldest = 0;
         bytes = 0;
         first = index.next();
     }
@@ -109,20 +110,27 @@ public final class ChangeHistory<R> {
     }
 
     private void add(Change<R> change) {
-        int size = codec.encodeReply(change.what()).length;
+        byte[] encoded = codec.encodeReply(change.what());
+        int size = encoded.length;
         if (size > changeBytesMax) {
             throw new IllegalArgumentException(
                     "a change of " + size + " bytes is larger than one may be, " + changeBytesMax);
         }
         synchronized (this) {
-            kept.put(change.at().index(), new Kept<>(change, size));
+            kept.add(new KeptChange<>(change, encoded));
             bytes += size + OVERHEAD_BYTES;
             long limit = bytesMax.getAsLong();
-            while (bytes > limit) {
-                Kept<R> oldest = kept.pollFirstEntry().getValue();
-                bytes -= oldest.bytes() + OVERHEAD_BYTES;
-                first = oldest.change().at().index().next();
-            }
+            while (bytes > limit) forgetOldest();
+        }
+    }
+
+    private void forgetOldest() {
+        KeptChange<R> forgotten = kept.set(oldest++, null);
+        bytes -= forgotten.bytes() + OVERHEAD_BYTES;
+        first = Index.of(forgotten.index() + 1);
+        if (oldest > kept.size() / 2) {
+            kept.subList(0, oldest).clear();
+            oldest = 0;
         }
     }
 
@@ -137,13 +145,22 @@ public final class ChangeHistory<R> {
     /** Those from that index on, or the first of them. */
     synchronized Section<R> read(Index from) {
         Index end = reached.next().max(from);
-        List<Kept<R>> changes = new ArrayList<>();
-        for (Kept<R> change : kept.subMap(from, end).values()) {
-            if (changes.size() == READ_MAX) {
-                return new Section<>(first, changes, change.change().at().index());
-            }
-            changes.add(change);
+        int begin = place(from);
+        int behind = place(end);
+        int count = Math.min(behind - begin, READ_MAX);
+        Index next = begin + count < behind ? Index.of(kept.get(begin + count).index()) : end;
+        return new Section<>(first, List.copyOf(kept.subList(begin, begin + count)), next);
+    }
+
+    /** Of the first change with that index or a later one; behind the last if there is none. */
+    private int place(Index index) {
+        int low = oldest;
+        int high = kept.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (kept.get(middle).index() < index.value()) low = middle + 1;
+            else high = middle;
         }
-        return new Section<>(first, changes, end);
+        return low;
     }
 }

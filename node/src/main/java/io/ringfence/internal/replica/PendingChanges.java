@@ -50,8 +50,8 @@ final class PendingChanges<R> implements PendingWatch {
     private List<Change<Payload>> take(ChangeHistory.Section<R> section) {
         List<Change<Payload>> told = new ArrayList<>();
         long bytes = 0;
-        for (ChangeHistory.Kept<R> kept : section.changes()) {
-            Change<R> change = kept.change();
+        for (KeptChange<R> kept : section.changes()) {
+            Change<R> change = history.decoded(kept);
             Optional<R> what = watched.apply(change.what());
             if (what.isEmpty()) continue;
             bytes += kept.bytes();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.Counter;
 import io.ringfence.api.Applied;
+import io.ringfence.api.Change;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
 import io.ringfence.api.Outcome;
@@ -42,13 +43,9 @@ class ChangeHistoryTest {
         ChangeHistory.Section<Long> section = history.read(Index.of(from));
         assertThat(section.first()).isLessThanOrEqualTo(Index.of(from));
         return section.changes().stream()
-                .filter(
-                        kept ->
-                                new Counter()
-                                        .watched(query)
-                                        .apply(kept.change().what())
-                                        .isPresent())
-                .map(kept -> kept.change().at().index().value())
+                .map(history::decoded)
+                .filter(change -> new Counter().watched(query).apply(change.what()).isPresent())
+                .map(change -> change.at().index().value())
                 .toList();
     }
 
@@ -92,6 +89,32 @@ class ChangeHistoryTest {
         assertThat(told("get", 2)).containsExactly(2L, 3L, 4L);
         assertThat(look(1)).isEqualTo(gone(2));
         assertThat(look(2)).get().isInstanceOf(Outcome.Done.class);
+    }
+
+    @Test
+    void theLastOnesAreFoundAfterAnyNumberHasGone() {
+        for (long index = 10; index <= 200; index += 10) {
+            apply(index, index % 20 == 0 ? "-1" : "1");
+            machine.tellChanges();
+            if (index < 30) continue;
+            assertThat(told("get", index - 29)).containsExactly(index - 20, index - 10, index);
+            assertThat(told("get", index - 9)).containsExactly(index);
+        }
+    }
+
+    @Test
+    void aSmallChangeIsDecodedOnceAndALargeOneIsKeptAsItIs() {
+        Change<Long> change = new Change<>(EntryId.of(3, 7), 1_000L);
+        KeptChange<Long> small =
+                new KeptChange<>(change, new Counter().codec().encodeReply(1_000L));
+        KeptChange<Long> large =
+                new KeptChange<>(change, new byte[KeptChange.ENCODED_BYTES_MAX + 1]);
+
+        assertThat(history.decoded(small))
+                .isEqualTo(change)
+                .isNotSameAs(change)
+                .isSameAs(history.decoded(small));
+        assertThat(history.decoded(large)).isSameAs(change);
     }
 
     @Test
