@@ -21,13 +21,14 @@ final class Plan {
     private static final int FILLED_PER_SECOND = 5_000;
     private static final String BASELINE = "baseline";
 
-    /** What there is to measure; {@code COMMANDS} and {@code SIZES} are Ringfence's alone. */
+    /** What there is to measure; the last three are Ringfence's alone. */
     private enum Kind {
         WRITES,
         READS,
         IDLE,
         COMMANDS,
-        SIZES;
+        SIZES,
+        WRK;
 
         /** Whoever asks them, the processes are the same. */
         boolean isOfServers() {
@@ -48,8 +49,8 @@ final class Plan {
             split = ",",
             defaultValue = "ringfence,ringfence-http,zookeeper,jraft",
             description =
-                    "Of ringfence, ringfence-http, ringfence-client, zookeeper, jraft (default:"
-                            + " ${DEFAULT-VALUE}).")
+                    "Of ringfence, ringfence-http, ringfence-client, ringfence-client-tls,"
+                            + " zookeeper, jraft (default: ${DEFAULT-VALUE}).")
     private List<String> systems;
 
     @Option(
@@ -61,7 +62,8 @@ final class Plan {
                     "Of writes, reads (linearizable), idle (a node's processor time a minute after"
                             + " its start), commands (what ./ringfence get and ./ringfence demo"
                             + " take); default: all of these. Also sizes (writes, heap, backup and"
-                            + " restart with --keys and --value-bytes).")
+                            + " restart with --keys and --value-bytes), and wrk (writes of"
+                            + " ringfence-client and of wrk at the same node).")
     private List<String> figures;
 
     @Option(
@@ -135,6 +137,7 @@ final class Plan {
                 for (Column column : columns) {
                     if (kind.isOfServers() && column.subject().isOnlyAnotherClient()) continue;
                     if (kind.isOfRingfence() && !column.subject().isRingfence()) continue;
+                    if (kind == Kind.WRK && !column.subject().isClientLibrary()) continue;
                     Path directory = benchmarks.resolve("target/runs/" + turns.size());
                     turns.add(turn(kind, column, directory));
                 }
@@ -168,7 +171,9 @@ final class Plan {
                         keys,
                         valueBytes,
                         directory);
-        int load = warmUpSeconds + outstanding.size() * (SETTLE_SECONDS + seconds);
+        int each =
+                kind == Kind.WRK ? 2 * Measurement.WRK_PAIRS * seconds : SETTLE_SECONDS + seconds;
+        int load = warmUpSeconds + outstanding.size() * each;
         int duration = kind == Kind.IDLE ? IDLE_SECONDS : START_SECONDS + load;
         if (kind == Kind.SIZES) duration += OPERATE_SECONDS + keys / FILLED_PER_SECOND;
         return turn(column, Measurement.class, task.words(), duration);
@@ -202,7 +207,8 @@ final class Plan {
         return Arrays.stream(Kind.values())
                 .filter(kind -> kind.name().toLowerCase().equals(name))
                 .findFirst()
-                .orElseThrow(() -> refusal("--figures", "of writes, reads, idle, commands, sizes"));
+                .orElseThrow(
+                        () -> refusal("--figures", "of writes, reads, idle, commands, sizes, wrk"));
     }
 
     private static void require(boolean holds, String option, String wanted) {

@@ -9,6 +9,7 @@ enum Subject {
     RINGFENCE("ringfence", "RingfencePeer"),
     RINGFENCE_HTTP("ringfence", "RingfenceHttpPeer"),
     RINGFENCE_CLIENT("ringfence", "RingfenceClientPeer"),
+    RINGFENCE_CLIENT_TLS("ringfence", "RingfenceTlsClientPeer"),
     ZOOKEEPER("zookeeper", "ZookeeperPeer"),
     JRAFT("jraft", "JraftPeer", "java.lang", "java.util");
 
@@ -42,6 +43,10 @@ enum Subject {
     /** Whether its servers are those of another column too. */
     boolean isOnlyAnotherClient() {
         return isRingfence() && this != RINGFENCE;
+    }
+
+    boolean isClientLibrary() {
+        return this == RINGFENCE_CLIENT || this == RINGFENCE_CLIENT_TLS;
     }
 
     /** What its client and its servers need of the JVM. */

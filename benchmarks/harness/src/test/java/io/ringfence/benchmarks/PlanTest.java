@@ -42,6 +42,12 @@ class PlanTest {
     }
 
     @Test
+    void wrkRunsBesideTheClientLibraryAlone() {
+        assertThat(systems("--rounds=1", "--figures=wrk", "--systems=jraft,ringfence-client-tls"))
+                .containsExactly("ringfence-client-tls");
+    }
+
+    @Test
     void aBaselineFollowsRingfence() throws Exception {
         Path clone = root.resolve("before");
         Files.createDirectories(clone.resolve("node/target"));

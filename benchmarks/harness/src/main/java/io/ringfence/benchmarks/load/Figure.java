@@ -9,5 +9,7 @@ public enum Figure {
     /** What a server costs that nobody asks for anything. */
     IDLE,
     /** Writes, and what operators wait for, with as many keys as the task says. */
-    SIZES
+    SIZES,
+    /** Writes of a client and of {@code wrk}, in turns at the same server. */
+    WRK
 }

@@ -19,6 +19,9 @@ public final class Measurement {
     /** Begins each line that is a result. */
     public static final String RESULT = "result";
 
+    /** How often a client and {@code wrk} take turns at each load. */
+    public static final int WRK_PAIRS = 3;
+
     private static final int WARM_UP_OUTSTANDING = 64;
     private static final int SETTLE_SECONDS = 3;
     private static final int START_SECONDS = 90;
@@ -117,6 +120,10 @@ public final class Measurement {
             TimeUnit.SECONDS.sleep(task.warmUpSeconds());
             warmUp.stop();
             for (int outstanding : task.outstanding()) {
+                if (task.figure() == Figure.WRK) {
+                    besideWrk(request, outstanding);
+                    continue;
+                }
                 measure(
                         task.about()
                                 + (reads ? "reads, " : "writes, ")
@@ -124,6 +131,24 @@ public final class Measurement {
                                 + " outstanding: ",
                         ClosedLoop.start(request, outstanding));
             }
+        }
+    }
+
+    private void besideWrk(Supplier<CompletableFuture<?>> request, int outstanding)
+            throws IOException, InterruptedException {
+        Wrk wrk = new Wrk(((HttpPeer) peer).keys(site), task);
+        String what = "writes beside wrk, " + outstanding + " outstanding: ";
+        for (int pair = 0; pair < WRK_PAIRS; pair++) {
+            // Neither has time to settle, for wrk cannot leave it out.
+            ClosedLoop loop = ClosedLoop.start(request, outstanding);
+            TimeUnit.SECONDS.sleep(task.seconds());
+            double client = loop.measured().perSecond();
+            loop.stop();
+            double other = wrk.writesPerSecond(outstanding, task.seconds());
+            say("%s%.0f a second, wrk %.0f".formatted(what, client, other));
+            result(what + "the client's, a second", client);
+            result(what + "wrk's, a second", other);
+            result(what + "client : wrk", client / other);
         }
     }
 

@@ -1,10 +1,13 @@
 package io.ringfence.benchmarks.ringfence;
 
 import io.ringfence.benchmarks.load.Client;
+import io.ringfence.benchmarks.load.HttpPeer;
 import io.ringfence.benchmarks.load.Site;
 import io.ringfence.client.ClientSettings;
 import io.ringfence.client.Outcome;
 import io.ringfence.client.RegistryClient;
+import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -12,16 +15,21 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /** Ringfence by {@code ringfence-client}, asked at the leader; a thread waits for each answer. */
-public final class RingfenceClientPeer extends RingfenceNodes {
+public class RingfenceClientPeer extends RingfenceNodes implements HttpPeer {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Override
     public Client connect(Site site) throws Exception {
-        String leader = "http://" + Site.HOST + ":" + leaderPort(site);
-        ClientSettings settings = ClientSettings.of(leader).withoutDiscovery();
+        ClientSettings plain = ClientSettings.of(url(site, leaderPort(site))).withoutDiscovery();
+        ClientSettings settings = tls(site).map(plain::withTls).orElse(plain);
         return new Connected(
                 RegistryClient.connect(settings.withTimeout(TIMEOUT)),
                 Executors.newCachedThreadPool(Waiting::new));
+    }
+
+    @Override
+    public URI keys(Site site) throws IOException, InterruptedException {
+        return URI.create(url(site, leaderPort(site)) + "/v1/registry/");
     }
 
     /** A thread that may wait for answers. */

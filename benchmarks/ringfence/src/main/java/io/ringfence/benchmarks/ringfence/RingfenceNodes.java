@@ -10,6 +10,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /** Three nodes, started as a service starts them, each with a PostgreSQL of its own. */
 abstract class RingfenceNodes implements OperatedPeer {
@@ -20,7 +22,7 @@ abstract class RingfenceNodes implements OperatedPeer {
     /** A clone whose jar is built. */
     private final Path home = Path.of(System.getProperty("ringfence.home"));
 
-    private final HttpClient http = HttpClient.newHttpClient();
+    private HttpClient http;
 
     @Override
     public final int portsPerServer() {
@@ -28,7 +30,7 @@ abstract class RingfenceNodes implements OperatedPeer {
     }
 
     @Override
-    public final List<String> server(int index, Site site) {
+    public List<String> server(int index, Site site) throws IOException {
         return List.of(
                 home.resolve("ringfence").toString(),
                 "node",
@@ -42,6 +44,24 @@ abstract class RingfenceNodes implements OperatedPeer {
                 "--data-dir=" + site.directory(index).resolve("data"));
     }
 
+    /** What trusts the nodes, if their HTTP has TLS. */
+    Optional<SSLContext> tls(Site site) throws IOException {
+        return Optional.empty();
+    }
+
+    final String url(Site site, int port) throws IOException {
+        return (tls(site).isPresent() ? "https://" : "http://") + Site.HOST + ":" + port;
+    }
+
+    private HttpClient http(Site site) throws IOException {
+        if (http == null) {
+            HttpClient.Builder builder = HttpClient.newBuilder();
+            tls(site).ifPresent(builder::sslContext);
+            http = builder.build();
+        }
+        return http;
+    }
+
     /**
      * Where the leader answers requests over HTTP.
      *
@@ -49,10 +69,10 @@ abstract class RingfenceNodes implements OperatedPeer {
      */
     final int leaderPort(Site site) throws IOException, InterruptedException {
         for (int server = 0; server < Site.SERVERS; server++) {
-            URI status = URI.create("http://" + site.address(server, HTTP) + "/v1/status");
+            URI status = URI.create(url(site, site.port(server, HTTP)) + "/v1/status");
             HttpRequest request =
                     HttpRequest.newBuilder(status).timeout(Duration.ofSeconds(2)).build();
-            if (http.send(request, BodyHandlers.ofString()).body().contains(LEADS)) {
+            if (http(site).send(request, BodyHandlers.ofString()).body().contains(LEADS)) {
                 return site.port(server, HTTP);
             }
         }
@@ -81,7 +101,7 @@ abstract class RingfenceNodes implements OperatedPeer {
         URI ready = URI.create("http://" + site.address(server, HTTP) + "/health/ready");
         HttpRequest request = HttpRequest.newBuilder(ready).timeout(Duration.ofSeconds(2)).build();
         try {
-            return http.send(request, BodyHandlers.discarding()).statusCode() == 200;
+            return http(site).send(request, BodyHandlers.discarding()).statusCode() == 200;
         } catch (IOException e) {
             return false; // It does not listen yet.
         }
