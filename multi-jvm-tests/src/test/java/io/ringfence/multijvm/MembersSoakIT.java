@@ -22,7 +22,7 @@ class MembersSoakIT {
             "a fourth replica is added, promoted and removed, ten times, and no client sees it")
     void aReplicaComesAndGoes() {
         try (TestCluster cluster = TestCluster.start(ClusterPlan.three("soak-members"));
-                WriteLoad load = WriteLoad.startMoving(cluster, "members", 8, 200, CLIENT)) {
+                WriteLoad load = WriteLoad.startPatient(cluster, "members", 8, 200, CLIENT)) {
             for (int round = 1; round <= ROUNDS; round++) {
                 cluster.add("r4");
                 cluster.start("r4");
@@ -62,7 +62,7 @@ class MembersSoakIT {
             for (int i = 0; i < VALUES; i++) client.put("large/" + i, LARGE).done();
             ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
             String lost = leader.replica().equals("r2") ? "r3" : "r2";
-            try (WriteLoad load = WriteLoad.startMoving(cluster, "replace", 8, 200, CLIENT)) {
+            try (WriteLoad load = WriteLoad.startPatient(cluster, "replace", 8, 200, CLIENT)) {
                 load.awaitMore(WARM, TestCluster.FORMING);
                 long calm = System.nanoTime();
                 load.awaitMore(WARM, TestCluster.FORMING);

@@ -86,7 +86,7 @@ class MovingLeaderIT {
     private static List<Duration> move(TestCluster cluster, String prefix) {
         List<Long> epochs = new ArrayList<>();
         try (WriteLoad load =
-                WriteLoad.startMoving(cluster, prefix, CLIENTS, WRITES_PER_SECOND, CLIENT)) {
+                WriteLoad.startPatient(cluster, prefix, CLIENTS, WRITES_PER_SECOND, CLIENT)) {
             for (int move = 0; move < MOVES; move++) {
                 load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
                 ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);

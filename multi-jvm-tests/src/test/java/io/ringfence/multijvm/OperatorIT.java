@@ -52,7 +52,7 @@ class OperatorIT {
     }
 
     private static WriteLoad load(TestCluster cluster, String prefix) {
-        return WriteLoad.startMoving(cluster, prefix, 4, 50, CLIENT);
+        return WriteLoad.startPatient(cluster, prefix, 4, 50, CLIENT);
     }
 
     private static Tally verified(TestCluster cluster, WriteLoad load, String what) {

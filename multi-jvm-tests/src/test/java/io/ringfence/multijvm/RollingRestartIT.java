@@ -35,7 +35,7 @@ class RollingRestartIT {
     @DisplayName("L14, G3 all nodes are restarted in turn under load: no client sees an error")
     void aRollingRestartIsNoErrorToAnybody(TestCluster cluster) {
         try (WriteLoad load =
-                WriteLoad.startMoving(cluster, "rolling", CLIENTS, WRITES_PER_SECOND, CLIENT)) {
+                WriteLoad.startPatient(cluster, "rolling", CLIENTS, WRITES_PER_SECOND, CLIENT)) {
             load.awaitMore(WRITES_BEFORE, TestCluster.FORMING);
             long begunNanos = System.nanoTime();
             for (Node node : cluster.nodes()) {

@@ -43,7 +43,7 @@ class RollingUpgradeIT {
             for (Node node : cluster.nodes()) released.start(cluster, node);
             long first = cluster.awaitLevel(TestCluster.FORMING).commitIndex() + 1;
             Node asked = cluster.node("r2");
-            try (WriteLoad load = WriteLoad.startMoving(cluster, "upgrade", 4, 50, CLIENT);
+            try (WriteLoad load = WriteLoad.startPatient(cluster, "upgrade", 4, 50, CLIENT);
                     SessionLoad sessions = SessionLoad.startEndless(cluster, "sessions", 2);
                     WatchJvm watch = WatchJvm.start(cluster, asked, "upgrade/", first);
                     ServiceJvm older = ServiceJvm.start(cluster, "older", released.protocol());

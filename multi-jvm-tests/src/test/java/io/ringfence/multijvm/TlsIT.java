@@ -143,7 +143,7 @@ class TlsIT {
         Report.line("garbage of seed %d", seed);
         long downed = cluster.nodes().stream().mapToLong(node -> saying(node, DOWNING)).sum();
         HeapWatch heap = new HeapWatch(cluster);
-        try (WriteLoad load = WriteLoad.startMoving(cluster, "garbage", 4, 50, CLIENT);
+        try (WriteLoad load = WriteLoad.startPatient(cluster, "garbage", 4, 50, CLIENT);
                 Garbage garbage = new Garbage(seed)) {
             for (int round = 0; round < ROUNDS; round++) throwAt(cluster, garbage);
             load.awaitMore(100, TestCluster.FAILOVER);

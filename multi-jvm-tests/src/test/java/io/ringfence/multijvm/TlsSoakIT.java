@@ -32,7 +32,7 @@ class TlsSoakIT {
     void nobodyIsTakenForDead(TestCluster cluster) throws IOException {
         ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
         try (Socket silent = new Socket("127.0.0.1", cluster.node("r1").port());
-                WriteLoad load = WriteLoad.startMoving(cluster, "tls-soak", 2, 10, CLIENT)) {
+                WriteLoad load = WriteLoad.startPatient(cluster, "tls-soak", 2, 10, CLIENT)) {
             boolean lost =
                     Await.holds(LONG, () -> cluster.nodes().stream().anyMatch(TlsSoakIT::misses));
             Tally tally = load.stop();

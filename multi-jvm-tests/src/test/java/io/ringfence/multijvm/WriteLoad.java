@@ -72,7 +72,10 @@ final class WriteLoad implements AutoCloseable {
         return started(new WriteLoad(cluster, prefix, clients, writesPerSecond, moves));
     }
 
-    /** The same with clients that also wait so long for an outcome, however slow a machine is. */
+    /**
+     * The same with clients that also wait so long for an outcome. For stories that allow no error:
+     * on a busy machine a JVM that has just started takes more than {@link #PATIENCE} for a write.
+     */
     static WriteLoad startPatient(
             TestCluster cluster, String prefix, int clients, int writesPerSecond, Duration waits) {
         WriteLoad load = new WriteLoad(cluster, prefix, clients, writesPerSecond, waits);
