@@ -15,9 +15,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** An operator moves the leader under load, in actor systems that also have other work. */
 @SharesCluster
+@Isolated("it bounds the gaps between writes, which another story's JVMs would lengthen")
 class MovingLeaderIT {
     private static final int MOVES = Integer.getInteger("moves", 6);
     private static final int CLIENTS = 8;

@@ -140,7 +140,7 @@ class PartialPartitionIT {
         List<String> names = healthy.stream().map(Node::replica).toList();
         Lives before = Lives.of(cluster, healthy);
         String prefix = what.replace(' ', '-');
-        try (WriteLoad load = WriteLoad.startSettled(cluster, prefix, 1, 60)) {
+        try (WriteLoad load = WriteLoad.startSettled(cluster, prefix, 1, 60, GAP_MAX)) {
             load.awaitMore(30, TestCluster.FAILOVER);
             fault.accept(load);
             load.awaitMore(50, TestCluster.FAILOVER);

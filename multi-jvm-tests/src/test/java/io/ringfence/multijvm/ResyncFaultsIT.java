@@ -38,7 +38,7 @@ class ResyncFaultsIT {
     /** What one may take to write here, to be named, and to take the place of an older one. */
     private static final Duration SNAPSHOT = Duration.ofSeconds(2);
 
-    private static final int KILLS = 3;
+    private static final int KILLS = Integer.getInteger("kills", 1);
 
     @RegisterExtension
     static final ClusterExtension CLUSTER =

@@ -6,8 +6,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @SharesCluster
+@Isolated("it bounds the gaps between writes, which another story's JVMs would lengthen")
 class RollingRestartIT {
     /** SIGTERM, which a JVM that ends in order makes of it. */
     private static final int TERMINATED = 143;

@@ -19,6 +19,10 @@ final class SessionLoad implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final Duration PACE = Duration.ofMillis(10);
+
+    /** Of a load that goes on while JVMs start. */
+    private static final Duration SLOW_PACE = Duration.ofMillis(40);
+
     private static final Duration STOP = LIMIT.plusSeconds(10);
 
     /** A session has room for 1,024 answers that can be told again. */
@@ -29,6 +33,7 @@ final class SessionLoad implements AutoCloseable {
     private final UnaryOperator<Ticket> next;
     private final Map<Ticket, Attempt> done = new ConcurrentHashMap<>();
     private final List<Thread> clients = new ArrayList<>();
+    private Duration pace = PACE;
     private volatile boolean stopped;
     private volatile Throwable failure;
 
@@ -49,7 +54,9 @@ final class SessionLoad implements AutoCloseable {
 
     /** Each client acknowledges an answer with its next write, and may write without end. */
     static SessionLoad startEndless(TestCluster cluster, String prefix, int clients) {
-        return start(new SessionLoad(cluster, prefix, clients, Ticket::nextOfAnswered));
+        SessionLoad load = new SessionLoad(cluster, prefix, clients, Ticket::nextOfAnswered);
+        load.pace = SLOW_PACE;
+        return start(load);
     }
 
     private static SessionLoad start(SessionLoad load) {
@@ -95,7 +102,7 @@ final class SessionLoad implements AutoCloseable {
                 if (ticket.sequence() - ticket.acknowledgedBelow() >= ANSWERS) {
                     ticket = Ticket.first(open(client));
                 }
-                LockSupport.parkNanos(PACE.toNanos());
+                LockSupport.parkNanos(pace.toNanos());
             }
         } catch (RuntimeException | AssertionError e) {
             failure = e;

@@ -273,7 +273,7 @@ final class TestCluster implements AutoCloseable {
     private ReplicaView awaitSeen(
             String what, Duration atMost, Supplier<Optional<ReplicaView>> look) {
         AtomicReference<ReplicaView> seen = new AtomicReference<>();
-        await(
+        awaitLasting(
                 what,
                 atMost,
                 () -> {
@@ -289,7 +289,7 @@ final class TestCluster implements AutoCloseable {
      * Waits until a replica follows the leader of today: while clients write, none is ever level.
      */
     void awaitBack(String replica, Duration atMost) {
-        await(
+        awaitLasting(
                 replica + " is back",
                 atMost,
                 () ->
@@ -310,6 +310,10 @@ final class TestCluster implements AutoCloseable {
     /** Waits, and tells the situation when it was in vain. */
     void await(String what, Duration atMost, BooleanSupplier condition) {
         Await.until(what, atMost, condition, this::describe);
+    }
+
+    private void awaitLasting(String what, Duration atMost, BooleanSupplier condition) {
+        Await.untilLasting(what, atMost, condition, this::describe);
     }
 
     /** One line for each node. */

@@ -86,9 +86,20 @@ final class WriteLoad implements AutoCloseable {
     /** The same with clients that each stay with one node, whatever becomes of it. */
     static WriteLoad startSettled(
             TestCluster cluster, String prefix, int clientsPerNode, int writesPerSecond) {
+        return startSettled(cluster, prefix, clientsPerNode, writesPerSecond, PATIENCE);
+    }
+
+    /** The same with clients that wait so long for an outcome. */
+    static WriteLoad startSettled(
+            TestCluster cluster,
+            String prefix,
+            int clientsPerNode,
+            int writesPerSecond,
+            Duration waits) {
         int clients = clientsPerNode * cluster.nodes().size();
         WriteLoad load = new WriteLoad(cluster, prefix, clients, writesPerSecond, Duration.ZERO);
         load.settled = true;
+        load.patience = waits;
         return started(load);
     }
 
