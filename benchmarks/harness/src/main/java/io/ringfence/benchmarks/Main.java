@@ -58,14 +58,30 @@ final class Main implements Callable<Integer> {
         List<Result> results = new ArrayList<>(earlier());
         int left = turns.stream().mapToInt(Turn::seconds).sum();
         int failed = 0;
+        List<RunningTurn> running = new ArrayList<>();
         for (int i = 0; i < turns.size(); i++) {
             Turn turn = turns.get(i);
             System.err.printf(
                     "%d of %d: %s (%d min left)%n",
                     i + 1, turns.size(), turn.system(), (left + 59) / 60);
             left -= turn.seconds();
+            running.add(turn.start(benchmarks));
+            if (running.size() < plan.together(benchmarks)) continue;
+            failed += finish(running, results);
+            running.clear();
+        }
+        new ResultTable(results, plan.titles()).lines().forEach(System.out::println);
+        return failed == 0 ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+    }
+
+    /** Adds what they measure to the results, and tells how many of them failed. */
+    private int finish(List<RunningTurn> running, List<Result> results)
+            throws IOException, InterruptedException {
+        RunningTurn.interleave(running);
+        int failed = 0;
+        for (RunningTurn turn : running) {
             try {
-                List<Result> found = turn.run(benchmarks);
+                List<Result> found = turn.results();
                 keep(found);
                 results.addAll(found);
             } catch (IOException e) {
@@ -73,8 +89,7 @@ final class Main implements Callable<Integer> {
                 failed++;
             }
         }
-        new ResultTable(results, plan.titles()).lines().forEach(System.out::println);
-        return failed == 0 ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+        return failed;
     }
 
     private List<Turn> turns(Path benchmarks) {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -80,6 +81,15 @@ final class Plan {
     private int rounds;
 
     @Option(
+            names = "--interleave",
+            paramLabel = "N",
+            description =
+                    "For writes and reads on a machine whose speed changes: the systems of a round"
+                            + " all run, and each load is measured N times, by turns. Those that"
+                            + " wait take what idle servers take.")
+    private int interleave;
+
+    @Option(
             names = "--outstanding",
             paramLabel = "LIST",
             split = ",",
@@ -130,6 +140,11 @@ final class Plan {
         require(keys > 0, "--keys", "1 or more");
         require(valueBytes > 0, "--value-bytes", "1 or more");
         List<Kind> kinds = figures.stream().map(Plan::kind).toList();
+        require(interleave >= 0, "--interleave", "0 or more");
+        require(
+                interleave == 0 || List.of(Kind.WRITES, Kind.READS).containsAll(kinds),
+                "--figures",
+                "of writes and reads with --interleave");
         List<Column> columns = columns(benchmarks.getParent());
         List<Turn> turns = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
@@ -144,6 +159,11 @@ final class Plan {
             }
         }
         return turns;
+    }
+
+    /** How many turns that follow one another run at the same time. */
+    int together(Path benchmarks) {
+        return interleave == 0 ? 1 : columns(benchmarks.getParent()).size();
     }
 
     /** Of all columns that a table may have, in order. */
@@ -161,11 +181,16 @@ final class Plan {
             List<String> arguments = List.of(column.home().toString(), directory.toString());
             return turn(column, CommandTimes.class, arguments, COMMANDS_SECONDS);
         }
+        List<Integer> periods =
+                outstanding.stream()
+                        .flatMap(n -> Collections.nCopies(Math.max(1, interleave), n).stream())
+                        .toList();
         Task task =
                 new Task(
                         column.subject().peer(),
                         Figure.valueOf(kind.name()),
-                        outstanding,
+                        periods,
+                        interleave > 0,
                         warmUpSeconds,
                         seconds,
                         keys,
@@ -173,7 +198,7 @@ final class Plan {
                         directory);
         int each =
                 kind == Kind.WRK ? 2 * Measurement.WRK_PAIRS * seconds : SETTLE_SECONDS + seconds;
-        int load = warmUpSeconds + outstanding.size() * each;
+        int load = warmUpSeconds + periods.size() * each;
         int duration = kind == Kind.IDLE ? IDLE_SECONDS : START_SECONDS + load;
         if (kind == Kind.SIZES) duration += OPERATE_SECONDS + keys / FILLED_PER_SECOND;
         return turn(column, Measurement.class, task.words(), duration);

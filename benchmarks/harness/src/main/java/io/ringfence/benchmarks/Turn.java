@@ -3,13 +3,11 @@ package io.ringfence.benchmarks;
 import io.ringfence.benchmarks.load.CommandTimes;
 import io.ringfence.benchmarks.load.Measurement;
 import io.ringfence.benchmarks.load.Tethered;
-import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * One run of one system, in a process of its own with the system's class path.
@@ -26,29 +24,13 @@ record Turn(
         Class<?> main,
         List<String> arguments,
         int seconds) {
-    private static final long STOP_SECONDS = 90;
-
     /**
+     * Returns when it waits for others, or has ended.
+     *
      * @param benchmarks the directory of the built modules
-     * @throws IOException when it fails; it has said why on the standard error
      */
-    List<Result> run(Path benchmarks) throws IOException, InterruptedException {
-        Process process =
-                new ProcessBuilder(command(benchmarks))
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start();
-        Thread ending = new Thread(() -> stop(process), "stop-turn");
-        Runtime.getRuntime().addShutdownHook(ending);
-        List<Result> results = new ArrayList<>();
-        try (BufferedReader lines = process.inputReader()) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                read(line, results);
-            }
-        }
-        int code = process.waitFor();
-        Runtime.getRuntime().removeShutdownHook(ending);
-        if (code != 0) throw new IOException(system + " was not measured");
-        return results;
+    RunningTurn start(Path benchmarks) throws IOException {
+        return RunningTurn.start(system, command(benchmarks));
     }
 
     private List<String> command(Path benchmarks) {
@@ -68,24 +50,5 @@ record Turn(
         command.addAll(List.of("-cp", classPath, Tethered.class.getName(), main.getName()));
         command.addAll(arguments);
         return command;
-    }
-
-    private void read(String line, List<Result> results) {
-        String[] fields = line.split("\t");
-        if (fields.length == 3 && fields[0].equals(Measurement.RESULT)) {
-            results.add(new Result(fields[1], system, Double.parseDouble(fields[2])));
-        } else {
-            System.err.println(line);
-        }
-    }
-
-    /** It ends its servers first. */
-    private static void stop(Process process) {
-        process.destroy();
-        try {
-            process.waitFor(STOP_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

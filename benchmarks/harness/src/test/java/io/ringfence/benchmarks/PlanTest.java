@@ -37,6 +37,18 @@ class PlanTest {
     }
 
     @Test
+    void interleavedSystemsRunTogetherAndRepeatEachLoad() {
+        Plan plan = new Plan();
+        new CommandLine(plan)
+                .parseArgs("--systems=ringfence,jraft", "--figures=writes", "--interleave=2");
+        Path benchmarks = root.resolve("benchmarks");
+        assertThat(plan.together(benchmarks)).isEqualTo(2);
+        assertThat(plan.turns(benchmarks))
+                .hasSize(4)
+                .allMatch(turn -> turn.arguments().contains("1,1,64,64,512,512"));
+    }
+
+    @Test
     void sizesAreOfRingfenceAlone() {
         assertThat(systems("--rounds=1", "--figures=sizes")).containsExactly("ringfence");
     }
@@ -66,6 +78,7 @@ class PlanTest {
         "--systems=raft, no system 'raft'; there are ringfence",
         "--figures=speed, --figures has to be of writes",
         "--outstanding=0, --outstanding has to be 1 or more",
+        "--interleave=3, --figures has to be of writes and reads with --interleave",
         "--seconds=0, --seconds has to be 1 or more",
         "--baseline=., a clone of Ringfence whose jar is built"
     })

@@ -19,6 +19,9 @@ public final class Measurement {
     /** Begins each line that is a result. */
     public static final String RESULT = "result";
 
+    /** The line by which an interleaved task says that it waits for a line of input. */
+    public static final String WAITING = "waiting";
+
     /** How often a client and {@code wrk} take turns at each load. */
     public static final int WRK_PAIRS = 3;
 
@@ -120,6 +123,7 @@ public final class Measurement {
             TimeUnit.SECONDS.sleep(task.warmUpSeconds());
             warmUp.stop();
             for (int outstanding : task.outstanding()) {
+                if (task.interleaved()) awaitTurn();
                 if (task.figure() == Figure.WRK) {
                     besideWrk(request, outstanding);
                     continue;
@@ -132,6 +136,11 @@ public final class Measurement {
                         ClosedLoop.start(request, outstanding));
             }
         }
+    }
+
+    private static void awaitTurn() throws InterruptedException {
+        System.out.println(WAITING);
+        Tethered.awaitLine();
     }
 
     private void besideWrk(Supplier<CompletableFuture<?>> request, int outstanding)

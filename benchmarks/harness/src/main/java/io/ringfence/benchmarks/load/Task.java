@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
  *
  * @param peer the class that knows the system
  * @param outstanding requests under way at once, one period for each
+ * @param interleaved whether it waits for a line of input before each period
  * @param warmUpSeconds of load before the first of them
  * @param directory for the servers' data
  */
@@ -17,12 +18,13 @@ public record Task(
         String peer,
         Figure figure,
         List<Integer> outstanding,
+        boolean interleaved,
         int warmUpSeconds,
         int seconds,
         int keys,
         int valueBytes,
         Path directory) {
-    private static final int WORDS = 8;
+    private static final int WORDS = 9;
 
     /** What the process takes as its arguments. */
     public List<String> words() {
@@ -30,6 +32,7 @@ public record Task(
                 peer,
                 figure.name(),
                 outstanding.stream().map(String::valueOf).collect(Collectors.joining(",")),
+                String.valueOf(interleaved),
                 String.valueOf(warmUpSeconds),
                 String.valueOf(seconds),
                 String.valueOf(keys),
@@ -50,10 +53,11 @@ public record Task(
                 words[0],
                 Figure.valueOf(words[1]),
                 Arrays.stream(words[2].split(",")).map(Integer::valueOf).toList(),
-                Integer.parseInt(words[3]),
+                Boolean.parseBoolean(words[3]),
                 Integer.parseInt(words[4]),
                 Integer.parseInt(words[5]),
                 Integer.parseInt(words[6]),
-                Path.of(words[7]));
+                Integer.parseInt(words[7]),
+                Path.of(words[8]));
     }
 }

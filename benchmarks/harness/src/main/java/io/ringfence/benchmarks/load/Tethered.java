@@ -2,18 +2,20 @@ package io.ringfence.benchmarks.load;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 
 /**
  * Runs another program's {@code main}, and ends the process when its standard input does. The input
  * is a pipe from the process that started this one: when that is killed, nothing stays behind.
  */
 public final class Tethered {
+    private static final Semaphore LINES = new Semaphore(0);
+
     private Tethered() {}
 
     /**
@@ -48,9 +50,16 @@ public final class Tethered {
         }
     }
 
+    /** Waits for the next line of the input, which the program cannot read itself. */
+    static void awaitLine() throws InterruptedException {
+        LINES.acquire();
+    }
+
     private static void endWith(InputStream input) {
         try {
-            input.transferTo(OutputStream.nullOutputStream());
+            for (int next = input.read(); next >= 0; next = input.read()) {
+                if (next == '\n') LINES.release();
+            }
         } catch (IOException e) {
             System.err.println("the input failed, which ends this process too: " + e);
         }

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 class TaskTest {
     @Test
     void aTaskArrivesAsItWasSent() {
-        Task task = new Task("P", Figure.READS, List.of(1, 64), 60, 8, 10, 100, Path.of("a b"));
+        Task task =
+                new Task("P", Figure.READS, List.of(1, 64), true, 60, 8, 10, 100, Path.of("a b"));
         assertThat(Task.of(task.words().toArray(String[]::new))).isEqualTo(task);
     }
 
