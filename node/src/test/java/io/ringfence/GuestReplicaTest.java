@@ -88,7 +88,8 @@ class GuestReplicaTest {
     void itFoundsNoClusterBesideTheFirstSeeds(String system) throws Exception {
         ActorTestKit waiting = ActorTestKit.create();
         TestProbe<Void> probe = waiting.createTestProbe();
-        Set<ActorSystem<?>> begun = Collections.newSetFromMap(new IdentityHashMap<>());
+        // Each is taken while its actor system runs: one that has ended makes no extension.
+        Set<Cluster> begun = Collections.newSetFromMap(new IdentityHashMap<>());
         String second =
                 """
                 ringfence.actor-system = %s
@@ -103,14 +104,14 @@ class GuestReplicaTest {
             probe.awaitAssert(
                     PATIENCE,
                     () -> {
-                        begun.add(counter.system());
+                        begun.add(Cluster.get(counter.system()));
                         return assertThat(begun).hasSizeGreaterThan(2);
                     });
         } finally {
             waiting.shutdownTestKit();
         }
         assertThat(begun)
-                .extracting(each -> Cluster.get(each).selfMember().status())
+                .extracting(each -> each.selfMember().status())
                 .containsOnly(MemberStatus.removed());
     }
 
