@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -36,13 +37,18 @@ public final class HostedGroup<C, R> {
             new ServingState.NotServing("this node is in no cluster");
 
     private final Group<?, C, R> group;
+    private final BooleanSupplier closes;
     private final List<Consumer<ServingState>> followers = new CopyOnWriteArrayList<>();
     private Optional<GroupSession<C, R>> session = Optional.empty();
     private GroupHandle<C, R> sessionOf;
     private volatile CompletableFuture<GroupHandle<C, R>> handle = new CompletableFuture<>();
 
-    HostedGroup(Group<?, C, R> group) {
+    /**
+     * @param closes tells whether the host was asked to close: then no other actor system follows
+     */
+    HostedGroup(Group<?, C, R> group, BooleanSupplier closes) {
         this.group = group;
+        this.closes = closes;
     }
 
     public String name() {
@@ -65,17 +71,20 @@ public final class HostedGroup<C, R> {
         here.subscribeServing(
                 next.systemActorOf(
                         following(), "ringfence-host-serving-" + group.name(), Props.empty()));
+        CompletableFuture<Done> offered = new CompletableFuture<>();
         CoordinatedShutdown ending = CoordinatedShutdown.get(next);
         ending.addTask(
                 CoordinatedShutdown.PhaseBeforeServiceUnbind(),
                 "ringfence-host-waits-" + group.name(),
                 () -> {
                     // New requests are for the next handle, because the actors of this one end.
-                    handle = new CompletableFuture<>();
+                    offered.thenRun(() -> handle = new CompletableFuture<>());
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
         // If it ends already, the task may come too late: all wait for the next one.
-        if (ending.getShutdownReason().isEmpty()) awaited.complete(here);
+        if (ending.getShutdownReason().isPresent()) return;
+        offered.complete(Done.getInstance());
+        awaited.complete(here);
     }
 
     private Behavior<ServingState> following() {
@@ -126,7 +135,7 @@ public final class HostedGroup<C, R> {
     /**
      * Has a command applied exactly once, as {@link GroupSession#submit}: through changes of leader
      * too. Waits as well while this node is in no cluster. {@code Unknown} comes when {@code
-     * within} is over, or when the cluster took this very node out meanwhile.
+     * within} is over, or when the cluster took this very node out after the command was sent.
      */
     public CompletionStage<Outcome<R>> submit(C command, Duration within) {
         return request(within, (here, left) -> submit(here, command, left));
@@ -170,15 +179,41 @@ public final class HostedGroup<C, R> {
         return handle.copy();
     }
 
+    /** What an actor system has certainly not applied when it ends goes to the next one. */
     private CompletionStage<Outcome<R>> request(
             Duration within,
             BiFunction<GroupHandle<C, R>, Duration, CompletionStage<Outcome<R>>> ask) {
         long end = System.nanoTime() + within.toNanos();
+        CompletableFuture<GroupHandle<C, R>> used = handle;
+        return requestAt(used, end, ask)
+                .thenCompose(
+                        outcome -> {
+                            long leftNanos = end - System.nanoTime();
+                            return isNotServing(outcome) && leftNanos > 0 && isReplaced(used)
+                                    ? request(Duration.ofNanos(leftNanos), ask)
+                                    : CompletableFuture.completedFuture(outcome);
+                        });
+    }
+
+    private static boolean isNotServing(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Rejected<?> rejected
+                && rejected.rejection() instanceof Rejection.NotServing;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the very same object is meant
+    private boolean isReplaced(CompletableFuture<GroupHandle<C, R>> used) {
+        return used != handle && !closes.getAsBoolean();
+    }
+
+    private CompletionStage<Outcome<R>> requestAt(
+            CompletableFuture<GroupHandle<C, R>> used,
+            long end,
+            BiFunction<GroupHandle<C, R>, Duration, CompletionStage<Outcome<R>>> ask) {
         Outcome<R> away =
                 new Outcome.Rejected<>(new Rejection.NotServing("this node is in no cluster"));
         Outcome<R> silent = new Outcome.Unknown<>("this node left its cluster meanwhile");
-        return handle.thenApply(Optional::of)
-                .completeOnTimeout(Optional.empty(), within.toNanos(), TimeUnit.NANOSECONDS)
+        return used.thenApply(Optional::of)
+                .completeOnTimeout(Optional.empty(), end - System.nanoTime(), TimeUnit.NANOSECONDS)
                 .thenCompose(
                         here -> {
                             if (here.isEmpty()) return CompletableFuture.completedFuture(away);

@@ -77,15 +77,15 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     private volatile ActorSystem<?> system;
 
     private ReplicaHost(ReplicaSetup<C, R> setup, Config settings, DataDirectory directory) {
-        this.main = new HostedGroup<>(setup.group());
+        boolean hook = settings.getBoolean("ringfence.shutdown-hook");
+        this.shutdown = hook ? ShutdownSequence.onSignal(runner) : ShutdownSequence.onCall(runner);
+        this.main = new HostedGroup<>(setup.group(), shutdown::asked);
         this.metrics = setup.metrics();
         all.add(main);
-        setup.further().forEach(group -> all.add(new HostedGroup<>(group)));
+        setup.further().forEach(group -> all.add(new HostedGroup<>(group, shutdown::asked)));
         this.systems = setup.systems();
         this.settings = settings;
         this.directory = directory;
-        boolean hook = settings.getBoolean("ringfence.shutdown-hook");
-        this.shutdown = hook ? ShutdownSequence.onSignal(runner) : ShutdownSequence.onCall(runner);
         this.database = new NodeDatabase(directory, setup.database(), settings);
         this.runtime = new NodeRuntime(place(), database, shutdown, new Program());
     }
