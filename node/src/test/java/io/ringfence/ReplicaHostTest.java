@@ -120,6 +120,7 @@ class ReplicaHostTest {
         }
     }
 
+    /** What is asked before waits through the end of the actor system that found no cluster. */
     @Test
     void itFoundsTheClusterWhenTheFirstSeedIsAway() throws Exception {
         Config own = settings();
@@ -134,8 +135,40 @@ class ReplicaHostTest {
                         .withValue(
                                 "akka.cluster.seed-nodes", ConfigValueFactory.fromIterable(seeds));
         try (var counter = start("r1", second.withFallback(own))) {
+            CompletionStage<Outcome<CounterReply>> write = counter.submit(new Add(1), PATIENCE);
+            CompletionStage<Outcome<CounterReply>> read = counter.query(new Get(), PATIENCE);
             awaitEnd(counter.system());
-            assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(1);
+            assertThat(value(write)).isEqualTo(1);
+            assertThat(value(read)).isBetween(0L, 1L);
+            assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void whatWaitsIsRejectedWhenItCloses() throws Exception {
+        var group = Group.of("counter", AtomicCounter.machine()).withVoters("r1", "r2", "r3");
+        Config r1 = ConfigFactory.parseString("ringfence.replica = r1").withFallback(settings());
+        CompletionStage<Outcome<CounterReply>> write;
+        try (var counter = ReplicaHost.start(group, root.resolve("r1"), r1)) {
+            write = counter.submit(new Add(1), Duration.ofHours(1));
+        }
+        assertThat(write).succeedsWithin(PATIENCE).isInstanceOf(Outcome.Rejected.class);
+    }
+
+    /** Others that listen are likely to have a cluster, and to be slow only. */
+    @Test
+    void theFirstSeedWaitsLongerForOthersThatListen() throws Exception {
+        try (ServerSocket r2 = new ServerSocket(0, 9, InetAddress.getLoopbackAddress());
+                ServerSocket r3 = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
+            Config own = settings();
+            List<String> seeds = new ArrayList<>(own.getStringList("akka.cluster.seed-nodes"));
+            seeds.add("akka://ringfence@127.0.0.1:" + r2.getLocalPort());
+            seeds.add("akka://ringfence@127.0.0.1:" + r3.getLocalPort());
+            Config first = ConfigFactory.parseMap(Map.of("akka.cluster.seed-nodes", seeds));
+            try (var counter = start("r1", first.withFallback(own))) {
+                Config used = counter.system().settings().config();
+                assertThat(used.getDuration("akka.cluster.seed-node-timeout")).hasSeconds(9);
+            }
         }
     }
 

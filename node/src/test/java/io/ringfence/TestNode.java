@@ -3,6 +3,7 @@ package io.ringfence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorRef;
+import akka.actor.Address;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.InternalActorRef;
@@ -19,10 +20,14 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
+import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.runtime.IsolationMonitor;
+import io.ringfence.internal.runtime.NodePlace;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
 import java.time.Duration;
 import java.util.List;
@@ -116,6 +121,19 @@ public final class TestNode implements AutoCloseable {
                 .manager()
                 .tell(Join.create(Cluster.get(seed.system).selfMember().address()));
         return this;
+    }
+
+    HostPort address() {
+        Address address = Cluster.get(system).selfMember().address();
+        return new HostPort(address.getHost().orElseThrow(), address.getPort().orElseThrow());
+    }
+
+    /** What would tell the node's program to leave this cluster. */
+    IsolationMonitor monitor(List<HostPort> seeds, String... voters) {
+        ReplicaId replica = ReplicaId.of(status().replica());
+        NodePlace place =
+                new NodePlace(Roster.of(GROUP, voters), replica, address().toString(), seeds);
+        return new IsolationMonitor(place, system, () -> seeds);
     }
 
     /** How many nodes are full members of the cluster, as this one knows. */

@@ -2,15 +2,10 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.Address;
-import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.IsolationMonitor;
-import io.ringfence.internal.runtime.NodePlace;
-import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.Roster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,15 +34,15 @@ class UnknownMemberTest {
         try (TestNode r1 = start("r1");
                 TestNode r2 = start("r2");
                 TestNode r3 = start("r3")) {
-            List<HostPort> seeds = Stream.of(r1, r2, r3).map(UnknownMemberTest::address).toList();
+            List<HostPort> seeds = Stream.of(r1, r2, r3).map(TestNode::address).toList();
             r2.join(r2).awaitMembersUp(1);
             r3.join(r2);
             r2.awaitMembersUp(2);
             r1.join(r2);
             assertThat(r2.done("1")).isEqualTo(1);
             r2.lead().awaitLevel();
-            IsolationMonitor joined = monitor(r1, seeds);
-            IsolationMonitor survivor = monitor(r3, seeds);
+            IsolationMonitor joined = r1.monitor(seeds, VOTERS);
+            IsolationMonitor survivor = r3.monitor(seeds, VOTERS);
             assertThat(joined.reasonToLeave(seconds(0))).isEmpty();
             assertThat(joined.reasonToLeave(seconds(60))).isEmpty();
 
@@ -78,17 +73,5 @@ class UnknownMemberTest {
 
     private static TestNode start(String replica) {
         return TestNode.start(replica, Disk.empty(), new Counter(false), NO_GOSSIP, VOTERS);
-    }
-
-    private static IsolationMonitor monitor(TestNode node, List<HostPort> seeds) {
-        ReplicaId replica = ReplicaId.of(node.status().replica());
-        Roster roster = Roster.of(node.status().group(), VOTERS);
-        NodePlace place = new NodePlace(roster, replica, address(node).toString(), seeds);
-        return new IsolationMonitor(place, node.system(), () -> seeds);
-    }
-
-    private static HostPort address(TestNode node) {
-        Address address = Cluster.get(node.system()).selfMember().address();
-        return new HostPort(address.getHost().orElseThrow(), address.getPort().orElseThrow());
     }
 }

@@ -47,7 +47,8 @@ public final class IsolationMonitor {
 
     /**
      * A leader that is no member here may be an {@link UnknownMember}, which joins again by itself.
-     * So a node that it serves stays, but no longer than this.
+     * So a node that it serves stays, but no longer than this, and only in a cluster that had
+     * another member to let that leader in.
      */
     private static final Duration SERVED = Duration.ofSeconds(30);
 
@@ -70,6 +71,7 @@ public final class IsolationMonitor {
     private final UnknownMember unknown = new UnknownMember();
     private long reachableSinceNanos = -1;
     private long unservedSinceNanos;
+    private boolean hadOthers;
 
     /**
      * @param nodes where the actors of all nodes listen, as far as that is known now; may wait
@@ -104,6 +106,7 @@ public final class IsolationMonitor {
             reachableSinceNanos = -1;
             return false;
         }
+        hadOthers |= cluster.state().members().size() > 1;
         boolean island = isIsland(cluster);
         boolean founding = !island && reachability.isFounding();
         List<HostPort> there =
@@ -115,7 +118,8 @@ public final class IsolationMonitor {
             reachability.holdFounding(false);
             return false;
         }
-        if (reachableSinceNanos < 0 || reachability.isServed()) unservedSinceNanos = nowNanos;
+        boolean served = hadOthers && reachability.isServed();
+        if (reachableSinceNanos < 0 || served) unservedSinceNanos = nowNanos;
         if (reachableSinceNanos < 0) reachableSinceNanos = nowNanos;
         long waitedNanos = nowNanos - reachableSinceNanos;
         Map<String, Optional<ReplicaStatus>> others = ask(there);

@@ -65,7 +65,7 @@ public final class NodeRuntime {
                 StoredState.checkSizes(group, place.replica(), settings, running);
             }
         }
-        current = start(running, place.seeds(), database.owned(place));
+        current = start(running, settings(place.seeds(), false), database.owned(place));
     }
 
     /**
@@ -108,7 +108,14 @@ public final class NodeRuntime {
         Database running = ready();
         List<HostPort> seeds = program.isGuest() ? place.seeds() : inOrder(running, joinFailed);
         // Finding the cluster takes a while, in which the database session may end.
-        return start(running, seeds, database.owned(place));
+        return start(running, settings(seeds, joinFailed), database.owned(place));
+    }
+
+    /** After a join failed, seeds that listen have had their time. */
+    private Config settings(List<HostPort> seeds, boolean joinFailed) {
+        Config settings = program.settings(seeds);
+        if (program.isGuest() || joinFailed) return settings;
+        return SeedOrder.withPatience(settings, place, seeds);
     }
 
     private List<HostPort> inOrder(Database running, boolean joinFailed)
@@ -120,11 +127,10 @@ public final class NodeRuntime {
                 () -> SoleVoter.isHere(place, program.settings(place.seeds()), running));
     }
 
-    private ActorSystemRun start(Database running, List<HostPort> seeds, Ownership ownership) {
+    private ActorSystemRun start(Database running, Config settings, Ownership ownership) {
         HostSetup host =
                 new HostSetup(place.groups().size(), ownership, () -> database.ownedAgain(place));
-        ActorSystemRun run =
-                ActorSystemRun.start(place, program.settings(seeds), running, host, program);
+        ActorSystemRun run = ActorSystemRun.start(place, settings, running, host, program);
         shutdown.runs(run.system());
         try {
             run.begin();

@@ -1,5 +1,7 @@
 package io.ringfence.internal.runtime;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -27,6 +29,8 @@ final class SeedOrder {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Duration LOOK = Duration.ofMillis(100);
     private static final int CONNECT_MILLIS = 300;
+    private static final String TIMEOUT = "akka.cluster.seed-node-timeout";
+    private static final int TIMEOUTS = 3;
 
     private SeedOrder() {}
 
@@ -63,6 +67,20 @@ final class SeedOrder {
         }
         LOG.info("none of {} answers: founding the cluster here, unless there is one", before);
         return oursFirst(place);
+    }
+
+    /**
+     * The settings for a node that tries these seeds. One that may found the cluster waits longer
+     * for an answer while a majority of the seeds listens: they are likely to have a cluster, and
+     * on a busy machine the first answer takes seconds. If they have none, they say so.
+     */
+    static Config withPatience(Config settings, NodePlace place, List<HostPort> inOrder) {
+        if (inOrder.isEmpty() || !inOrder.get(0).toString().equals(place.own())) return settings;
+        long listening = inOrder.stream().skip(1).filter(SeedOrder::answers).count();
+        if (2 * listening <= inOrder.size()) return settings;
+        Duration longer = settings.getDuration(TIMEOUT).multipliedBy(TIMEOUTS);
+        return settings.withValue(
+                TIMEOUT, ConfigValueFactory.fromAnyRef(longer.toMillis() + " ms"));
     }
 
     private static int indexOfOwn(NodePlace place) {
