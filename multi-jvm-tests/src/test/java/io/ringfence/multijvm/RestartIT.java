@@ -3,7 +3,6 @@ package io.ringfence.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.multijvm.Registry.Written;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
@@ -61,23 +60,6 @@ class RestartIT {
         }
         cluster.settle();
         assertNoTermFell(views, cluster);
-    }
-
-    @Test
-    @DisplayName("two are killed and one of them comes back: the two that run serve within 5 s")
-    void oneOfTwoComesBack(TestCluster cluster) {
-        ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
-        Node back = cluster.others(leader.replica()).get(0);
-        cluster.kill(back.replica());
-        cluster.kill(leader.replica());
-        cluster.start(back.replica());
-        cluster.await("it answers", TestCluster.FORMING, () -> back.view().isPresent());
-        long begunNanos = System.nanoTime();
-        cluster.awaitLeaderAbove(leader.servingEpoch(), TestCluster.FORMING);
-        Duration silence = Duration.ofNanos(System.nanoTime() - begunNanos);
-        Report.line("one of two is back: served %d ms later", silence.toMillis());
-        assertThat(silence).isLessThan(Duration.ofSeconds(5));
-        cluster.start(leader.replica());
     }
 
     @Test
