@@ -12,7 +12,6 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import javax.management.Notification;
@@ -23,14 +22,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Refuses writes before the heap is full, since an {@code OutOfMemoryError} ends the node. It looks
- * at what remains in use after a garbage collection. A refusal holds for a moment; then writes are
- * accepted again until the next collection says otherwise.
+ * at what remains in use after a garbage collection. Until a later one finds room, it accepts only
+ * a few writes after each pause: they may delete something, and the next collection may be far off.
  */
 final class HeapLimit {
     /** G1 needs the tenth that is left to collect at all. */
     private static final double FULL = 0.9;
 
     private static final long HOLDS_MILLIS = 1_000;
+
+    /** The writes between two pauses take one such part of the heap. */
+    private static final long PARTS = 1_000;
+
+    /** Roughly what an entry takes in memory beside its command. */
+    private static final long ENTRY_BYTES = 256;
+
     private static final long LOGGED_EVERY_MILLIS = 60_000;
     private static final long MIB = 1 << 20;
     private static final Logger LOG = LoggerFactory.getLogger(HeapLimit.class);
@@ -40,7 +46,9 @@ final class HeapLimit {
 
     private final long maxBytes;
     private final LongSupplier millis;
-    private final AtomicLong fullUntil;
+    private volatile boolean full;
+    private long pausedUntil;
+    private long allowedBytes;
     private long loggedAt;
 
     /**
@@ -49,7 +57,6 @@ final class HeapLimit {
     HeapLimit(long maxBytes, LongSupplier millis) {
         this.maxBytes = maxBytes;
         this.millis = millis;
-        this.fullUntil = new AtomicLong(millis.getAsLong());
         this.loggedAt = millis.getAsLong() - LOGGED_EVERY_MILLIS;
     }
 
@@ -88,11 +95,12 @@ final class HeapLimit {
         collected(bytes);
     }
 
-    /** So much is in use after a collection. Called by one thread. */
-    void collected(long usedBytes) {
-        if (usedBytes < FULL * maxBytes) return;
+    /** So much is in use after a collection. */
+    synchronized void collected(long usedBytes) {
+        full = usedBytes >= FULL * maxBytes;
+        if (!full) return;
         long now = millis.getAsLong();
-        fullUntil.set(now + HOLDS_MILLIS);
+        pause(now);
         if (now - loggedAt < LOGGED_EVERY_MILLIS) return;
         loggedAt = now;
         LOG.warn(
@@ -105,14 +113,24 @@ final class HeapLimit {
 
     /** Reads need room only for a moment, and snapshots free memory. */
     boolean refuses(LeaderMessage request) {
-        boolean write =
-                request instanceof LeaderMessage.Submit
-                        || request instanceof LeaderMessage.OpenSession;
-        return write && isFull();
+        if (!full) return false;
+        if (request instanceof LeaderMessage.Submit write) return !accepts(write.command().size());
+        return request instanceof LeaderMessage.OpenSession && !accepts(0);
     }
 
-    boolean isFull() {
-        return millis.getAsLong() - fullUntil.get() < 0;
+    /** Counts the write, if it is accepted. */
+    synchronized boolean accepts(long commandBytes) {
+        if (!full) return true;
+        long now = millis.getAsLong();
+        if (now - pausedUntil < 0) return false;
+        allowedBytes -= commandBytes + ENTRY_BYTES;
+        if (allowedBytes <= 0) pause(now);
+        return true;
+    }
+
+    private void pause(long now) {
+        pausedUntil = now + HOLDS_MILLIS;
+        allowedBytes = maxBytes / PARTS;
     }
 
     /** The outcome of a refused write. */
