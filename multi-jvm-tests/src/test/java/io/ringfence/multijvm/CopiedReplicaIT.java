@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A replica's data directory is copied, and the copy is used. */
 @SharesCluster
+@Tag("slow")
 class CopiedReplicaIT {
     private static final Duration END = Duration.ofSeconds(90);
 

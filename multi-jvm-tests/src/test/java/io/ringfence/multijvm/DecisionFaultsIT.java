@@ -12,9 +12,11 @@ import io.ringfence.multijvm.history.Verdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader that decides ahead of the commit, and what befalls it. */
+@Tag("slow")
 class DecisionFaultsIT {
     private static final Path WRONG = Path.of("target", "histories", "DecisionFaultsIT.txt");
     private static final int ANSWERS = 200;

@@ -8,9 +8,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes without seeds, which find one another by their HTTP (Akka's Cluster Bootstrap). */
+@Tag("slow")
 class FormingIT {
     private TestCluster cluster;
 

@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Snapshots every 200 entries, of which 50 stay in the log. */
 @SharesCluster
+@Tag("slow")
 class FoundAnewIT {
     private static final Duration COMMAND = Duration.ofSeconds(60);
     private static final int KEYS = 450;

@@ -46,6 +46,7 @@ class HistoryIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName("L13 the leader is paused for 30 s: no stale append, and no stale read")
     void aLongPauseLeavesNothingStale(TestCluster cluster) {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);

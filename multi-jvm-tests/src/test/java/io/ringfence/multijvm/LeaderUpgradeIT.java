@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,10 +36,21 @@ class LeaderUpgradeIT {
         return ReleasedBuild.of(SINGLETON_LEADERS);
     }
 
-    @ParameterizedTest(name = "the leader''s node is number {0}")
-    @ValueSource(ints = {1, 2, 3})
+    @Test
     @DisplayName("G10 a rolling upgrade under writes, its second node killed: nothing is lost")
-    void leadersBeginToMove(int leadersTurn) throws IOException {
+    void leadersBeginToMove() throws IOException {
+        upgrade(1);
+    }
+
+    @ParameterizedTest(name = "the leader''s node is number {0}")
+    @ValueSource(ints = {2, 3})
+    @Tag("slow")
+    @DisplayName("G10 the same when the leader's node is not replaced first")
+    void leadersBeginToMoveInAnyOrder(int leadersTurn) throws IOException {
+        upgrade(leadersTurn);
+    }
+
+    private static void upgrade(int leadersTurn) throws IOException {
         ReleasedBuild released = released();
         try (TestCluster cluster = TestCluster.prepare(plan("leader-upgrade"))) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
@@ -72,6 +84,7 @@ class LeaderUpgradeIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName("an old node that is the oldest stands by while a new node leads")
     void theOldSingletonStandsBy() throws IOException {
         ReleasedBuild released = released();
@@ -110,6 +123,7 @@ class LeaderUpgradeIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName("operators of both versions are refused a move, or it is done as before")
     void leadersMoveAsTheirVersionCan() throws IOException {
         ReleasedBuild released = released();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -28,6 +29,7 @@ class LeaseReadsIT {
                     ClusterPlan.three("lease-reads").withJvm("-Dringfence.read-lease=1s"));
 
     @Test
+    @Tag("slow")
     @DisplayName(
             "L13 the leader is paused in the middle of its lease, another writes; it returns: no"
                     + " lease read is stale")

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -149,6 +150,7 @@ class ManyGroupsIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName("G7 50 groups with default settings serve, with 8 connections a node")
     void fiftyGroupsServe() {
         long begun = System.nanoTime();

@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What concurrent clients are told while the members change can be explained. */
+@Tag("slow")
 class MembersHistoryIT {
     private static final int CLIENTS = 8;
     private static final int STUBBORN = 2;

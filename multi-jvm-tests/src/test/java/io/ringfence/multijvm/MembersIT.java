@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An operator changes who is in the group, while clients write. */
@@ -16,6 +17,7 @@ class MembersIT {
     private static final Duration BUSY = Duration.ofSeconds(20);
 
     @Test
+    @Tag("slow")
     @DisplayName("M1 a group of one grows to three without an error; then any one of them may die")
     void aGroupOfOneGrowsUnderLoad() {
         ClusterPlan plan =

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What nodes measure, against what happened to them. */
 @SharesCluster
+@Tag("slow")
 class MetricsIT {
     private static final Duration OPERATOR = Duration.ofSeconds(60);
 

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node comes back under its name at another address, as a pod does. */
+@Tag("slow")
 class MovedNodeIT {
     /** Java and Akka would believe the old address for half a minute each. */
     private static final Duration FOUND = Duration.ofSeconds(15);

@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** As {@code docker --user} and OpenShift start a node. Only root can be another user. */
+@Tag("slow")
 class NamelessUserIT {
     private static final String ID = "54321";
     private static final Duration STOP = Duration.ofSeconds(40);

@@ -6,6 +6,7 @@ import io.ringfence.multijvm.Registry.Value;
 import java.time.Duration;
 import java.util.LongSummaryStatistics;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  */
 @Isolated("it measures what the machine can take, and offers a multiple")
 @SharesCluster
+@Tag("slow")
 class OverloadIT {
     private static final String SLOW =
             """

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -57,6 +58,7 @@ class PartialPartitionIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName("a link between the leader and a follower flaps: the leader goes on")
     void oneLinkFlaps(TestCluster cluster) {
         Node leader = leader(cluster);

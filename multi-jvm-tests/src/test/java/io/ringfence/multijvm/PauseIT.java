@@ -147,6 +147,7 @@ class PauseIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName("a node that has just come is given time: it may be silent for longer")
     void aNodeThatHasJustComeIsGivenTime(TestCluster cluster) {
         ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
@@ -175,6 +176,7 @@ class PauseIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName("a node leaves a cluster of its own although another node is paused meanwhile")
     void aNodeApartJoinsWhileAnotherIsPaused(TestCluster cluster) {
         Node first = cluster.node("r1");
@@ -195,6 +197,7 @@ class PauseIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName("two of three nodes form a group while the first seed takes connections, paused")
     void aPausedSeedKeepsNobodyFromForming(TestCluster cluster) {
         ReplicaView before = cluster.awaitLeader(TestCluster.FAILOVER);

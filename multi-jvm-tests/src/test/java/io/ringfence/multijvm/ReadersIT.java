@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas that are only read from. */
+@Tag("slow")
 class ReadersIT {
     private static final String[] READERS = {"reader1", "reader2", "reader3"};
 

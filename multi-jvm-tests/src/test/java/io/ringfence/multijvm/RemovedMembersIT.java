@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas that a group goes on without are started again. */
@@ -47,6 +48,7 @@ class RemovedMembersIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName(
             "M15 r4, r5 and r6 replaced r1, r2 and r3: these return empty, with their old voters,"
                     + " and found nothing")

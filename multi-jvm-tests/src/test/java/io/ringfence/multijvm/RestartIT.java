@@ -63,6 +63,7 @@ class RestartIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName("V11 killed and started again at 350, 600 and 900, the counter says just that")
     void aCounterSurvivesEveryKillExactly(TestCluster cluster) {
         SharedCounter counter = new SharedCounter(cluster, "counter", 2);

@@ -12,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * enough to be hit. Each story has a state of its own, and takes it away again.
  */
 @SharesCluster
+@Tag("slow")
 class ResyncFaultsIT {
     private static final int VALUES = 40;
     private static final String LARGE = "x".repeat(100 * 1024);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -116,6 +117,7 @@ class ResyncIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName(
             "V13 whoever lacks an entry does not lead with the wiped replica that had it, until one"
                     + " is back that has it")
@@ -144,6 +146,7 @@ class ResyncIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName("N3 increments committed around the cut of snapshots count once on who gets these")
     void incrementsAroundTheCutCountOnce(TestCluster cluster) {
         SharedCounter counter = new SharedCounter(cluster, "n3", 2);
@@ -165,6 +168,7 @@ class ResyncIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName(
             "V20 the node that the leader is placed on was wiped: another leads, and rebuilds it")
     void aWipedHomeMakesRoom(TestCluster cluster) {
@@ -191,6 +195,7 @@ class ResyncIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName("N10 under steady writes a replica's tables stay short, and say what they hold")
     void aReplicasTablesStayShort(TestCluster cluster) {
         Node looked = follower(cluster);

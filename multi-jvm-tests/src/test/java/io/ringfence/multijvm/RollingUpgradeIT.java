@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes of the release and of today in one cluster. */
@@ -94,6 +95,7 @@ class RollingUpgradeIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName(
             "M19 replicas of the release and of today send one another snapshots, lead one another,"
                     + " and answer alike")

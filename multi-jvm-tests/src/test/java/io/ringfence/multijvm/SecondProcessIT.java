@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -101,6 +102,7 @@ class SecondProcessIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName(
             "F18 r1 is stopped amid a write, its session ended, a second process is r1; the first"
                     + " continues: it confirms nothing, answers no read, overwrites no snapshot,"
@@ -219,6 +221,7 @@ class SecondProcessIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName(
             "F18, G4 the session of the leader's node was ended: it takes the lock again, and its"
                     + " actor system stays")

@@ -6,11 +6,13 @@ import io.ringfence.multijvm.history.History;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The same of clients of the actor API, at the keys that others ask for over HTTP. */
 @SharesCluster
+@Tag("slow")
 class ServiceHistoryIT {
     /** One of those whose door is the service. */
     private static final String SERVED = "c2";

@@ -52,6 +52,7 @@ class ServiceIT {
     }
 
     @Test
+    @Tag("slow")
     @DisplayName(
             "C11 a command on which the machine throws: failed, nothing changes and nothing stops,"
                     + " on all replicas alike, also after they start again")

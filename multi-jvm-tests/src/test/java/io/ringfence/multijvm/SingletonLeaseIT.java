@@ -8,10 +8,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @SharesCluster
+@Tag("slow")
 class SingletonLeaseIT {
     private static final Duration AT_MOST = TestCluster.FAILOVER;
     private static final int WRITTEN_BETWEEN = 20;
