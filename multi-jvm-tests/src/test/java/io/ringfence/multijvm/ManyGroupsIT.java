@@ -38,6 +38,12 @@ class ManyGroupsIT {
     /** Writes of a group that lost nothing; a node starts or ends meanwhile on this machine. */
     private static final long UNDISTURBED_MILLIS = 1_000;
 
+    private static final String FAST = "ringfence.profile=fast";
+
+    /** A JVM that starts many groups is silent for longer than that profile allows. */
+    private static final String PATIENT =
+            "akka.cluster.failure-detector.acceptable-heartbeat-pause=3s";
+
     private static final String SESSIONS =
             "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND pid <>"
                     + " pg_backend_pid()";
@@ -49,8 +55,7 @@ class ManyGroupsIT {
         ProcessesOf.below(DIRECTORY).end();
         TestCluster.delete(DIRECTORY);
         List<Node> places = Stream.of("r1", "r2", "r3").map(r -> new Node(r, DIRECTORY)).toList();
-        String seed = places.get(0).address();
-        nodes = places.stream().map(place -> new ManyGroupsNode(place, seed)).toList();
+        nodes = places.stream().map(place -> new ManyGroupsNode(place, places)).toList();
     }
 
     @AfterEach
@@ -102,7 +107,7 @@ class ManyGroupsIT {
     @Test
     @DisplayName("G6 12 groups: each node has 4 leaders, and a killed one stops only those")
     void aKilledNodeStopsOnlyWhatItLed() {
-        start(12, 50, "ringfence.profile=fast");
+        start(12, 50, FAST, PATIENT);
         ManyGroupsNode killed = nodes.get(2);
         ManyGroupsNode witness = nodes.get(1);
         awaitEven(witness, 4);
@@ -118,7 +123,7 @@ class ManyGroupsIT {
                         .orElseThrow();
         Report.line("longest gap of what others led: %d ms", longest);
         assertThat(longest).isLessThan(UNDISTURBED_MILLIS);
-        killed.start(12, 50, "ringfence.profile=fast");
+        killed.start(12, 50, FAST, PATIENT);
         await("it serves again", START, () -> serves(killed, 12));
         awaitEven(witness, 4);
     }
@@ -126,14 +131,14 @@ class ManyGroupsIT {
     @Test
     @DisplayName("G8 the journal of one group is damaged: the others on that node go on")
     void aDamagedJournalHarmsItsOwnGroupOnly() {
-        start(4, 50, "ringfence.profile=fast");
+        start(4, 50, FAST, PATIENT);
         ManyGroupsNode damaged = nodes.get(1);
         damaged.place().kill();
         Login.to(damaged.place())
                 .run(
                         "UPDATE event_journal SET event_payload = 'x' WHERE persistence_id ="
                                 + " 'ringfence|g02|r2'");
-        damaged.start(4, 50, "ringfence.profile=fast");
+        damaged.start(4, 50, FAST, PATIENT);
         await("all groups serve there", START, () -> serves(damaged, 4));
         damaged.groups();
         await(

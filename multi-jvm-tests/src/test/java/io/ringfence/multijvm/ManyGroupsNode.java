@@ -19,7 +19,7 @@ final class ManyGroupsNode {
     private static final Duration ANSWER = Duration.ofSeconds(20);
 
     private final Node place;
-    private final String seed;
+    private final List<Node> seeds;
     private int asked;
 
     /**
@@ -31,9 +31,9 @@ final class ManyGroupsNode {
      */
     record Seen(String leader, long writes, long gapMillis) {}
 
-    ManyGroupsNode(Node place, String seed) {
+    ManyGroupsNode(Node place, List<Node> seeds) {
         this.place = place;
-        this.seed = seed;
+        this.seeds = seeds;
     }
 
     Node place() {
@@ -49,7 +49,11 @@ final class ManyGroupsNode {
         jvm.add("-Dringfence.replica=" + place.replica());
         jvm.add("-Dakka.remote.artery.canonical.hostname=127.0.0.1");
         jvm.add("-Dakka.remote.artery.canonical.port=" + place.port());
-        jvm.add("-Dakka.cluster.seed-nodes.0=akka://ringfence@" + seed);
+        // All of them: an only seed that was downed would found a cluster, and never leave it.
+        for (int i = 0; i < seeds.size(); i++) {
+            String address = seeds.get(i).address();
+            jvm.add("-Dakka.cluster.seed-nodes." + i + "=akka://ringfence@" + address);
+        }
         for (String setting : settings) jvm.add("-D" + setting);
         String classes = Path.of("target", "test-classes").toAbsolutePath().toString();
         jvm.addAll(List.of("-cp", NodeProcess.jar() + File.pathSeparator + classes));
