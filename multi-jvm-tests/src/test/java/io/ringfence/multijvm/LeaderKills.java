@@ -58,11 +58,15 @@ final class LeaderKills {
         long killedNanos = cluster.kill(old.replica());
         load.awaitAcknowledgedAbove(old.servingEpoch(), TestCluster.FAILOVER);
         ReplicaView leader = cluster.awaitLeaderAbove(old.servingEpoch(), TestCluster.FAILOVER);
+        Node back = cluster.node(old.replica());
+        long welcomes = back.welcomes();
         cluster.start(old.replica());
         cluster.await(
                 old.replica() + " is back and follows",
                 TestCluster.FORMING,
                 () -> cluster.node(old.replica()).view().filter(this::follows).isPresent());
+        // It follows before it is a member. To Akka the next kill would be that of a majority.
+        cluster.await("it is a member", TestCluster.FORMING, () -> back.welcomes() > welcomes);
         Kill kill = cost(load.tally(), old, leader, killedNanos);
         kills.add(kill);
         return kill;

@@ -67,9 +67,16 @@ final class Node {
 
     /** How often it has replaced its actor system, up to now. */
     long joinings() {
-        return process().output().stream()
-                .filter(line -> line.contains("joining the cluster again"))
-                .count();
+        return linesWith("joining the cluster again");
+    }
+
+    /** How often a cluster has let it in, up to now. */
+    long welcomes() {
+        return linesWith("Welcome from");
+    }
+
+    private long linesWith(String words) {
+        return process().output().stream().filter(line -> line.contains(words)).count();
     }
 
     synchronized boolean isRunning() {
