@@ -37,6 +37,8 @@ class HeapIT {
                             .withJvm(
                                     "-Xmx" + MEBIBYTES + "m",
                                     "-XX:+ExitOnOutOfMemoryError",
+                                    // So that Akka's snapshot is due while the heap is full.
+                                    "-Dringfence.retention.akka-snapshot-size=64MiB",
                                     "-Dringfence.chunk-store.written-bytes-per-second=2MiB"));
 
     @Test
@@ -61,10 +63,15 @@ class HeapIT {
         Report.line("Heap: %d writes of 100 kB, %d of them refused", number, refused);
         assertThat(refused).isPositive();
 
+        cluster.await("its snapshot is written", SNAPSHOT, () -> hasSnapshot(cluster));
         cluster.await("it takes writes again", SNAPSHOT, () -> client.put("after", "x").isDone());
         for (Map.Entry<String, String> each : acknowledged.entrySet()) {
             Value stored = client.get(each.getKey()).done();
             assertThat(new String(stored.bytes(), UTF_8)).isEqualTo(each.getValue());
         }
+    }
+
+    private static boolean hasSnapshot(TestCluster cluster) {
+        return cluster.views().stream().anyMatch(view -> view.snapshotIndex() > 0);
     }
 }

@@ -7,6 +7,7 @@ import io.ringfence.persistence.journal.Deletions;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
+import java.util.function.LongSupplier;
 
 /**
  * Decides when Akka stores a snapshot of a replica's actor, and what is deleted from the journal
@@ -18,16 +19,25 @@ import io.ringfence.protocol.replica.ReplicaState;
 public final class Retention {
     private static final String DELETIONS = "deletions";
 
+    /**
+     * A snapshot needs so many times its log in free heap. The serializer and the driver each make
+     * a copy in one piece, and the heap has filled further since it was measured.
+     */
+    private static final long HEAP_FACTOR = 4;
+
     private final Deletions.Target target;
     private final int everyEvents;
     private final long bytesMax;
+    private final LongSupplier freeHeapBytes;
     private long events;
     private long sizeAtSnapshot;
 
-    private Retention(Deletions.Target target, int everyEvents, long bytesMax) {
+    private Retention(
+            Deletions.Target target, int everyEvents, long bytesMax, LongSupplier freeHeapBytes) {
         this.target = target;
         this.everyEvents = everyEvents;
         this.bytesMax = bytesMax;
+        this.freeHeapBytes = freeHeapBytes;
     }
 
     /**
@@ -40,7 +50,16 @@ public final class Retention {
         return new Retention(
                 new Deletions.Target(persistenceId, journalPluginId, snapshotPluginId, everyEvents),
                 everyEvents,
-                retention.getBytes("akka-snapshot-size"));
+                retention.getBytes("akka-snapshot-size"),
+                () -> Long.MAX_VALUE);
+    }
+
+    /**
+     * A new retention that leaves out a snapshot for which the heap has no room. The rows stay
+     * until the next one.
+     */
+    public Retention within(LongSupplier freeHeapBytes) {
+        return new Retention(target, everyEvents, bytesMax, freeHeapBytes);
     }
 
     /** Call it for each folded event, also during recovery. */
@@ -86,7 +105,7 @@ public final class Retention {
      * or of entries that were let go of.
      */
     boolean isDue(boolean shortened, long entries, long bytes, long number) {
-        if (bytes >= bytesMax) return false;
+        if (bytes >= bytesMax || bytes > freeHeapBytes.getAsLong() / HEAP_FACTOR) return false;
         return shortened || (number % everyEvents == 0 && events + 1 >= everyEvents + entries);
     }
 

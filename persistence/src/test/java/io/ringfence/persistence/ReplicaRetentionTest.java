@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -254,6 +255,16 @@ class ReplicaRetentionTest {
         Retention retention = retention(small);
         ReplicaState state = holding(20, retention);
         assertThat(retention.isDue(state, taken(state), 24)).isFalse();
+    }
+
+    @Test
+    void itWaitsUntilTheHeapHasRoomForItsCopies() {
+        AtomicLong free = new AtomicLong(3L * TAIL * VALUE_BYTES);
+        Retention retention = retention(DEFAULTS).within(free::get);
+        ReplicaState state = holding(20, retention);
+        assertThat(retention.isDue(state, taken(state), 24)).isFalse();
+        free.set(5L * TAIL * VALUE_BYTES);
+        assertThat(retention.isDue(state, taken(state), 24)).isTrue();
     }
 
     @Test

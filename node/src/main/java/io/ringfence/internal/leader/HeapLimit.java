@@ -1,22 +1,11 @@
 package io.ringfence.internal.leader;
 
-import com.sun.management.GarbageCollectionNotificationInfo;
 import io.ringfence.api.Outcome;
+import io.ringfence.internal.context.Heap;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-import java.lang.management.GarbageCollectorMXBean;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryType;
-import java.lang.management.MemoryUsage;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
-import javax.management.Notification;
-import javax.management.NotificationEmitter;
-import javax.management.openmbean.CompositeData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,34 +54,10 @@ final class HeapLimit {
     }
 
     private static HeapLimit observed() {
-        HeapLimit heapLimit =
-                new HeapLimit(
-                        Runtime.getRuntime().maxMemory(), () -> System.nanoTime() / 1_000_000);
-        Set<String> pools =
-                ManagementFactory.getMemoryPoolMXBeans().stream()
-                        .filter(pool -> pool.getType() == MemoryType.HEAP)
-                        .map(MemoryPoolMXBean::getName)
-                        .collect(Collectors.toSet());
-        for (GarbageCollectorMXBean each : ManagementFactory.getGarbageCollectorMXBeans()) {
-            if (each instanceof NotificationEmitter collector) {
-                collector.addNotificationListener(
-                        (n, o) -> heapLimit.onCollected(n, pools), null, null);
-            }
-        }
+        Heap heap = Heap.ofThisJvm();
+        HeapLimit heapLimit = new HeapLimit(heap.maxBytes(), () -> System.nanoTime() / 1_000_000);
+        heap.onCollected(heapLimit::collected);
         return heapLimit;
-    }
-
-    private void onCollected(Notification notification, Set<String> pools) {
-        if (!notification
-                .getType()
-                .equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) return;
-        Map<String, MemoryUsage> left =
-                GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData())
-                        .getGcInfo()
-                        .getMemoryUsageAfterGc();
-        long bytes = 0;
-        for (String pool : pools) bytes += left.get(pool).getUsed();
-        collected(bytes);
     }
 
     /** So much is in use after a collection. */

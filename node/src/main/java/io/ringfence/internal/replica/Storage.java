@@ -1,6 +1,7 @@
 package io.ringfence.internal.replica;
 
 import com.typesafe.config.Config;
+import io.ringfence.internal.context.Heap;
 import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.Retention;
@@ -20,6 +21,7 @@ public record Storage(
         Ownership ownership) {
     /** Decides which journal rows to delete. */
     Retention retention(Config config) {
-        return Retention.of(config, persistenceId, journalPluginId, snapshotPluginId);
+        return Retention.of(config, persistenceId, journalPluginId, snapshotPluginId)
+                .within(Heap.ofThisJvm()::freeBytes);
     }
 }
