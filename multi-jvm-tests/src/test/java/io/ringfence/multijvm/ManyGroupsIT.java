@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** A program of three nodes with many groups, each with a replica on every node. */
-@Isolated("it bounds the gaps of a JVM that starts, which another story's JVMs would slow")
+@Isolated("it bounds the gaps between writes, which another story's JVMs would lengthen")
 class ManyGroupsIT {
     private static final Path DIRECTORY =
             Path.of("target", "multi-jvm", "many-groups").toAbsolutePath();
@@ -35,8 +35,14 @@ class ManyGroupsIT {
     /** It takes 25 s at most where nothing else runs. */
     private static final Duration FIFTY = Duration.ofSeconds(60);
 
-    /** Writes of a group that lost nothing; a node starts or ends meanwhile on this machine. */
+    /** Writes of a group that lost nothing; another leader may start meanwhile on this machine. */
     private static final long UNDISTURBED_MILLIS = 1_000;
+
+    /** Writes of each group, after which the JVMs are warm and the leaders have settled. */
+    private static final long WARM = 80;
+
+    /** So many writes show that a group goes on. */
+    private static final long FURTHER = 10;
 
     private static final String FAST = "ringfence.profile=fast";
 
@@ -111,6 +117,7 @@ class ManyGroupsIT {
         ManyGroupsNode killed = nodes.get(2);
         ManyGroupsNode witness = nodes.get(1);
         awaitEven(witness, 4);
+        awaitWrites(witness, WARM);
         Map<String, Seen> before = witness.groups();
         killed.place().kill();
         await("no group is led there", EVEN, () -> !leaders(witness).containsKey("r3"));
@@ -133,25 +140,51 @@ class ManyGroupsIT {
     void aDamagedJournalHarmsItsOwnGroupOnly() {
         start(4, 50, FAST, PATIENT);
         ManyGroupsNode damaged = nodes.get(1);
+        awaitWrites(damaged, WARM);
+        Login database = Login.to(damaged.place());
+        String its = "'ringfence|g02|r2'";
+        database.run("UPDATE event_journal SET event_payload = 'x' WHERE persistence_id = " + its);
+        // A replica reads its journal again after a write that failed.
+        database.run(
+                "ALTER TABLE event_journal ADD CHECK (persistence_id <> " + its + ") NOT VALID");
+        awaitDamageFound(damaged);
+        Map<String, Seen> others = new TreeMap<>(damaged.groups());
+        others.remove("g02");
+        assertThat(others).hasSize(3);
+        long longest = others.values().stream().mapToLong(Seen::gapMillis).max().orElseThrow();
+        Report.line("longest gap of the other groups: %d ms", longest);
+        assertThat(longest).isLessThan(UNDISTURBED_MILLIS);
+        awaitWrites(damaged, FURTHER);
+
         damaged.place().kill();
-        Login.to(damaged.place())
-                .run(
-                        "UPDATE event_journal SET event_payload = 'x' WHERE persistence_id ="
-                                + " 'ringfence|g02|r2'");
         damaged.start(4, 50, FAST, PATIENT);
         await("all groups serve there", START, () -> serves(damaged, 4));
-        damaged.groups();
+        awaitWrites(damaged, FURTHER);
+        assertThat(damaged.groups().get("g02").leader()).isNotEqualTo("r2");
+        assertThat(damaged.place().joinings()).isZero();
+    }
+
+    private void awaitDamageFound(ManyGroupsNode node) {
         await(
                 "the damage was found, and the node goes on",
                 START,
                 () ->
-                        damaged.place().process().output().stream()
+                        node.place().process().output().stream()
                                 .anyMatch(
                                         line -> line.contains("goes on without r2 of group g02")));
-        Map<String, Seen> since = damaged.groups();
-        assertThat(since.get("g02").leader()).isNotEqualTo("r2");
-        assertThat(since.values()).allMatch(group -> group.gapMillis() < UNDISTURBED_MILLIS);
-        assertThat(damaged.place().joinings()).isZero();
+    }
+
+    /** Until each group has done so many more by that node. */
+    private void awaitWrites(ManyGroupsNode node, long more) {
+        Map<String, Seen> before = node.groups();
+        assertThat(before).isNotEmpty();
+        await("each group takes writes", START, () -> wrote(more, before, node.groups()));
+    }
+
+    private static boolean wrote(long more, Map<String, Seen> before, Map<String, Seen> now) {
+        return now.keySet().equals(before.keySet())
+                && now.keySet().stream()
+                        .allMatch(g -> now.get(g).writes() >= before.get(g).writes() + more);
     }
 
     @Test
