@@ -61,7 +61,9 @@ class OwnProjectIT {
     /** What {@code ./ringfence} says of a group, asked at the node of a replica. */
     private String ringfence(String replica, String group, String words) {
         Terminal command = command(replica, group, words);
-        assertThat(command.exitCode()).as(command::said).isZero();
+        assertThat(command.exitCode())
+                .as(() -> command.said() + nodes.get(replica).said())
+                .isZero();
         return command.said();
     }
 

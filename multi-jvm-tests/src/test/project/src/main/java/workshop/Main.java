@@ -24,7 +24,7 @@ public final class Main {
     public static void main(String[] arguments) throws InterruptedException {
         String replica = arguments[0];
         int port = Integer.parseInt(arguments[3]);
-        String settings = "ringfence { profile = fast, status.page = \"http://127.0.0.1:%d\" }";
+        String settings = "ringfence.status.page = \"http://127.0.0.1:%d\"";
         var host =
                 ReplicaSetup.of(
                                 Group.of("orders", AtomicCounter.machine()).withVoters(REPLICAS),
