@@ -1,5 +1,7 @@
 package io.ringfence.multijvm;
 
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
 import io.ringfence.http.tls.Tls;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -7,6 +9,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +28,8 @@ final class Garbage implements AutoCloseable {
         HALF_A_HANDSHAKE,
         /** A record of TLS, longer than any may be. */
         HUGE_RECORD,
+        /** A record of TLS that the JDK waits for, and that Akka's buffer has no room for. */
+        LONG_RECORD,
         HTTP_REQUEST,
         /** A frame of Artery of two gigabytes, without TLS, for as long as somebody takes it. */
         HUGE_FRAME,
@@ -39,6 +44,8 @@ final class Garbage implements AutoCloseable {
     private static final byte[] FRAME = {'A', 'K', 'K', 'A', 1, -1, -1, -1, 0x7f};
     private static final byte[] NEGATIVE = {'A', 'K', 'K', 'A', 1, -4, -1, -1, -1, 0, 0, 0, 0};
     private static final byte[] RECORD = {0x16, 3, 3, -1, -1};
+    private static final byte[] LONG = {0x16, 3, 3, 0x60, 0};
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final Random random;
     private final List<Socket> open = new ArrayList<>();
@@ -56,6 +63,7 @@ final class Garbage implements AutoCloseable {
             case NOISE -> send(port, new byte[0], 4 * PIECE);
             case HALF_A_HANDSHAKE -> send(port, halfAHandshake(), 0);
             case HUGE_RECORD -> send(port, RECORD, MANY);
+            case LONG_RECORD -> send(port, LONG, MANY);
             case HTTP_REQUEST -> send(port, request(), 0);
             case HUGE_FRAME -> send(port, FRAME, MANY);
             case NEGATIVE_FRAME -> send(port, NEGATIVE, 0);
@@ -66,6 +74,14 @@ final class Garbage implements AutoCloseable {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         open.add(socket);
         OutputStream out = socket.getOutputStream();
+        // A write has no timeout of its own; it ends when the socket is closed.
+        return assertTimeoutPreemptively(
+                LIMIT,
+                () -> write(out, first, more),
+                "port " + port + " neither reads nor closes the connection");
+    }
+
+    private int write(OutputStream out, byte[] first, int more) {
         int taken = 0;
         try {
             out.write(first);

@@ -7,6 +7,7 @@ import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import com.typesafe.config.Config;
+import io.ringfence.GuardedTls;
 import io.ringfence.OwnershipSetup;
 import io.ringfence.Ringfence;
 import io.ringfence.Ringfence.Afterwards;
@@ -61,6 +62,7 @@ final class ActorSystemRun {
                     ActorSystemSetup.create(
                             BootstrapSetup.create(config),
                             new OwnershipSetup(host.ownership()),
+                            GuardedTls.setup(),
                             host);
             return new ActorSystemRun(place, database, program.create(setup), program);
         } catch (RuntimeException e) {
