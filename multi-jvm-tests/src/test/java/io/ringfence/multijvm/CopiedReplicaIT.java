@@ -21,8 +21,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class CopiedReplicaIT {
     private static final Duration END = Duration.ofSeconds(90);
 
+    /** r1 has to stay the leader while JVMs start, which the profile fast does not allow for. */
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("copied"));
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(ClusterPlan.three("copied").withProfile("default"));
 
     @Test
     @DisplayName(
@@ -49,8 +51,8 @@ class CopiedReplicaIT {
             load.awaitMore(50, TestCluster.FAILOVER);
             cluster.kill("r1");
             cluster.start("r3");
-            long epoch = cluster.awaitLeader(TestCluster.FORMING).servingEpoch();
-            load.awaitAcknowledgedAbove(epoch - 1, TestCluster.FORMING);
+            cluster.awaitBack("r3", TestCluster.FORMING);
+            load.awaitMore(50, TestCluster.FORMING);
             load.stop().verify(cluster.node("r3").client());
         } finally {
             second.kill();
