@@ -6,7 +6,9 @@ import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 class ClientIT {
     private static final int WRITES = 2_000;

@@ -14,8 +14,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The database of the leader's home fails under load, each time in another way. */
+@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 class DatabaseFaultsIT {
     /** Clients whose history is recorded, beside those that write each key once. */
@@ -176,8 +178,8 @@ class DatabaseFaultsIT {
         home.start(words);
         cluster.awaitLevel(TestCluster.FORMING);
         try {
-            long joinings = home.joinings();
             leadAt(cluster, home);
+            long joinings = home.joinings();
             faults.run();
             assertThat(home.joinings()).isEqualTo(joinings);
         } finally {

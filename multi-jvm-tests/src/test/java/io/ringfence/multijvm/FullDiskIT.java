@@ -8,11 +8,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The leader's home has a small disk, which is full: not a fault that is played, but the thing. */
 @EnabledIf(
         value = "io.ringfence.multijvm.SmallDisk#isAllowed",
         disabledReason = "this user may mount no file system; DatabaseFaultsIT plays a full disk")
+@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 class FullDiskIT {
     /** A new database takes about 60 MiB, and its log of writes grows by files of 16 MiB. */

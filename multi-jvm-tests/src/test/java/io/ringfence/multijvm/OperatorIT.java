@@ -8,8 +8,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** What an operator does to the leader, under a light load. */
+@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 class OperatorIT {
     /** What a client's user waits for a write. */

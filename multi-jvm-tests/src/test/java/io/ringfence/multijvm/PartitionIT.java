@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Networks that fail between nodes, while clients reach all of them. */
+@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 class PartitionIT {
     private static final int CLIENTS = 4;

@@ -12,8 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Reads that a node's own replica answers. */
+@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 class ReadsIT {
     private static final int WRITES = 50;

@@ -9,8 +9,10 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The same of clients of the actor API, at the keys that others ask for over HTTP. */
+@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 @Tag("slow")
 class ServiceHistoryIT {
