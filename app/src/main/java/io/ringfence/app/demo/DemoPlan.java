@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The nodes of a demonstration, with their directories and ports. */
@@ -31,15 +32,17 @@ final class DemoPlan {
     static List<DemoNode> nodes(DemoSettings settings) {
         List<String> replicas = settings.replicas();
         requireSameGroup(settings.directory(), replicas);
-        for (int i = 0; i < replicas.size(); i++) requireFree(settings.httpPort() + i);
-        List<HostPort> addresses = freeAddresses(replicas.size());
+        List<Integer> httpPorts =
+                IntStream.range(0, replicas.size()).mapToObj(i -> settings.httpPort() + i).toList();
+        httpPorts.forEach(DemoPlan::requireFree);
+        List<HostPort> addresses = freeAddresses(replicas.size(), httpPorts);
         String seeds = String.join(",", addresses.stream().map(HostPort::toString).toList());
         List<String> common = new ArrayList<>(settings.arguments());
         common.addAll(List.of("--voters", String.join(",", replicas), "--seeds", seeds));
         List<DemoNode> nodes = new ArrayList<>();
         for (int i = 0; i < replicas.size(); i++) {
             Path directory = settings.directory().resolve(replicas.get(i));
-            int http = settings.httpPort() + i;
+            int http = httpPorts.get(i);
             nodes.add(new DemoNode(replicas.get(i), directory, addresses.get(i), http, common));
         }
         return nodes;
@@ -75,11 +78,15 @@ final class DemoPlan {
         }
     }
 
-    /** All ports stay bound until all are found, so that none is found twice. */
     static List<HostPort> freeAddresses(int count) {
+        return freeAddresses(count, List.of());
+    }
+
+    /** All ports stay bound until all are found, so that none is found twice. */
+    private static List<HostPort> freeAddresses(int count, List<Integer> reserved) {
         List<ServerSocket> held = new ArrayList<>();
         try {
-            while (held.size() < count) held.add(listening(1));
+            while (held.size() < count) held.add(listening(reserved, 1));
             return held.stream().map(s -> new HostPort("127.0.0.1", s.getLocalPort())).toList();
         } catch (IOException e) {
             throw new DemoException("no free port: " + e.getMessage(), e);
@@ -88,13 +95,14 @@ final class DemoPlan {
         }
     }
 
-    private static ServerSocket listening(int tried) throws IOException {
+    private static ServerSocket listening(List<Integer> reserved, int tried) throws IOException {
         int port = ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX);
+        if (reserved.contains(port)) return listening(reserved, tried);
         try {
             return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
         } catch (IOException e) {
             if (tried >= PORTS_TRIED_MAX) throw e;
-            return listening(tried + 1);
+            return listening(reserved, tried + 1);
         }
     }
 

@@ -1,0 +1,30 @@
+package io.ringfence.app.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DemoPlanTest {
+    private static final int NODES = 9;
+
+    /** By chance alone, one plan of 74 would draw a port of its own HTTP. */
+    private static final int PLANS = 2_000;
+
+    @Test
+    void noPortServesBothHttpAndTheCluster(@TempDir Path directory) {
+        int amongThoseDrawn = DemoPlan.freeAddresses(1).get(0).port();
+        DemoSettings settings = new DemoSettings(NODES, directory, amongThoseDrawn, List.of());
+        for (int plan = 0; plan < PLANS; plan++) {
+            List<DemoNode> nodes = DemoPlan.nodes(settings);
+            List<Integer> http = nodes.stream().map(node -> node.url().getPort()).toList();
+            assertThat(nodes)
+                    .map(node -> URI.create(node.seed()).getPort())
+                    .hasSize(NODES)
+                    .doesNotContainAnyElementsOf(http);
+        }
+    }
+}
