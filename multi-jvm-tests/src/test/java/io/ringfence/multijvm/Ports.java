@@ -8,12 +8,12 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Ports for nodes. They lie below the range from which systems take the ports of outgoing
- * connections, and below that of embedded databases, so that nobody takes a node's port while the
- * node is down.
+ * connections, and below those of embedded databases and of the demo, so that nobody takes a node's
+ * port while the node is down.
  */
 public final class Ports {
-    private static final int FIRST = 20_000;
-    private static final int LAST = 26_000;
+    private static final int FIRST = 13_000;
+    private static final int LAST = 19_000;
     private static int next = ThreadLocalRandom.current().nextInt(FIRST, LAST);
 
     private Ports() {}
