@@ -6,9 +6,6 @@ import io.ringfence.internal.context.ReplicaMetrics;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
-import io.ringfence.persistence.ChunkNames;
-import io.ringfence.persistence.ChunkedSnapshot;
-import io.ringfence.persistence.snapshot.SnapshotRecords;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Fingerprint;
@@ -27,9 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 
 /**
  * Applies committed entries to the state machine, each once and in order, and reports the results
@@ -48,11 +43,8 @@ final class Applier<S, C, R> {
     private final ReplicaMetrics metrics;
     private final SnapshotChunks chunks;
     private final ActorRef<ReplicaMessage> replica;
+    private final SnapshotTaker taker;
     private Machine<S, C, R> machine;
-    private CompletableFuture<ChunkedSnapshot> writing = CompletableFuture.completedFuture(null);
-
-    /** The next snapshot to write, while another one is being written. */
-    private Optional<Runnable> next = Optional.empty();
 
     /** What to do once the state has been read; empty when none is being read. */
     private Optional<List<Runnable>> waiting = Optional.empty();
@@ -81,6 +73,7 @@ final class Applier<S, C, R> {
         this.machine = machine;
         this.chunks = chunks;
         this.replica = replica;
+        this.taker = new SnapshotTaker(chunks, replica, metrics);
         wishes.results().ifPresent(wanted -> reservations.begin(wanted, machine.rules()));
     }
 
@@ -103,8 +96,7 @@ final class Applier<S, C, R> {
     private void begin() {
         beginning = BEGINNINGS.incrementAndGet();
         halted = Optional.empty();
-        writing.cancel(false);
-        next = Optional.empty();
+        taker.cancel();
         waiting = Optional.empty();
     }
 
@@ -185,54 +177,14 @@ final class Applier<S, C, R> {
     /** The state is a value: what is applied while it is written does not touch it. */
     void takeSnapshot(LogPosition at) {
         inOrder(
-                () -> {
-                    Digest upTo = machine.chain();
-                    Supplier<SnapshotRecords> records = machine.records();
-                    next = Optional.of(() -> write(at, upTo, records));
-                    writeNext();
-                });
+                () ->
+                        taker.take(
+                                new SnapshotTaker.Request(
+                                        beginning, at, machine.chain(), machine.content())));
     }
 
-    /** One at a time, and then the newest of those that were to be taken meanwhile. */
-    void writeNext() {
-        if (next.isEmpty() || !writing.isDone()) return;
-        Runnable begin = next.get();
-        next = Optional.empty();
-        begin.run();
-    }
-
-    private void write(LogPosition at, Digest upTo, Supplier<SnapshotRecords> records) {
-        int version = machine.version();
-        long beginning = this.beginning;
-        long beganAt = metrics.begin();
-        CompletableFuture<ChunkedSnapshot> begun = chunks.write(at.id(), records);
-        writing = begun;
-        begun.whenComplete(
-                (written, failure) -> {
-                    if (failure == null) {
-                        metrics.snapshotWritten(written.bytes(), beganAt);
-                        replica.tell(
-                                new ReplicaMessage.Taken(
-                                        beginning, told(at, upTo, version, written)));
-                    } else if (!begun.isCancelled()) {
-                        metrics.snapshotFailed();
-                        replica.tell(
-                                new ReplicaMessage.Unwritten(
-                                        at.id(), SnapshotChunks.cause(failure)));
-                    }
-                });
-    }
-
-    private static Message.Local told(
-            LogPosition at, Digest chain, int version, ChunkedSnapshot written) {
-        return new Message.SnapshotWritten(
-                new Snapshot(
-                        at,
-                        chain,
-                        new Digest(version, written.digest()),
-                        ChunkNames.content(written),
-                        written.chunks(),
-                        written.bytes()));
+    SnapshotTaker taker() {
+        return taker;
     }
 
     /**

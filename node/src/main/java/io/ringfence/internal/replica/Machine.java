@@ -12,7 +12,6 @@ import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.ReplicaMetrics;
 import io.ringfence.machines.LeaseReply;
 import io.ringfence.persistence.snapshot.SnapshotReader;
-import io.ringfence.persistence.snapshot.SnapshotRecords;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
@@ -28,7 +27,6 @@ import io.ringfence.protocol.session.Sessions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 
 /**
  * The user's state machine at one position of the log, together with the sessions of clients. An
@@ -93,12 +91,9 @@ public final class Machine<S, C, R> {
         return machine;
     }
 
-    /** The records of all as it is now, which does not change any more. */
-    Supplier<SnapshotRecords> records() {
-        S now = state;
-        Sessions open = sessions;
-        int counts = version;
-        return () -> new SnapshotRecords(open, rules.snapshots().encode(now, counts));
+    /** What a snapshot at the last applied entry contains. */
+    SnapshotContent<S> content() {
+        return new SnapshotContent<>(state, sessions, rules.snapshots(), version);
     }
 
     /**

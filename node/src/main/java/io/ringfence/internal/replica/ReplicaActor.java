@@ -304,7 +304,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     private Effect<Event, ReplicaState> onTaken(ReplicaState state, Taken m) {
         if (!applier.isCurrent(m.beginning())) return Effect().none();
-        applier.writeNext();
+        applier.taker().writeNext();
         return decide(state, m.message());
     }
 
@@ -322,7 +322,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     }
 
     private void onUnwritten(ReplicaState state, Unwritten m) {
-        applier.writeNext();
+        applier.taker().writeNext();
         // Without this very one its group cannot be founded.
         if (state.beginsAs().isPresent()) {
             Tell again = new Tell(new Message.Recovered());
