@@ -13,7 +13,8 @@ import io.ringfence.protocol.replica.ReplicaState;
  *
  * <p>A manifest is a format and a kind, {@code E1:EntriesAppended}. Formats: {@link
  * EventCodec#FORMAT}, {@link StateCodec#FORMAT}, {@link MessageCodec#FORMAT}, version 2 of each for
- * what names the members of a group, and version 3 for what names a version of the rules.
+ * what names the members of a group, version 3 for what names a version of the rules, and version 4
+ * for what names a data format.
  */
 public final class RingfenceSerializer extends SerializerWithStringManifest {
     /** Stands in every row of a journal, so it never changes: "RF_" and 1. */
@@ -44,14 +45,17 @@ public final class RingfenceSerializer extends SerializerWithStringManifest {
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
         return switch (format(manifest)) {
-            case EventCodec.FORMAT, EventCodec.FORMAT_2, EventCodec.FORMAT_3 ->
+            case EventCodec.FORMAT, EventCodec.FORMAT_2, EventCodec.FORMAT_3, EventCodec.FORMAT_4 ->
                     EventCodec.decode(manifest, bytes);
-            case MessageCodec.FORMAT, MessageCodec.FORMAT_2, MessageCodec.FORMAT_3 ->
+            case MessageCodec.FORMAT,
+                    MessageCodec.FORMAT_2,
+                    MessageCodec.FORMAT_3,
+                    MessageCodec.FORMAT_4 ->
                     MessageCodec.decode(manifest, bytes);
-            case StateCodec.FORMAT, StateCodec.FORMAT_2, StateCodec.FORMAT_3 ->
+            case StateCodec.FORMAT, StateCodec.FORMAT_2, StateCodec.FORMAT_3, StateCodec.FORMAT_4 ->
                     StateCodec.decode(manifest, bytes);
             default -> {
-                String known = "this version reads E1 to E3, M1 to M3 and S1 to S3 only";
+                String known = "this version reads E1 to E4, M1 to M4 and S1 to S4 only";
                 throw new CorruptRecord(manifest, known);
             }
         };

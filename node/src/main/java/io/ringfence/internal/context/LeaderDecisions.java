@@ -3,6 +3,7 @@ package io.ringfence.internal.context;
 import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.machines.Suite;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Replication;
@@ -23,24 +24,39 @@ public final class LeaderDecisions {
     private record Computed(EntryId at, DecidingState<?> state) {}
 
     private final int version;
+    private final int format;
     private final Optional<StateAhead> given;
     private final AtomicReference<Computed> computed = new AtomicReference<>();
 
-    private LeaderDecisions(int version, Optional<StateAhead> given) {
+    private LeaderDecisions(int version, int format, Optional<StateAhead> given) {
         this.version = version;
+        this.format = format;
         this.given = given;
     }
 
     /** Of a group whose commands nobody reads. */
     public static LeaderDecisions none() {
-        return new LeaderDecisions(0, Optional.of(StateAhead.COMMANDS));
+        return new LeaderDecisions(0, 0, Optional.of(StateAhead.COMMANDS));
     }
 
     public static LeaderDecisions of(StateMachine<?, ?, ?> machine) {
         boolean byState = machine instanceof EventSourcedMachine;
         return new LeaderDecisions(
                 machine.version(),
+                isBuiltIn(machine) ? 0 : 1,
                 byState ? Optional.empty() : Optional.of(new ReadCommands(machine.codec())));
+    }
+
+    private static boolean isBuiltIn(StateMachine<?, ?, ?> machine) {
+        return machine.getClass().getPackageName().equals(Suite.class.getPackageName());
+    }
+
+    /**
+     * The data format that the replica reports to its leader. The built-in state machines write the
+     * same bytes in every format, so their groups stay in the first, which earlier builds can read.
+     */
+    public int format() {
+        return format;
     }
 
     /** The version of the state machine's rules that this release knows. */
@@ -92,7 +108,7 @@ public final class LeaderDecisions {
      */
     private record ReadCommands(Codec<?, ?> codec) implements StateAhead {
         @Override
-        public Decided decide(Entry command, int version) {
+        public Decided decide(Entry command, int version, int format) {
             // Before that, replicas may be there that do not know a refusal.
             if (version == 0) return new Decided(command, this);
             Content.Command c = (Content.Command) command.content();

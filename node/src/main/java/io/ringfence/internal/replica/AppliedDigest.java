@@ -62,6 +62,10 @@ final class AppliedDigest {
             add(decided);
         } else if (entry.content() instanceof Content.VersionRaised raised) {
             sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.version()).flip());
+            // Entries that earlier builds know keep their digest.
+            if (raised.format() > 0) {
+                sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.format()).flip());
+            }
         }
         value = sha256.digest();
     }

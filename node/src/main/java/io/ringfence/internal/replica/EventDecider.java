@@ -20,7 +20,7 @@ record EventDecider<S, C>(
         EventSourcedMachine<S, C, ?, ?> machine, int bytesMax, ReplicaMetrics metrics)
         implements DecidingState.Decider<S> {
     @Override
-    public Decision<S> decide(S state, Entry command, int version) {
+    public Decision<S> decide(S state, Entry command, int version, int format) {
         Payload payload = ((Content.Command) command.content()).payload();
         C decoded;
         try {

@@ -157,7 +157,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private static ReplicaRules rules(GroupContext shared, boolean reader) {
         Follower.Times times = shared.settings().times();
         SnapshotSettings cuts = shared.settings().snapshots();
-        Program program = new Program(reader, shared.decisions().version());
+        Program program =
+                new Program(reader, shared.decisions().version(), shared.decisions().format());
         return ReplicaRules.of(shared.roster(), times, cuts, program);
     }
 

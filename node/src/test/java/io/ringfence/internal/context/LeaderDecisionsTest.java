@@ -19,7 +19,9 @@ class LeaderDecisionsTest {
 
     private static DecidingState<String> state(String state) {
         return new DecidingState<>(
-                (now, command, version) -> Decision.refused("no", now), state, Sessions.NONE);
+                (now, command, version, format) -> Decision.refused("no", now),
+                state,
+                Sessions.NONE);
     }
 
     @Test
@@ -45,8 +47,8 @@ class LeaderDecisionsTest {
     void aCommandThatNobodyReadsIsRefusedOnceAVersionCounts() {
         StateAhead reads = LeaderDecisions.of(AtomicCounter.machine()).given().orElseThrow();
         Entry command = Entry.of(EntryId.of(1, 1), 5, new Content.Command(Payload.utf8("draw")));
-        assertThat(reads.decide(command, 0).entry()).isSameAs(command);
-        Entry refused = reads.decide(command, 1).entry();
+        assertThat(reads.decide(command, 0, 0).entry()).isSameAs(command);
+        Entry refused = reads.decide(command, 1, 0).entry();
         assertThat(refused.id()).isEqualTo(command.id());
         assertThat(((Content.Decided) refused.content()).refusal().orElseThrow())
                 .startsWith("the release on the leader's node cannot read this command (")

@@ -1,6 +1,7 @@
 package io.ringfence.persistence.codec;
 
 import static io.ringfence.persistence.codec.ValueCodec.boundary;
+import static io.ringfence.persistence.codec.ValueCodec.dataFormat;
 import static io.ringfence.persistence.codec.ValueCodec.entryId;
 import static io.ringfence.persistence.codec.ValueCodec.founding;
 import static io.ringfence.persistence.codec.ValueCodec.group;
@@ -56,6 +57,7 @@ final class AnswerCodec {
             if (m.version() > 0) {
                 record.getFoundAcceptedBuilder().setVersion(rules(m.version()));
             }
+            if (m.format() > 0) record.getFoundAcceptedBuilder().setFormat(dataFormat(m.format()));
         } else {
             ofLog(record, answer);
         }
@@ -77,6 +79,8 @@ final class AnswerCodec {
                     .setReader(m.program().reader());
             int version = m.program().version();
             if (version > 0) record.getStreamOpenedBuilder().setVersion(rules(version));
+            int format = m.program().format();
+            if (format > 0) record.getStreamOpenedBuilder().setFormat(dataFormat(format));
         } else if (answer instanceof Message.StreamUnknown m) {
             record.getStreamUnknownBuilder().setStream(m.stream().value());
         } else if (answer instanceof Message.Appended m) {
@@ -263,7 +267,8 @@ final class AnswerCodec {
                     term,
                     leader,
                     group(p.hasGroup(), p.getGroup()),
-                    rules(p.hasVersion(), p.getVersion()));
+                    rules(p.hasVersion(), p.getVersion()),
+                    dataFormat(p.hasFormat(), p.getFormat()));
         }
 
         Message.Answer logFetched(Proto.LogFetched p) {
@@ -292,7 +297,10 @@ final class AnswerCodec {
                     stream(p.hasStream(), p.getStream()),
                     entryId(p.hasLast(), p.getLast(), "last entry"),
                     index(p.hasCommitIndex(), p.getCommitIndex(), "commit index"),
-                    new Program(p.getReader(), rules(p.hasVersion(), p.getVersion())));
+                    new Program(
+                            p.getReader(),
+                            rules(p.hasVersion(), p.getVersion()),
+                            dataFormat(p.hasFormat(), p.getFormat())));
         }
 
         Message.Answer streamUnknown(Proto.StreamUnknown p) {

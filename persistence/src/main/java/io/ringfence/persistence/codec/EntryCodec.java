@@ -1,5 +1,6 @@
 package io.ringfence.persistence.codec;
 
+import static io.ringfence.persistence.codec.ValueCodec.dataFormat;
 import static io.ringfence.persistence.codec.ValueCodec.entryId;
 import static io.ringfence.persistence.codec.ValueCodec.incarnation;
 import static io.ringfence.persistence.codec.ValueCodec.index;
@@ -117,7 +118,11 @@ public final class EntryCodec {
         }
         if (content instanceof Content.Decided c) return record.setDecided(decided(c));
         if (content instanceof Content.VersionRaised c) {
-            return record.setVersionRaised(rules(c.version()));
+            if (c.format() == 0) return record.setVersionRaised(rules(c.version()));
+            return record.setFormatRaised(
+                    Proto.FormatRaised.newBuilder()
+                            .setVersion(rules(c.version()))
+                            .setFormat(dataFormat(c.format())));
         }
         throw new AssertionError("no codec for " + content);
     }
@@ -192,6 +197,11 @@ public final class EntryCodec {
             }
             case VERSION_RAISED -> {
                 return new Content.VersionRaised(rules(true, p.getVersionRaised()));
+            }
+            case FORMAT_RAISED -> {
+                Proto.FormatRaised f = p.getFormatRaised();
+                return new Content.VersionRaised(
+                        rules(true, f.getVersion()), dataFormat(true, f.getFormat()));
             }
             case CONTENT_NOT_SET -> {}
         }

@@ -29,6 +29,9 @@ public final class EventCodec {
     /** Events that name a version of the rules, version 3. */
     public static final String FORMAT_3 = "E3";
 
+    /** Events that name a data format, version 4. */
+    public static final String FORMAT_4 = "E4";
+
     /** These names are in every journal, so they stay when a type is renamed. */
     private static final Map<Class<? extends Event>, String> MANIFESTS =
             Map.ofEntries(

@@ -12,13 +12,15 @@ import java.util.Optional;
 /**
  * The version of a record, which stands in its manifest: a build refuses a version that it does not
  * know. Without one, an earlier build would read past what it does not know of the members, and
- * count the voters of the founding; or past the version of the rules, and apply commands by others.
- * Entries need none, because a content that is not known is refused.
+ * count the voters of the founding; or past the version of the rules, and apply commands by others;
+ * or past the data format, and misread what is written in it. Entries need none, because a content
+ * that is not known is refused.
  */
 public final class FormatVersion {
     private static final int FIRST = 1;
     private static final int OF_MEMBERS = 2;
     private static final int OF_RULES = 3;
+    private static final int OF_DATA_FORMAT = 4;
 
     private FormatVersion() {}
 
@@ -58,6 +60,7 @@ public final class FormatVersion {
     }
 
     private static int of(LogPosition position) {
+        if (position.format() > 0) return OF_DATA_FORMAT;
         return position.version() > 0 ? OF_RULES : ofMembers(position.members().isPresent());
     }
 

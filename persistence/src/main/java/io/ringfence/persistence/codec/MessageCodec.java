@@ -28,6 +28,9 @@ public final class MessageCodec {
     /** Messages that name a version of the rules, version 3. */
     public static final String FORMAT_3 = "M3";
 
+    /** Messages that name a data format, version 4. */
+    public static final String FORMAT_4 = "M4";
+
     /** Nodes of other versions know these names, so they stay when a type is renamed. */
     private static final Map<Class<? extends Message>, String> MANIFESTS =
             Map.ofEntries(

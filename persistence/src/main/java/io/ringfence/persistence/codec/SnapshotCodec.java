@@ -1,5 +1,6 @@
 package io.ringfence.persistence.codec;
 
+import static io.ringfence.persistence.codec.ValueCodec.dataFormat;
 import static io.ringfence.persistence.codec.ValueCodec.entryId;
 import static io.ringfence.persistence.codec.ValueCodec.incarnation;
 import static io.ringfence.persistence.codec.ValueCodec.index;
@@ -31,6 +32,7 @@ final class SnapshotCodec {
                         .setStampMillis(position.stampMillis())
                         .setTotalBytes(position.totalBytes());
         if (position.version() > 0) record.setVersion(rules(position.version()));
+        if (position.format() > 0) record.setFormat(dataFormat(position.format()));
         for (Readmission each : position.readmissions()) record.addReadmissions(record(each));
         position.members().ifPresent(named -> record.setMembers(MembersCodec.record(named)));
         for (Gap gap : position.gaps()) {
@@ -48,7 +50,8 @@ final class SnapshotCodec {
                 p.getReadmissionsList().stream().map(SnapshotCodec::readmission).toList(),
                 optional(p.hasMembers(), p.getMembers(), MembersCodec::named),
                 rules(p.hasVersion(), p.getVersion()),
-                p.getGapsList().stream().map(SnapshotCodec::gap).toList());
+                p.getGapsList().stream().map(SnapshotCodec::gap).toList(),
+                dataFormat(p.hasFormat(), p.getFormat()));
     }
 
     private static Gap gap(Proto.Gap p) {

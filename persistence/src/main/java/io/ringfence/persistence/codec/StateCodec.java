@@ -33,6 +33,9 @@ public final class StateCodec {
     /** States that name a version of the rules, version 3. */
     public static final String FORMAT_3 = "S3";
 
+    /** States that name a data format, version 4. */
+    public static final String FORMAT_4 = "S4";
+
     private static final String MANIFEST = FORMAT + ":FollowerState";
 
     private StateCodec() {}

@@ -161,6 +161,19 @@ public final class ValueCodec {
         throw new IllegalArgumentException("the version of the rules is out of range: " + version);
     }
 
+    /** A data format, at least 1. */
+    static Proto.DataFormat dataFormat(int format) {
+        return Proto.DataFormat.newBuilder().setFormat(format).build();
+    }
+
+    /** 0 where there is none. */
+    static int dataFormat(boolean present, Proto.DataFormat record) {
+        if (!present) return 0;
+        int format = number(record.hasFormat(), record.getFormat(), "data format");
+        if (format > 0) return format;
+        throw new IllegalArgumentException("the data format is out of range: " + format);
+    }
+
     public static Proto.Boundary proto(Boundary boundary) {
         return Proto.Boundary.valueOf(boundary.name());
     }

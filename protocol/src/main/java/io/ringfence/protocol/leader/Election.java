@@ -3,6 +3,7 @@ package io.ringfence.protocol.leader;
 import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Nonce;
+import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Message;
@@ -21,7 +22,8 @@ import java.util.TreeMap;
  * @param refusals why a replica would not, as sentences for people
  * @param taken the votes of the present term that went to others
  * @param founding what is being founded, or was
- * @param accepted who agreed to it, and the version of the rules that each knows
+ * @param accepted who agreed to it, and the version of the rules and the data format that each
+ *     knows
  * @param recovery what is being read
  */
 @RecordBuilder
@@ -35,7 +37,7 @@ public record Election(
         SortedMap<ReplicaId, String> refusals,
         SortedMap<ReplicaId, LeaderId> taken,
         Optional<Founding> founding,
-        SortedMap<ReplicaId, Integer> accepted,
+        SortedMap<ReplicaId, Program> accepted,
         Optional<Recovery> recovery,
         long askedAtMillis) {
     /**
@@ -93,8 +95,8 @@ public record Election(
         return ElectionBuilder.builder(this).founding(Optional.of(agreed)).build();
     }
 
-    Election accepted(ReplicaId by, int version) {
-        return ElectionBuilder.builder(this).accepted(put(accepted, by, version)).build();
+    Election accepted(ReplicaId by, Program program) {
+        return ElectionBuilder.builder(this).accepted(put(accepted, by, program)).build();
     }
 
     Election recovery(Recovery of) {

@@ -8,6 +8,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Members;
+import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.leader.Election.Recovery;
 import io.ringfence.protocol.log.Log;
@@ -90,7 +91,8 @@ final class LeaderRecovery {
 
     /** The first entry waits until every voter holds the founding durably. */
     void onFoundAccepted(LeaderStep step, FoundAccepted m) {
-        step.become(step.election().accepted(m.from().replica(), m.version()));
+        Program program = new Program(false, m.version(), m.format());
+        step.become(step.election().accepted(m.from().replica(), program));
         Election e = step.election();
         Founding founding = e.founding().orElseThrow();
         if (!e.accepted().keySet().containsAll(founding.voters().keySet())) return;

@@ -34,7 +34,6 @@ import io.ringfence.protocol.message.Message.StreamUnknown;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -76,9 +75,8 @@ final class LeaderReplication {
         Members members = rules.members(adopted, group, commit);
         for (ReplicaId to : members.all()) {
             stream = stream.next();
-            int version = step.election().accepted().getOrDefault(to, 0);
-            Progress opening = Progress.opening(to, stream, step.now());
-            progress.put(to, opening.running(new Program(false, version)));
+            Program program = step.election().accepted().getOrDefault(to, Program.VOTER);
+            progress.put(to, Progress.opening(to, stream, step.now()).running(program));
         }
         Index fence = adopted.lastId().index().next();
         Replication r =
@@ -103,13 +101,13 @@ final class LeaderReplication {
         readiness.begin(step);
     }
 
-    /** Commands behind that entry count by the version that all members know by now. */
+    /** Activates the version and the data format that all members know by now. */
     private void raiseVersion(LeaderStep step) {
-        OptionalInt version = LeaderVersions.next(step);
-        if (version.isEmpty()) return;
+        Optional<Content.VersionRaised> raised = LeaderVersions.next(step);
+        if (raised.isEmpty()) return;
         Log before = step.replication().log();
         boolean first = before.version() == 0 && before.lastId().index().isAfter(Index.of(1));
-        appendEntry(step, new Content.VersionRaised(version.getAsInt()));
+        appendEntry(step, raised.get());
         // A command before the first version that nobody could read has failed. A later release may
         // read it: its replicas begin behind it.
         if (first) appendEntry(step, new Content.SnapshotMarker());
@@ -133,8 +131,9 @@ final class LeaderReplication {
     /** The entry's id and time are certain only here, and so is what it follows. */
     private static EntryId decide(LeaderStep step, Content.Command command) {
         Replication r = step.replication();
+        Entry entry = following(step, command);
         StateAhead.Decided decided =
-                r.ahead().orElseThrow().decide(following(step, command), r.log().version());
+                r.ahead().orElseThrow().decide(entry, r.log().version(), r.log().format());
         step.become(r.append(decided, step.now()));
         return decided.entry().id();
     }

@@ -3,29 +3,47 @@ package io.ringfence.protocol.leader;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.function.ToIntFunction;
 
 /**
  * The rules of releases. Commands count by a version of the state machine's rules, which rises once
  * every member has told a higher one. Who does not know the version, or met an entry that its
- * release does not know, applies nothing more, and cannot serve.
+ * release does not know, applies nothing more, and cannot serve. The data format rises in the same
+ * way, and in the same kind of entry (ADR 0049).
  */
 final class LeaderVersions {
     private LeaderVersions() {}
 
-    /** The version to raise to; empty while some member has told no higher one. */
-    static OptionalInt next(LeaderStep step) {
-        Replication r = step.replication();
+    /** The entry to append; empty unless all members reported a higher version or data format. */
+    static Optional<Content.VersionRaised> next(LeaderStep step) {
+        Log log = step.replication().log();
+        int version = Math.max(log.version(), common(step, p -> p.program().version()));
+        int format = Math.max(log.format(), common(step, LeaderVersions::knownFormat));
+        boolean higher = version > log.version() || format > log.format();
+        return higher && version > 0
+                ? Optional.of(new Content.VersionRaised(version, format))
+                : Optional.empty();
+    }
+
+    /** A member whose stream was closed may be on its way back to the earlier build. */
+    private static int knownFormat(Progress p) {
+        boolean closed = !p.open() && p.standing().isPresent();
+        return closed ? 0 : p.program().format();
+    }
+
+    private static int common(LeaderStep step, ToIntFunction<Progress> known) {
         int common = Integer.MAX_VALUE;
         for (ReplicaId member : step.members().all()) {
-            Progress p = r.progress().get(member);
-            common = Math.min(common, p == null ? 0 : p.program().version());
+            Progress p = step.replication().progress().get(member);
+            common = Math.min(common, p == null ? 0 : known.applyAsInt(p));
         }
-        return common > r.log().version() ? OptionalInt.of(common) : OptionalInt.empty();
+        return common;
     }
 
     /** Why nobody could serve from that replica; empty when one could, as far as is known. */
@@ -34,7 +52,8 @@ final class LeaderVersions {
         int version = step.replication().log().version();
         Program program = p.program();
         // Who is not there yet tells nothing.
-        if (!p.open() || program.version() >= version) return Optional.empty();
+        if (!p.open()) return Optional.empty();
+        if (program.version() >= version) return unknownFormat(step.replication().log(), p);
         return Optional.of(
                 p.replica()
                         + " knows the rules of the state machine up to version "
@@ -42,6 +61,21 @@ final class LeaderVersions {
                         + ", and the group goes by version "
                         + version
                         + ": it needs a later release");
+    }
+
+    private static Optional<String> unknownFormat(Log log, Progress p) {
+        int known = p.program().format();
+        if (known >= log.format()) return Optional.empty();
+        // A build that is older than data formats refuses the entry that activates one. A replica
+        // that stored that entry and reports no format has a built-in state machine, and can serve.
+        if (known == 0 && log.format(p.match()) == log.format()) return Optional.empty();
+        return Optional.of(
+                p.replica()
+                        + " supports data formats up to "
+                        + known
+                        + ", but the group uses data format "
+                        + log.format()
+                        + ": upgrade Ringfence on that node");
     }
 
     /** Who holds up the first version, for people. */

@@ -69,12 +69,19 @@ public sealed interface Content {
     }
 
     /**
-     * From this entry on, commands count by that version of the state machine's rules. Every member
-     * had told that it knows it.
+     * From this entry on, commands count by that version of the state machine's rules, and data is
+     * written in that format (ADR 0049). At least one of the two is higher than before. Every
+     * member had reported that it knows what is raised.
      */
-    record VersionRaised(int version) implements Content {
+    record VersionRaised(int version, int format) implements Content {
         public VersionRaised {
             if (version < 1) throw new IllegalArgumentException("no version: " + version);
+            if (format < 0) throw new IllegalArgumentException("invalid data format: " + format);
+        }
+
+        /** In the first data format. */
+        public VersionRaised(int version) {
+            this(version, 0);
         }
     }
 

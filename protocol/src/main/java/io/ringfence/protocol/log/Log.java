@@ -52,6 +52,7 @@ public final class Log {
     private final NotedEntry noted;
     private final long stampMillis;
     private final int version;
+    private final int format;
 
     private Log(
             LogPosition origin,
@@ -59,7 +60,8 @@ public final class Log {
             int size,
             NotedEntry noted,
             long stamp,
-            int version) {
+            int version,
+            int format) {
         this.origin = origin;
         this.base = origin.id();
         this.shared = shared;
@@ -67,13 +69,15 @@ public final class Log {
         this.noted = noted;
         this.stampMillis = stamp;
         this.version = version;
+        this.format = format;
     }
 
     /** An empty log that continues from {@code origin}. */
     public static Log after(LogPosition origin) {
         Shared none = new Shared(new Entry[0], new long[0], 0);
         NotedEntry noted = NotedEntry.upTo(origin);
-        return new Log(origin, none, 0, noted, origin.stampMillis(), origin.version());
+        return new Log(
+                origin, none, 0, noted, origin.stampMillis(), origin.version(), origin.format());
     }
 
     /** The entry before the first one in the log: where it was cut, or {@link EntryId#ZERO}. */
@@ -155,9 +159,23 @@ public final class Log {
 
     /** The same for a command that follows the entry at {@code last}. */
     public int version(Index last) {
+        return raised(last).map(Content.VersionRaised::version).orElse(origin.version());
+    }
+
+    /** The data format of an entry that follows the last one (ADR 0049). */
+    public int format() {
+        return format;
+    }
+
+    /** The data format of an entry that follows the entry at {@code last}. */
+    public int format(Index last) {
+        return raised(last).map(Content.VersionRaised::format).orElse(origin.format());
+    }
+
+    private Optional<Content.VersionRaised> raised(Index last) {
         NotedEntry n = NotedEntry.upTo(noted, last);
         while (n != null && !(n.content() instanceof Content.VersionRaised)) n = n.earlier();
-        return n == null ? origin.version() : ((Content.VersionRaised) n.content()).version();
+        return n == null ? Optional.empty() : Optional.of((Content.VersionRaised) n.content());
     }
 
     /** The position that a log after this entry has to start from. */
@@ -180,7 +198,8 @@ public final class Log {
                 List.copyOf(readmissions.values()),
                 members,
                 version(index),
-                origin.gaps());
+                origin.gaps(),
+                format(index));
     }
 
     private static Readmission readmission(Content.Readmitted c, EntryId at) {
@@ -260,6 +279,7 @@ public final class Log {
         EntryId last = lastId();
         long stamp = stampMillis;
         int counts = version;
+        int activeFormat = format;
         long bytes = totalBytes(size);
         int end = size;
         for (Entry entry : entries) {
@@ -271,14 +291,15 @@ public final class Log {
                 newest = new NotedEntry(newest, entry.id(), entry.content());
             }
             if (entry.content() instanceof Content.VersionRaised raised) {
-                checkRises(counts, raised);
+                checkRises(counts, activeFormat, raised);
                 counts = raised.version();
+                activeFormat = raised.format();
             }
             last = entry.id();
             stamp = entry.stampMillis();
         }
         target.used = Math.max(target.used, end);
-        return new Log(origin, target, end, newest, stamp, counts);
+        return new Log(origin, target, end, newest, stamp, counts, activeFormat);
     }
 
     private static void checkFollows(EntryId last, long stamp, Entry entry) {
@@ -296,8 +317,10 @@ public final class Log {
                 entry.stampMillis() >= stamp, "stamps never fall along a log", stamp, entry.id());
     }
 
-    private static void checkRises(int version, Content.VersionRaised raised) {
-        Invariants.check(raised.version() > version, "versions rise along a log", version, raised);
+    private static void checkRises(int version, int format, Content.VersionRaised raised) {
+        int lowest = raised.format() > format ? version : version + 1;
+        Invariants.check(raised.version() >= lowest, "versions rise along a log", version, raised);
+        Invariants.check(raised.format() >= format, "data formats never fall", format, raised);
     }
 
     /**
@@ -331,7 +354,7 @@ public final class Log {
         Invariants.check(kept >= 0 && kept <= size, "a cut lies in the log", last, this);
         if (kept == size) return this;
         NotedEntry left = NotedEntry.upTo(noted, last);
-        return new Log(origin, shared, kept, left, stampAt(last), version(last));
+        return new Log(origin, shared, kept, left, stampAt(last), version(last), format(last));
     }
 
     /**

@@ -18,7 +18,9 @@ public final class LogLines {
         if (content instanceof Content.NoOp) return "-";
         if (content instanceof Content.Command c) return command(c.payload(), c.session());
         if (content instanceof Content.Decided c) return decided(c);
-        if (content instanceof Content.VersionRaised c) return "version:" + c.version();
+        if (content instanceof Content.VersionRaised c) {
+            return "version:" + c.version() + (c.format() > 0 ? ":format:" + c.format() : "");
+        }
         if (content instanceof Content.OpenSession) return "session";
         if (content instanceof Content.CloseSession c) return "close:" + c.session();
         if (content instanceof Content.SnapshotMarker) return "mark";

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param version of the state machine's rules, by which commands after it count; 0 in a group whose
  *     members did not all tell one yet
  * @param gaps in the order of the log; earlier builds know of none
+ * @param format the data format of a snapshot at this position, and of the entries after it
  */
 public record LogPosition(
         EntryId id,
@@ -29,7 +30,8 @@ public record LogPosition(
         List<Readmission> readmissions,
         Optional<NamedMembers> members,
         int version,
-        List<Gap> gaps) {
+        List<Gap> gaps,
+        int format) {
     /** Before the first entry. */
     public static final LogPosition ZERO = new LogPosition(EntryId.ZERO, 0, 0, List.of());
 
@@ -46,6 +48,9 @@ public record LogPosition(
         if (stampMillis < 0 || !counted || (said && id.equals(EntryId.ZERO))) {
             throw new IllegalArgumentException("no position in a log: " + id);
         }
+        if (format < 0 || (format > 0 && version == 0)) {
+            throw new IllegalArgumentException("invalid data format at " + id + ": " + format);
+        }
         if (members.isPresent() && members.get().at().index().isAfter(id.index())) {
             throw new IllegalArgumentException("no members up to " + id);
         }
@@ -57,6 +62,18 @@ public record LogPosition(
                 throw new IllegalArgumentException("no readmissions up to " + id);
             }
         }
+    }
+
+    /** In the first data format. */
+    public LogPosition(
+            EntryId id,
+            long stampMillis,
+            long totalBytes,
+            List<Readmission> readmissions,
+            Optional<NamedMembers> members,
+            int version,
+            List<Gap> gaps) {
+        this(id, stampMillis, totalBytes, readmissions, members, version, gaps, 0);
     }
 
     /** In a log without gaps. */
@@ -91,13 +108,21 @@ public record LogPosition(
         long stamp = Math.max(stampMillis, wallMillis);
         List<Gap> all = new ArrayList<>(gaps);
         all.add(new Gap(index(), later.index()));
-        return new LogPosition(later, stamp, totalBytes, readmissions, members, version, all);
+        return new LogPosition(
+                later, stamp, totalBytes, readmissions, members, version, all, format);
     }
 
     /** Whether both say the same; of gaps, an earlier build may have said nothing. */
     public boolean agreesWith(LogPosition other) {
         return new LogPosition(
-                        id, stampMillis, totalBytes, readmissions, members, version, other.gaps)
+                        id,
+                        stampMillis,
+                        totalBytes,
+                        readmissions,
+                        members,
+                        version,
+                        other.gaps,
+                        format)
                 .equals(other);
     }
 

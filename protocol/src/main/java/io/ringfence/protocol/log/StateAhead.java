@@ -10,7 +10,7 @@ public interface StateAhead {
     StateAhead COMMANDS =
             new StateAhead() {
                 @Override
-                public Decided decide(Entry command, int version) {
+                public Decided decide(Entry command, int version, int format) {
                     return new Decided(command, this);
                 }
 
@@ -32,8 +32,9 @@ public interface StateAhead {
      *
      * @param command as an entry that was never appended
      * @param version by which the command counts; 0 while some members may know none
+     * @param format the data format in which the command is read, and the entry is written
      */
-    Decided decide(Entry command, int version);
+    Decided decide(Entry command, int version, int format);
 
     /** The state after an entry on which nothing was decided here. */
     StateAhead after(Entry entry);

@@ -305,13 +305,14 @@ public sealed interface Message
     record Refused(Standing from, Term term, LeaderId leader, Boundary boundary, String reason)
             implements Answer {}
 
-    /**
-     * The founding is durable here.
-     *
-     * @param version as in {@link StreamOpened}
-     */
-    record FoundAccepted(Standing from, Term term, LeaderId leader, GroupId group, int version)
-            implements Answer {}
+    /** The founding is durable here. The version and the format are those of {@link Program}. */
+    record FoundAccepted(
+            Standing from, Term term, LeaderId leader, GroupId group, int version, int format)
+            implements Answer {
+        public FoundAccepted(Standing from, Term term, LeaderId leader, GroupId id, int version) {
+            this(from, term, leader, id, version, 0);
+        }
+    }
 
     /** Entries after {@code after}, of the log asked for. */
     record LogFetched(Standing from, Term term, LeaderId leader, EntryId after, List<Entry> entries)

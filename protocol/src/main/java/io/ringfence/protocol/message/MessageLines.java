@@ -263,7 +263,8 @@ public final class MessageLines {
                     + " commit="
                     + m.commitIndex()
                     + (m.program().reader() ? " reader" : "")
-                    + (m.program().version() > 0 ? " version=" + m.program().version() : "");
+                    + (m.program().version() > 0 ? " version=" + m.program().version() : "")
+                    + (m.program().format() > 0 ? " format=" + m.program().format() : "");
         }
         if (message instanceof Message.StreamUnknown m) {
             return "StreamUnknown term=" + m.term() + " stream=" + m.stream();

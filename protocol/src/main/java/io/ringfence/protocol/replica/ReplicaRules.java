@@ -393,7 +393,8 @@ public final class ReplicaRules {
                                 s.term(),
                                 m.leader(),
                                 m.founding().group(),
-                                program.version()))
+                                program.version(),
+                                program.format()))
                 .after(events);
     }
 

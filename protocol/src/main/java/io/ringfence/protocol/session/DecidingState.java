@@ -23,8 +23,9 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions)
     public interface Decider<S> {
         /**
          * @param command an entry that was never appended; its content is a {@link Content.Command}
+         * @param format the data format in which the events and the reply are encoded
          */
-        Decision<S> decide(S state, Entry command, int version);
+        Decision<S> decide(S state, Entry command, int version, int format);
     }
 
     /**
@@ -46,12 +47,12 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions)
     }
 
     @Override
-    public Decided decide(Entry command, int version) {
+    public Decided decide(Entry command, int version, int format) {
         InSession session = ((Content.Command) command.content()).session().orElse(null);
-        if (session == null) return decided(command, version, sessions, Optional.empty());
+        if (session == null) return decided(command, version, format, sessions, Optional.empty());
         Sessions.Verdict verdict = sessions.admit(session, command.stampMillis());
         if (verdict instanceof Sessions.Verdict.Execute) {
-            return decided(command, version, verdict.after(), Optional.of(session));
+            return decided(command, version, format, verdict.after(), Optional.of(session));
         }
         // Every replica finds the first outcome in the session, or why there is none.
         Content none =
@@ -61,8 +62,12 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions)
     }
 
     private Decided decided(
-            Entry command, int version, Sessions admitted, Optional<InSession> session) {
-        Decision<S> decision = machine.decide(state, command, version);
+            Entry command,
+            int version,
+            int format,
+            Sessions admitted,
+            Optional<InSession> session) {
+        Decision<S> decision = machine.decide(state, command, version, format);
         Content.Decided content =
                 new Content.Decided(
                         decision.events(), decision.reply(), decision.refusal(), session);

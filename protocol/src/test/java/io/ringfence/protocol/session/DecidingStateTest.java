@@ -23,7 +23,7 @@ class DecidingStateTest {
     private StateAhead state = new DecidingState<>(DecidingStateTest::append, "", Sessions.NONE);
     private long index;
 
-    private static Decision<String> append(String state, Entry command, int version) {
+    private static Decision<String> append(String state, Entry command, int version, int format) {
         Payload payload = ((Content.Command) command.content()).payload();
         if (state.contains(payload.utf8())) return Decision.refused("twice", state);
         String after = state + payload.utf8();
@@ -33,7 +33,7 @@ class DecidingStateTest {
     private Content.Decided decide(String command, Optional<InSession> session) {
         EntryId id = EntryId.of(1, ++index);
         Content content = new Content.Command(Payload.utf8(command), session);
-        StateAhead.Decided decided = state.decide(Entry.of(id, 10, content), 1);
+        StateAhead.Decided decided = state.decide(Entry.of(id, 10, content), 1, 0);
         assertThat(decided.entry().id()).isEqualTo(id);
         assertThat(decided.entry().stampMillis()).isEqualTo(10);
         state = decided.after();

@@ -45,7 +45,7 @@ final class SimDecisions {
         this.sessions = sessions;
     }
 
-    private static Decision<EntryId> decide(EntryId state, Entry command, int version) {
+    private static Decision<EntryId> decide(EntryId state, Entry command, int version, int format) {
         Content.Command c = (Content.Command) command.content();
         String found = state.toString();
         // A session's client takes a refusal for a lost answer.
