@@ -1,6 +1,8 @@
 package io.ringfence.api;
 
+import io.ringfence.api.internal.codec.Difference;
 import java.util.Iterator;
+import java.util.Optional;
 
 /**
  * A state as records, for snapshots, and back. Snapshots are kept for as long as the group lives:
@@ -39,4 +41,17 @@ public interface SnapshotCodec<S> {
      * @throws IllegalArgumentException when the records are no state; the message says why
      */
     S decode(Iterator<byte[]> records);
+
+    /**
+     * Checks that the stored records of a state decode to that state. Called once for each
+     * snapshot, before the log is compacted behind it. By default it decodes all records, which
+     * needs heap for a second state: a codec for large states overrides it, and checks one record
+     * at a time.
+     *
+     * @throws IllegalArgumentException when they do not; the message shows the difference
+     */
+    default void verify(S state, Iterator<byte[]> records) {
+        Optional<String> difference = Difference.between(state, decode(records));
+        if (difference.isPresent()) throw new IllegalArgumentException(difference.get());
+    }
 }

@@ -1,0 +1,30 @@
+package io.ringfence.api.internal.codec;
+
+import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.StateMachine;
+import java.util.List;
+
+/** Finds, before a group starts, the types of its state machine whose values cannot be stored. */
+public final class TypeCheck {
+    private TypeCheck() {}
+
+    /** One sentence for each problem, with its path and what to do; empty when there is none. */
+    public static List<String> problems(StateMachine<?, ?, ?> machine) {
+        return ofEmptyState(machine);
+    }
+
+    private static <S> List<String> ofEmptyState(StateMachine<S, ?, ?> machine) {
+        SnapshotCodec<S> snapshots = machine.snapshots();
+        S empty = machine.empty();
+        try {
+            snapshots.verify(empty, snapshots.encode(empty, machine.version()));
+            return List.of();
+        } catch (RuntimeException e) {
+            String why = e.getMessage() == null ? e.toString() : e.getMessage();
+            return List.of(
+                    "the empty state is not read back from a snapshot ("
+                            + why
+                            + "): change the state's types, or its SnapshotCodec");
+        }
+    }
+}
