@@ -12,19 +12,42 @@ import java.util.function.ToIntFunction;
  * @param next the highest that any replica knows
  * @param missing the replicas that do not know the next one, or do not answer
  * @param earlier the replicas whose log has commands of an earlier version than the one that counts
+ * @param format the active data format. While it is 0, a node can go back to a build of Ringfence
+ *     that is older than data formats
+ * @param nextFormat the highest data format that any replica reports
+ * @param missingFormat the replicas that do not report the next data format, or do not answer
  */
-public record GroupRules(int version, int next, List<String> missing, List<String> earlier) {
+public record GroupRules(
+        int version,
+        int next,
+        List<String> missing,
+        List<String> earlier,
+        int format,
+        int nextFormat,
+        List<String> missingFormat) {
+    /** In data format 0. */
+    public GroupRules(int version, int next, List<String> missing, List<String> earlier) {
+        this(version, next, missing, earlier, 0, 0, List.of());
+    }
+
     /**
      * @param replicas all of the group, as {@link GroupHandle#cluster} has them
      */
     public static GroupRules of(List<ReplicaStatus> replicas) {
         int version = highest(replicas, RulesStatus::version);
         int next = Math.max(version, highest(replicas, RulesStatus::known));
+        int format = highest(replicas, RulesStatus::format);
+        int nextFormat = Math.max(format, highest(replicas, RulesStatus::knownFormat));
         return new GroupRules(
                 version,
                 next,
                 next == version ? List.of() : names(replicas, rules -> rules.known() < next),
-                names(replicas, rules -> rules.oldest() < version));
+                names(replicas, rules -> rules.oldest() < version),
+                format,
+                nextFormat,
+                nextFormat == format
+                        ? List.of()
+                        : names(replicas, rules -> rules.knownFormat() < nextFormat));
     }
 
     private static int highest(List<ReplicaStatus> replicas, ToIntFunction<RulesStatus> of) {
@@ -43,8 +66,16 @@ public record GroupRules(int version, int next, List<String> missing, List<Strin
                 .toList();
     }
 
-    /** A sentence for people; empty as long as there is one version only. */
+    /** A sentence for people; empty while there is one version only, and no data format waits. */
     public Optional<String> summary() {
+        if (nextFormat == format) return versionSummary();
+        String formats =
+                "data format %d is active; data format %d is waiting for %s"
+                        .formatted(format, nextFormat, all(missingFormat));
+        return Optional.of(versionSummary().map(said -> said + "; " + formats).orElse(formats));
+    }
+
+    private Optional<String> versionSummary() {
         if (next <= 1) return Optional.empty();
         if (next > version) {
             return Optional.of(

@@ -10,5 +10,14 @@ import java.util.Optional;
  * @param version by which new commands count, as its log says; 0 while some members told none yet
  * @param oldest the lowest version by which a command in its log counts
  * @param halted why it applies nothing more, when it met an entry that needs a later release
+ * @param knownFormat the highest data format that the replica reports. It is 0 for a build that is
+ *     older than data formats, and for a built-in state machine
+ * @param format the active data format, as the replica's log says
  */
-public record RulesStatus(int known, int version, int oldest, Optional<String> halted) {}
+public record RulesStatus(
+        int known, int version, int oldest, Optional<String> halted, int knownFormat, int format) {
+    /** In data format 0. */
+    public RulesStatus(int known, int version, int oldest, Optional<String> halted) {
+        this(known, version, oldest, halted, 0, 0);
+    }
+}

@@ -128,6 +128,9 @@ final class StatusJson {
         json.put("next", rules.next());
         json.put("missing", rules.missing());
         json.put("earlier", rules.earlier());
+        json.put("format", rules.format());
+        json.put("nextFormat", rules.nextFormat());
+        json.put("missingFormat", rules.missingFormat());
         json.put("summary", rules.summary().orElse(null));
         return json;
     }
@@ -138,6 +141,8 @@ final class StatusJson {
         json.put("version", rules.version());
         json.put("oldest", rules.oldest());
         json.put("halted", rules.halted().orElse(null));
+        json.put("knownFormat", rules.knownFormat());
+        json.put("format", rules.format());
         return json;
     }
 

@@ -189,6 +189,7 @@ public final class Samples {
                 "EntriesAppended-members",
                 new Event.EntriesAppended(PREVIOUS, EntrySamples.changingEntries(), COMMIT));
         all.put("SnapshotTaken-version", new Event.SnapshotTaken(VERSIONED, EntryId.of(3, 1)));
+        DataFormatSamples.addEvents(all);
         all.put(
                 "EntriesAppended-decisions",
                 new Event.EntriesAppended(PREVIOUS, EntrySamples.decidedEntries(), COMMIT));
@@ -294,6 +295,7 @@ public final class Samples {
         all.put(
                 "InstallSnapshot-version",
                 new Message.InstallSnapshot(TERM, L1, STREAM, VERSIONED, R2));
+        DataFormatSamples.addMessages(all);
         all.put(
                 "Appended-halted",
                 new Message.Appended(
@@ -418,6 +420,9 @@ public final class Samples {
                         .apply(new Event.Joined(FOUNDING, EntryId.of(3, 2)))
                         .apply(new Event.SnapshotInstalled(CHANGED)));
         states.put("FollowerState-version", founded.apply(new Event.SnapshotInstalled(VERSIONED)));
+        states.put(
+                "FollowerState-format",
+                founded.apply(new Event.SnapshotInstalled(DataFormatSamples.SNAPSHOT)));
         states.put(
                 "FollowerState-quarantined",
                 writing.apply(new Event.TermAdvanced(TERM))

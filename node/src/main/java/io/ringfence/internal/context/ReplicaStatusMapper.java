@@ -83,7 +83,9 @@ public final class ReplicaStatusMapper {
                 shared.decisions().version(),
                 s.log().version(),
                 s.log().origin().version(),
-                volatileState.halted());
+                volatileState.halted(),
+                shared.decisions().format(),
+                s.log().format());
     }
 
     private static NamedMembers members(ReplicaState s, Founding founding) {

@@ -121,7 +121,9 @@ final class WireValues {
                 WireProto.Rules.newBuilder()
                         .setKnown(s.known())
                         .setVersion(s.version())
-                        .setOldest(s.oldest());
+                        .setOldest(s.oldest())
+                        .setKnownFormat(s.knownFormat())
+                        .setFormat(s.format());
         s.halted().ifPresent(record::setHalted);
         return record.build();
     }
@@ -131,7 +133,9 @@ final class WireValues {
                 r.getKnown(),
                 r.getVersion(),
                 r.getOldest(),
-                optional(r.hasHalted(), r.getHalted()));
+                optional(r.hasHalted(), r.getHalted()),
+                r.getKnownFormat(),
+                r.getFormat());
     }
 
     private static NamedMembers members(WireProto.Reported r) {

@@ -2,7 +2,9 @@ package io.ringfence.internal.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.KeyExpiry;
 import io.ringfence.machines.AtomicCounter;
+import io.ringfence.machines.Suite;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Content;
@@ -41,6 +43,13 @@ class LeaderDecisionsTest {
         decisions.offer(EntryId.of(3, 7), state("x"));
         decisions.forget();
         assertThat(decisions.after(EntryId.of(3, 7))).isEmpty();
+    }
+
+    @Test
+    void builtInStateMachinesReportNoDataFormat() {
+        assertThat(LeaderDecisions.of(AtomicCounter.machine()).format()).isZero();
+        assertThat(LeaderDecisions.of(Suite.machine()).format()).isZero();
+        assertThat(LeaderDecisions.of(new KeyExpiry().machine()).format()).isZero();
     }
 
     @Test

@@ -13,10 +13,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Boundary;
 import io.ringfence.protocol.Founding;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.message.MembershipMessage.ReplicasPresent;
 import io.ringfence.protocol.message.Message;
 import java.util.List;
@@ -41,6 +43,10 @@ class LeaderFoundingTest {
     }
 
     private LeaderScene accepted(ReplicaId from) {
+        return accepted(from, 0, 0);
+    }
+
+    private LeaderScene accepted(ReplicaId from, int version, int format) {
         Founding founding = leader.state().election().founding().orElseThrow();
         return leader.on(
                 new Message.FoundAccepted(
@@ -48,7 +54,8 @@ class LeaderFoundingTest {
                         leader.state().term(),
                         leader.state().id(),
                         founding.group(),
-                        0));
+                        version,
+                        format));
     }
 
     private Founding led() {
@@ -110,6 +117,25 @@ class LeaderFoundingTest {
         accepted(R3);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.FENCING);
         assertThat(leader.lastIndex()).isEqualTo(1);
+    }
+
+    @Test
+    void aNewGroupGetsItsVersionAndItsDataFormatInOneEntry() {
+        founding3();
+        for (ReplicaId each : ROSTER.voters()) accepted(each, 2, 1);
+        assertThat(leader.lastIndex()).isEqualTo(2);
+        assertThat(leader.replication().log().entry(Index.of(2)).content())
+                .isEqualTo(new Content.VersionRaised(2, 1));
+    }
+
+    @Test
+    void aFounderOfAnEarlierBuildKeepsTheGroupInDataFormatZero() {
+        founding3();
+        accepted(R1, 1, 1);
+        accepted(R2, 1, 0);
+        accepted(R3, 1, 1);
+        assertThat(leader.replication().log().version()).isEqualTo(1);
+        assertThat(leader.replication().log().format()).isZero();
     }
 
     @Test

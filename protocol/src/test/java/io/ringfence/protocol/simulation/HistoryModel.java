@@ -29,6 +29,7 @@ final class HistoryModel {
     private final SimSessions sessions = new SimSessions();
     private final SimDecisions decisions = new SimDecisions(sessions);
     private int version;
+    private int format;
 
     /** What follows is given up, for the group goes on from there. */
     void cutAfter(int index) {
@@ -39,6 +40,7 @@ final class HistoryModel {
         sessions.cutAfter(index);
         decisions.cutAfter(index);
         version = index == 0 ? 0 : positions.get(index - 1).version();
+        format = index == 0 ? 0 : positions.get(index - 1).format();
         digest = index == 0 ? 0 : digests.get(index - 1);
         chain = index == 0 ? 0 : chains.get(index - 1);
         bytes = index == 0 ? 0 : positions.get(index - 1).totalBytes();
@@ -65,14 +67,25 @@ final class HistoryModel {
         timestamps.add(SimTimestamps.after(nextTimestamp(timestamps.size()), entry));
         sessions.commit(entry);
         decisions.commit(entry);
-        if (entry.content() instanceof Content.VersionRaised c) version = c.version();
+        if (entry.content() instanceof Content.VersionRaised c) {
+            version = c.version();
+            format = c.format();
+        }
         digests.add(digest);
         chain = Ledger.chain(chain, entry);
         chains.add(chain);
         bytes += entry.sizeBytes();
         List<Readmission> all = List.copyOf(readmissions.values());
         positions.add(
-                new LogPosition(entry.id(), entry.stampMillis(), bytes, all, members, version));
+                new LogPosition(
+                        entry.id(),
+                        entry.stampMillis(),
+                        bytes,
+                        all,
+                        members,
+                        version,
+                        List.of(),
+                        format));
     }
 
     /** The state of a timestamp oracle once so many entries were applied. */

@@ -103,7 +103,7 @@ record SimSettings(
 
     /** As which each process tells its leader that it was started. */
     Program program() {
-        return new Program(false, decides ? 1 : 0);
+        return decides ? new Program(false, 1, 1) : Program.VOTER;
     }
 
     /** What leaders decide by from their first entry on. */

@@ -1,0 +1,66 @@
+package io.ringfence.persistence;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Program;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.LogPosition;
+import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.replica.Event;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The part of {@link Samples} that names a data format. */
+final class DataFormatSamples {
+    static final Snapshot SNAPSHOT =
+            new Snapshot(
+                    new LogPosition(
+                            EntryId.of(3, 2),
+                            1_700_000_000_001L,
+                            987,
+                            List.of(),
+                            Optional.empty(),
+                            2,
+                            List.of(),
+                            1),
+                    Samples.SNAPSHOT.chain(),
+                    Samples.SNAPSHOT.state(),
+                    Samples.SNAPSHOT.content(),
+                    3,
+                    786_433);
+
+    private DataFormatSamples() {}
+
+    static void addEvents(Map<String, Event> all) {
+        Content raised = new Content.VersionRaised(2, 1);
+        List<Entry> entries = List.of(Entry.of(EntryId.of(7, 42), 1_700_000_000_000L, raised));
+        all.put(
+                "EntriesAppended-format",
+                new Event.EntriesAppended(Samples.PREVIOUS, entries, Samples.COMMIT));
+        all.put("SnapshotTaken-format", new Event.SnapshotTaken(SNAPSHOT, EntryId.of(3, 1)));
+        all.put("SnapshotInstalled-format", new Event.SnapshotInstalled(SNAPSHOT));
+    }
+
+    static void addMessages(Map<String, Message> all) {
+        all.put(
+                "StreamOpened-format",
+                new Message.StreamOpened(
+                        Samples.VOTER,
+                        Samples.TERM,
+                        Samples.L1,
+                        Samples.STREAM,
+                        Samples.PREVIOUS,
+                        Samples.COMMIT,
+                        new Program(false, 2, 1)));
+        all.put(
+                "FoundAccepted-format",
+                new Message.FoundAccepted(
+                        Samples.VOTER, Samples.TERM, Samples.L1, Samples.FOUNDING.group(), 2, 1));
+        all.put(
+                "InstallSnapshot-format",
+                new Message.InstallSnapshot(
+                        Samples.TERM, Samples.L1, Samples.STREAM, SNAPSHOT, Samples.R2));
+    }
+}
