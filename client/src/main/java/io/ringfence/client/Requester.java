@@ -39,7 +39,7 @@ final class Requester implements Sender {
             Outcome<Response> outcome = send(node, request, tries, deadline);
             doubtful |= outcome instanceof Outcome.Unknown<Response>;
             if (outcome instanceof Outcome.Done<Response>) discovery.look(node);
-            if (!isPassing(outcome)) return certain(outcome, doubtful);
+            if (!isPassing(outcome)) return certain(outcome, doubtful && request.write());
             if (!isOverloaded(outcome)) nodes.leave(node);
             boolean over = doubtful && !request.repeatable();
             if (over || !pause(outcome, tries, deadline)) return last(outcome, doubtful);
@@ -81,14 +81,22 @@ final class Requester implements Sender {
                 && o.rejection() instanceof Rejection.Overloaded;
     }
 
-    /** A session that expired says nothing of what was applied while it lived. */
+    /**
+     * After an attempt that may have been applied, only the state machine's own rejection is final.
+     * Any other rejection concerns the last attempt alone.
+     */
     private static Outcome<Response> certain(Outcome<Response> outcome, boolean doubtful) {
-        boolean expired =
-                outcome instanceof Outcome.Rejected<Response> o
-                        && o.rejection() instanceof Rejection.SessionExpired;
-        return expired && doubtful
-                ? new Outcome.Unknown<>("it was sent, and then the session had expired")
-                : outcome;
+        boolean decided =
+                outcome instanceof Outcome.Rejected<Response> o && isOfStateMachine(o.rejection());
+        return decided ? outcome : last(outcome, doubtful);
+    }
+
+    /** A session remembers these answers, and gives them to every attempt. */
+    private static boolean isOfStateMachine(Rejection rejection) {
+        return rejection instanceof Rejection.Failed
+                || rejection instanceof Rejection.ConditionFailed
+                || rejection instanceof Rejection.Held
+                || rejection instanceof Rejection.Fenced;
     }
 
     /** What was sent once without an answer may be applied, whatever was said of later tries. */

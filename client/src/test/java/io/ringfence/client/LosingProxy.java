@@ -11,6 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -24,6 +25,7 @@ final class LosingProxy implements AutoCloseable {
     private final HttpServer server;
     private final String node;
     private final AtomicInteger left = new AtomicInteger();
+    private final AtomicInteger rejection = new AtomicInteger();
 
     LosingProxy(String node) throws IOException {
         this.node = node;
@@ -41,6 +43,11 @@ final class LosingProxy implements AutoCloseable {
         left.set(answers);
     }
 
+    /** Rejects the first write after the lost answers, as a node with other settings would. */
+    void thenReject(int status) {
+        rejection.set(status);
+    }
+
     /** How many are still to be lost. */
     int left() {
         return left.get();
@@ -48,6 +55,11 @@ final class LosingProxy implements AutoCloseable {
 
     private void pass(HttpExchange exchange) throws IOException {
         try (exchange) {
+            boolean write = exchange.getRequestMethod().equals("PUT");
+            if (write && left.get() == 0 && rejection.get() != 0) {
+                reject(exchange, rejection.getAndSet(0));
+                return;
+            }
             HttpRequest.Builder request =
                     HttpRequest.newBuilder(URI.create(node + exchange.getRequestURI()))
                             .method(
@@ -62,7 +74,6 @@ final class LosingProxy implements AutoCloseable {
                                 }
                             });
             HttpResponse<byte[]> answer = http.send(request.build(), BodyHandlers.ofByteArray());
-            boolean write = exchange.getRequestMethod().equals("PUT");
             if (write && left.getAndUpdate(n -> Math.max(0, n - 1)) > 0) return;
             for (String name : List.of("ETag", "Content-Type", "Ringfence-Index")) {
                 answer.headers()
@@ -75,6 +86,13 @@ final class LosingProxy implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         }
+    }
+
+    private static void reject(HttpExchange exchange, int status) throws IOException {
+        byte[] problem = "{\"outcome\":\"rejected\"}".getBytes(StandardCharsets.UTF_8);
+        exchange.getRequestBody().readAllBytes();
+        exchange.sendResponseHeaders(status, problem.length);
+        exchange.getResponseBody().write(problem);
     }
 
     @Override

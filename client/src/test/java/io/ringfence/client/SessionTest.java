@@ -57,6 +57,30 @@ class SessionTest {
     }
 
     @Test
+    void anAppliedWriteIsUnknownWhenTheNextNodeRejectsIt() {
+        for (int status : List.of(400, 401, 410, 413)) {
+            try (Session session = client.session()) {
+                proxy.lose(1);
+                proxy.thenReject(status);
+                assertThat(session.put("doubt/" + status, "1"))
+                        .as("status %d", status)
+                        .isInstanceOf(Outcome.Unknown.class);
+                assertThat(client.get("doubt/" + status).orElseThrow()).isPresent();
+            }
+        }
+    }
+
+    @Test
+    void aRejectionThatTheSessionRemembersIsFinal() {
+        try (Session session = client.session()) {
+            session.put("taken", "1").orElseThrow();
+            proxy.lose(1);
+            assertThat(session.put("taken", "2", PutOption.ifAbsent()))
+                    .isInstanceOf(Outcome.Rejected.class);
+        }
+    }
+
+    @Test
     void threadsShareASession() {
         try (Session session = client.session()) {
             proxy.lose(5);

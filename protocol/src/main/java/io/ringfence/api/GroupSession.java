@@ -20,9 +20,9 @@ public interface GroupSession<C, R> {
     /**
      * Applies a command exactly once. When a leader or an answer is lost, the command is sent again
      * until {@code within} is over. If it was applied before, the first answer comes back. {@code
-     * Done} means durable on a majority. {@code Unknown} comes only when {@code within} is over;
-     * the command may then be applied once, now or later. {@code Rejected} means that it was not
-     * applied, and will not be.
+     * Done} means durable on a majority. {@code Unknown} comes when {@code within} is over, or when
+     * a leader rejects a command that an earlier leader may have applied; the command may then be
+     * applied once, now or later. {@code Rejected} means that it was not applied, and will not be.
      *
      * <p>{@code Rejected(SessionExpired)}: the session was silent for too long, and applies nothing
      * more. Open another one. {@code Rejected(Overloaded)}: too many commands are outstanding.

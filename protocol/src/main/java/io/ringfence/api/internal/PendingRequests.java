@@ -215,6 +215,11 @@ public final class PendingRequests<T> {
         waiting.put(pending.id(), pending.backInDoubt(reason, nowMillis));
     }
 
+    /** The receiver that has that request now, if any. */
+    public Optional<T> holderOf(long id) {
+        return Optional.ofNullable(handed.get(id)).flatMap(PendingRequest::at);
+    }
+
     /** All who have a request now. */
     public Set<T> holders() {
         Set<T> holders = new LinkedHashSet<>();
@@ -315,12 +320,19 @@ public final class PendingRequests<T> {
         pending.request().outcome().accept(certain(pending, outcome));
     }
 
-    /** A session that expired says nothing of what was applied while it lived. */
+    /**
+     * After a copy of a command may have been applied, only the state machine's own rejection is
+     * final: the session remembers it, and gives it to every copy. Any other rejection concerns the
+     * last copy alone.
+     */
     private static Outcome<Payload> certain(PendingRequest<?> pending, Outcome<Payload> outcome) {
-        boolean expired =
-                outcome instanceof Outcome.Rejected<Payload> rejected
-                        && rejected.rejection() instanceof Rejection.SessionExpired;
-        if (!expired || !pending.doubtful()) return outcome;
-        return new Outcome.Unknown<>("it was sent, and then the session had expired");
+        if (!pending.doubtful()
+                || !(outcome instanceof Outcome.Rejected<Payload> rejected)
+                || rejected.rejection() instanceof Rejection.Failed) {
+            return outcome;
+        }
+        return new Outcome.Unknown<>(
+                "an earlier attempt may have been applied, and the last one was rejected: "
+                        + rejected.rejection().reason());
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
@@ -216,6 +217,9 @@ class PendingRequestsTest {
                         notServing("no leader"),
                         new Outcome.Rejected<>(new Rejection.Overloaded(20)),
                         new Outcome.Rejected<>(new Rejection.SessionsFull("full", 20)),
+                        new Outcome.Rejected<>(new Rejection.TooLarge(300_000, 262_144)),
+                        new Outcome.Rejected<>(new Rejection.BadRequest("invalid")),
+                        new Outcome.Rejected<>(new Rejection.ChangesGone(Index.of(1))),
                         new Outcome.Rejected<>(new Rejection.SessionExpired(EntryId.of(1, 1))));
         for (Outcome<Payload> refusal : refusals) {
             long id = addInSession();
@@ -243,5 +247,26 @@ class PendingRequestsTest {
         pendingRequests.settle(addInSession(), notServing("stepping down"));
         pendingRequests.expire(61_000);
         assertThat(told).containsExactly(notServing("stepping down"));
+    }
+
+    /** The session remembers that answer, and gives it to every copy of the command. */
+    @Test
+    void theStateMachinesRejectionOfAResentCommandIsFinal() {
+        Outcome<Payload> failed = new Outcome.Rejected<>(new Rejection.Failed("sold out"));
+        long id = addInSession();
+        pendingRequests.gone("L1", GONE);
+        pendingRequests.handAllTo("L2");
+        pendingRequests.settle(id, failed);
+        assertThat(told).containsExactly(failed);
+    }
+
+    @Test
+    void aCommandThatNoLeaderCanHaveAppliedIsRejectedAsTooLarge() {
+        Outcome<Payload> large = new Outcome.Rejected<>(new Rejection.TooLarge(300_000, 262_144));
+        long id = addInSession();
+        pendingRequests.settle(id, notServing("stepping down"));
+        pendingRequests.handAllTo("L2");
+        pendingRequests.settle(id, large);
+        assertThat(told).containsExactly(large);
     }
 }
