@@ -46,19 +46,21 @@ public final class ReplicaReads {
             return notHere("the replica " + s.replica() + " has no state to read from now");
         }
         Index index = wanted.index();
-        if (index.isAfter(applied.index())) {
-            if (wanted.committed().isEmpty()) return WAIT;
-            Index committed = wanted.committed().get();
-            if (!index.isAfter(committed)) return new Verdict.Run(index);
-            return ofAnotherHistory(index.toString(), "only " + committed + " are committed");
-        }
-        if (applied.equals(EntryId.ZERO)) {
-            return notHere("the replica " + s.replica() + " applied nothing yet");
-        }
         for (Gap gap : s.log().origin().gaps()) {
             if (!gap.has(index)) continue;
             String why = "it was recovered from entry " + gap.after();
             return ofAnotherHistory(index.toString(), why);
+        }
+        if (index.isAfter(applied.index())) {
+            if (wanted.committed().isEmpty()) return WAIT;
+            Index committed = wanted.committed().get();
+            if (!index.isAfter(committed)) {
+                return isOfThisHistory(s, wanted) ? new Verdict.Run(index) : WAIT;
+            }
+            return ofAnotherHistory(index.toString(), "only " + committed + " are committed");
+        }
+        if (applied.equals(EntryId.ZERO)) {
+            return notHere("the replica " + s.replica() + " applied nothing yet");
         }
         Optional<EntryId> here = contradiction(s.log(), wanted);
         if (here.isPresent()) {
@@ -66,6 +68,16 @@ public final class ReplicaReads {
             return ofAnotherHistory(entry, "the one here is " + here.get());
         }
         return new Verdict.Run(applied.index());
+    }
+
+    /**
+     * Whether that is certain of a committed index before it is applied here. The gaps of a
+     * restored group come with its first state, and only the log shows where an earlier epoch
+     * ended.
+     */
+    private static boolean isOfThisHistory(ReplicaState s, Wanted wanted) {
+        return FoundingAnew.lacking(s).isEmpty()
+                && (wanted.epoch().equals(Term.ZERO) || wanted.epoch().equals(s.term()));
     }
 
     /** Of entries that were cut off the log, only their order is known. */

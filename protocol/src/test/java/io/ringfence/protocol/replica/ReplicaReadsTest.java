@@ -8,6 +8,8 @@ import static io.ringfence.protocol.Replicas.voter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Describe;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.Replicas;
@@ -111,6 +113,42 @@ class ReplicaReadsTest {
         assertThat(cut.origin().gaps()).containsExactly(new Gap(Index.of(24), Index.of(1000)));
         Wanted saw = new Wanted(Term.ZERO, Index.of(24), Optional.empty());
         assertThat(ReplicaReads.judge(anew, id("9/1000"), saw)).isEqualTo(runAt(1000));
+    }
+
+    @Test
+    void aLostIndexIsRejectedWhileTheRestoredStateIsStillLoading() {
+        Snapshot begun = FoundingAnew.begun(Replicas.snapshot("5/24"), 60_000);
+        ReplicaState restored = STATE.apply(new Event.SnapshotInstalled(begun));
+        Wanted lost = new Wanted(Term.ZERO, Index.of(64), Optional.of(begun.index().next()));
+        assertOfAnotherHistory(
+                ReplicaReads.judge(restored, EntryId.ZERO, lost), "recovered from entry 24");
+    }
+
+    @Test
+    void aReplicaThatLacksTheRestoredStateCannotJudgeAnIndexYet() {
+        Founding first = STATE.founding().orElseThrow();
+        Founding anew = new Founding(first.group(), Term.of(10), first.voters(), id("9/1000"));
+        ReplicaState empty =
+                new ReplicaState(
+                        R2,
+                        STATE.incarnation(),
+                        Optional.of(anew),
+                        STATE.admitted(),
+                        STATE.recovery(),
+                        Term.of(10),
+                        Optional.empty(),
+                        ReplicaState.blank(R2).log(),
+                        Index.ZERO,
+                        KeptSnapshots.NONE);
+        Wanted lost = new Wanted(Term.ZERO, Index.of(64), Optional.of(Index.of(1001)));
+        assertThat(ReplicaReads.judge(empty, EntryId.ZERO, lost)).isEqualTo(new Verdict.Wait());
+    }
+
+    @Test
+    void anEntryOfAnotherEpochIsJudgedOnceItsIndexIsApplied() {
+        assertThat(judge("1/2", 4, 3, 4)).isEqualTo(new Verdict.Wait());
+        assertOfAnotherHistory(judge("5/3", 4, 3, 4), "the one here is 5/3");
+        assertThat(judge("1/2", 5, 3, 4)).isEqualTo(runAt(3));
     }
 
     @Test
