@@ -125,7 +125,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                                                 machine,
                                                 storage.apply(held.ownership()),
                                                 siblings),
-                                context.getSelf()),
+                                siblings),
                         GroupNodes.REPLICA,
                         here);
         ActorRef<ReaderMessage> reader =

@@ -5,9 +5,12 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.ringfence.api.Outcome;
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.ReplicaMessage;
+import io.ringfence.protocol.Rejection;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -41,15 +44,15 @@ public final class OwnedReplica {
     /**
      * @param data the present ownership of the replica's data, or the next one
      * @param replica with that ownership
-     * @param group is told when another process has the data for good
+     * @param siblings their group actor is told when another process has the data for good
      */
     public static Behavior<ReplicaMessage> create(
             Supplier<CompletionStage<DataOwnership.Held>> data,
             Function<DataOwnership.Held, Behavior<ReplicaMessage>> replica,
-            ActorRef<GroupActorMessage> group) {
+            ReplicaActor.Siblings siblings) {
         return Behaviors.supervise(
                         Behaviors.<ReplicaMessage>setup(
-                                context -> begin(context, data, replica, group)))
+                                context -> begin(context, data, replica, siblings)))
                 .onFailure(DataLost.class, SupervisorStrategy.restart().withLoggingEnabled(false));
     }
 
@@ -57,7 +60,7 @@ public final class OwnedReplica {
             ActorContext<ReplicaMessage> context,
             Supplier<CompletionStage<DataOwnership.Held>> data,
             Function<DataOwnership.Held, Behavior<ReplicaMessage>> replica,
-            ActorRef<GroupActorMessage> group) {
+            ReplicaActor.Siblings siblings) {
         ActorRef<ReplicaMessage> self = context.getSelf();
         data.get()
                 .whenComplete(
@@ -66,7 +69,7 @@ public final class OwnedReplica {
                                         failure == null
                                                 ? new Owned(held)
                                                 : new Taken(failure.getMessage())));
-        // What comes before that is lost, as with any replica that is away.
+        // Other messages are lost meanwhile, as for any replica that is down: leaders resend them.
         return Behaviors.receive(ReplicaMessage.class)
                 .onMessage(
                         Owned.class,
@@ -77,11 +80,26 @@ public final class OwnedReplica {
                 .onMessage(
                         Taken.class,
                         m -> {
-                            group.tell(new GroupActorMessage.Duplicate(m.by()));
+                            siblings.group().tell(new GroupActorMessage.Duplicate(m.by()));
                             return Behaviors.same();
                         })
+                .onMessage(ReplicaMessage.ToMachine.class, m -> meanwhile(m, siblings.wishes()))
                 .onAnyMessage(ignored())
                 .build();
+    }
+
+    /** The leader on this node sends these messages only once. */
+    private static Behavior<ReplicaMessage> meanwhile(
+            ReplicaMessage.ToMachine message, LeaderWishes wishes) {
+        if (message instanceof ReplicaMessage.HandOverState m) {
+            wishes.state(Optional.of(m));
+        } else if (message instanceof ReplicaMessage.ReportResults m) {
+            wishes.results(m);
+        } else if (message instanceof ReplicaMessage.RunQuery m) {
+            String reason = "the replica on this node waits for the lock on its data";
+            LeaderReservations.tell(m, new Outcome.Rejected<>(new Rejection.NotServing(reason)));
+        }
+        return Behaviors.same();
     }
 
     /**

@@ -9,10 +9,16 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.JournalProtocol;
 import io.ringfence.internal.context.DataOwnership;
-import io.ringfence.internal.message.GroupActorMessage;
+import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.persistence.Ownership;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Term;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +26,8 @@ import org.junit.jupiter.api.Test;
 
 class OwnedReplicaTest {
     private final ActorTestKit kit = ActorTestKit.create();
+    private final ReplicaActor.Siblings siblings =
+            new ReplicaActor.Siblings(kit.system().ignoreRef(), kit.system().ignoreRef());
 
     @AfterEach
     void end() {
@@ -32,7 +40,6 @@ class OwnedReplicaTest {
         CompletableFuture<DataOwnership.Held> second = new CompletableFuture<>();
         var ownerships = new ConcurrentLinkedQueue<>(List.of(first, second));
         TestProbe<DataOwnership.Held> begun = kit.createTestProbe();
-        TestProbe<GroupActorMessage> group = kit.createTestProbe();
         ActorRef<ReplicaMessage> replica =
                 kit.spawn(
                         OwnedReplica.create(
@@ -41,7 +48,7 @@ class OwnedReplicaTest {
                                     begun.ref().tell(held);
                                     return whileOwned();
                                 },
-                                group.ref()));
+                                siblings));
         DataOwnership.Held held = held();
         first.complete(held);
         assertThat(begun.receiveMessage()).isSameAs(held);
@@ -53,6 +60,42 @@ class OwnedReplicaTest {
         second.complete(next);
 
         assertThat(begun.receiveMessage()).isSameAs(next);
+    }
+
+    /** The leader asks once, and would wait for the state and for its results for ever. */
+    @Test
+    void theLeadersRequestsAreKeptWhileTheReplicaWaitsForItsLock() {
+        CompletableFuture<DataOwnership.Held> lock = new CompletableFuture<>();
+        TestProbe<LeaderMessage> leader = kit.createTestProbe();
+        TestProbe<List<Optional<?>>> found = kit.createTestProbe();
+        LeaderWishes wishes = siblings.wishes();
+        ActorRef<ReplicaMessage> replica =
+                kit.spawn(
+                        OwnedReplica.create(
+                                () -> lock,
+                                held -> {
+                                    found.ref().tell(List.of(wishes.state(), wishes.results()));
+                                    return whileOwned();
+                                },
+                                siblings));
+        var state = new ReplicaMessage.HandOverState(EntryId.of(2, 7), 1_000, leader.ref());
+        var results = new ReplicaMessage.ReportResults(Term.of(2), leader.ref());
+        replica.tell(state);
+        replica.tell(results);
+        lock.complete(held());
+
+        found.expectMessage(List.of(Optional.of(state), Optional.of(results)));
+    }
+
+    @Test
+    void aQueryIsRejectedWhileTheReplicaWaitsForItsLock() {
+        TestProbe<LeaderMessage.QueryAnswered> leader = kit.createTestProbe();
+        kit.spawn(OwnedReplica.create(CompletableFuture::new, held -> whileOwned(), siblings))
+                .tell(
+                        new ReplicaMessage.RunQuery(
+                                7, Index.of(1), Payload.EMPTY, OptionalLong.empty(), leader.ref()));
+
+        assertThat(leader.receiveMessage().outcome().toString()).contains("NotServing", "lock");
     }
 
     private static DataOwnership.Held held() {
