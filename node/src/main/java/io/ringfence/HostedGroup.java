@@ -43,6 +43,10 @@ public final class HostedGroup<C, R> {
     private GroupHandle<C, R> sessionOf;
     private volatile CompletableFuture<GroupHandle<C, R>> handle = new CompletableFuture<>();
 
+    private volatile ServingState absence = AWAY;
+    private volatile Optional<CoordinatedShutdown> lastSystem = Optional.empty();
+    private volatile Optional<GroupHandle<C, R>> lastHandle = Optional.empty();
+
     /**
      * @param closes tells whether the host was asked to close: then no other actor system follows
      */
@@ -67,12 +71,15 @@ public final class HostedGroup<C, R> {
     /** Starts the group there. */
     void begin(ActorSystem<?> next) {
         CompletableFuture<GroupHandle<C, R>> awaited = handle;
+        CoordinatedShutdown ending = CoordinatedShutdown.get(next);
+        lastSystem = Optional.of(ending);
+        absence = AWAY;
         GroupHandle<C, R> here = Ringfence.get(next).init(group);
+        lastHandle = Optional.of(here);
         here.subscribeServing(
                 next.systemActorOf(
                         following(), "ringfence-host-serving-" + group.name(), Props.empty()));
         CompletableFuture<Done> offered = new CompletableFuture<>();
-        CoordinatedShutdown ending = CoordinatedShutdown.get(next);
         ending.addTask(
                 CoordinatedShutdown.PhaseBeforeServiceUnbind(),
                 "ringfence-host-waits-" + group.name(),
@@ -87,6 +94,30 @@ public final class HostedGroup<C, R> {
         awaited.complete(here);
     }
 
+    /** The host has no actor system for that reason. */
+    void unavailable(ServingState why) {
+        absence = why;
+    }
+
+    /** The serving state while there is no handle. */
+    private ServingState away() {
+        Object reason = lastSystem.flatMap(CoordinatedShutdown::getShutdownReason).orElse(null);
+        if (reason instanceof Removed removed) return new ServingState.NotServing(removed.cause());
+        if (!(reason instanceof Poisoned last)) return absence;
+        // The actor system stops with its last group, and this one may have failed before.
+        return lastHandle
+                .map(GroupHandle::serving)
+                .filter(ServingState.Poisoned.class::isInstance)
+                .orElseGet(() -> new ServingState.Poisoned(last.cause()));
+    }
+
+    private String whyAway() {
+        ServingState state = away();
+        return state instanceof ServingState.Poisoned failed
+                ? failed.cause()
+                : ((ServingState.NotServing) state).reason();
+    }
+
     private Behavior<ServingState> following() {
         return Behaviors.receive(ServingState.class)
                 .onAnyMessage(
@@ -97,7 +128,7 @@ public final class HostedGroup<C, R> {
                 .onSignal(
                         PostStop.class,
                         stopped -> {
-                            followers.forEach(follower -> follower.accept(AWAY));
+                            followers.forEach(follower -> follower.accept(away()));
                             return Behaviors.same();
                         })
                 .build();
@@ -115,7 +146,7 @@ public final class HostedGroup<C, R> {
     /** What this node knows of the leader now. */
     public ServingState serving() {
         GroupHandle<C, R> here = handle.getNow(null);
-        return here == null ? AWAY : here.serving();
+        return here == null ? away() : here.serving();
     }
 
     /**
@@ -124,7 +155,10 @@ public final class HostedGroup<C, R> {
      */
     public CompletionStage<Readiness> readiness() {
         GroupHandle<C, R> here = handle.getNow(null);
-        if (here == null) return CompletableFuture.completedFuture(Readiness.not(AWAY.reason()));
+        if (here == null) return CompletableFuture.completedFuture(Readiness.not(whyAway()));
+        if (here.serving() instanceof ServingState.Poisoned failed) {
+            return CompletableFuture.completedFuture(Readiness.not(failed.cause()));
+        }
         return here.status()
                 .thenApply(status -> Readiness.of(here.serving(), status))
                 .toCompletableFuture()
@@ -209,14 +243,12 @@ public final class HostedGroup<C, R> {
             CompletableFuture<GroupHandle<C, R>> used,
             long end,
             BiFunction<GroupHandle<C, R>, Duration, CompletionStage<Outcome<R>>> ask) {
-        Outcome<R> away =
-                new Outcome.Rejected<>(new Rejection.NotServing("this node is in no cluster"));
         Outcome<R> silent = new Outcome.Unknown<>("this node left its cluster meanwhile");
         return used.thenApply(Optional::of)
                 .completeOnTimeout(Optional.empty(), end - System.nanoTime(), TimeUnit.NANOSECONDS)
                 .thenCompose(
                         here -> {
-                            if (here.isEmpty()) return CompletableFuture.completedFuture(away);
+                            if (here.isEmpty()) return rejectedWhileAway();
                             Duration left = Duration.ofNanos(Math.max(1, end - System.nanoTime()));
                             long limit = left.plus(ANSWER_LIMIT).toNanos();
                             return ask.apply(here.get(), left)
@@ -224,5 +256,10 @@ public final class HostedGroup<C, R> {
                                     .copy()
                                     .completeOnTimeout(silent, limit, TimeUnit.NANOSECONDS);
                         });
+    }
+
+    private CompletionStage<Outcome<R>> rejectedWhileAway() {
+        Rejection rejection = new Rejection.NotServing(whyAway());
+        return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
     }
 }

@@ -22,6 +22,7 @@ import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.ServingState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -287,7 +288,9 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
 
         /** Requests wait until there is a handle again. */
         @Override
-        public void unavailable(String reason) {}
+        public void unavailable(String reason) {
+            all.forEach(each -> each.unavailable(new ServingState.NotServing(reason)));
+        }
 
         @Override
         public void begin(ActorSystem<?> next) {
@@ -305,6 +308,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
             interrupted = true;
         } catch (StartupException e) {
             LOG.error("this node ends: {}", e.getMessage());
+            all.forEach(each -> each.unavailable(new ServingState.Poisoned(e.getMessage())));
         } finally {
             release(interrupted);
         }

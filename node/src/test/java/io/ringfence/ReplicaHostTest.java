@@ -26,6 +26,7 @@ import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.ServingState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -69,6 +70,25 @@ class ReplicaHostTest {
         assertThat(databases()).isZero();
         try (var counter = start("r1", settings)) {
             assertThat(value(counter.query(new Get(), PATIENCE))).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void afterItsReplicaFailedItNamesTheCause() throws Exception {
+        var group = Group.of("counter", new Counter(true)).withVoters("r1");
+        Config r1 = ConfigFactory.parseString("ringfence.replica = r1").withFallback(settings());
+        try (var host = ReplicaHost.start(group, root, r1)) {
+            host.submit("1", PATIENCE).toCompletableFuture().join().orElseThrow();
+            host.group().toCompletableFuture().join().submit("error", PATIENCE);
+            awaitEnd(host.system());
+
+            assertThat(host.readiness().toCompletableFuture().join().reason())
+                    .contains("the machine broke");
+            assertThat(host.group(group).serving()).isInstanceOf(ServingState.Poisoned.class);
+            assertThat(host.query("get", Duration.ofMillis(100)).toCompletableFuture().join())
+                    .isInstanceOf(Outcome.Rejected.class)
+                    .asString()
+                    .contains("the machine broke");
         }
     }
 

@@ -19,8 +19,13 @@ final class EmbeddedGroup<C, R> implements OperatedGroup<C, R> {
 
     @Override
     public GroupHandle<C, R> handle() {
-        return up().orElseThrow(
-                        () -> new Refusal(Problem.notServing("this node is in no cluster")));
+        return up().orElseThrow(() -> new Refusal(Problem.notServing(whyDown())));
+    }
+
+    private String whyDown() {
+        ServingState state = serving();
+        if (state instanceof ServingState.Poisoned s) return "failed: " + s.cause();
+        return state instanceof ServingState.NotServing s ? s.reason() : "this node is starting";
     }
 
     @Override

@@ -70,7 +70,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
         this.requester =
                 new Requester<>(
                         codec, shared.settings().leader().commandBytesMax(), system, refs::take);
-        this.watches = new Watches<>(requester);
+        this.watches = new Watches<>(requester, () -> shared.published().stopped().isPresent());
         this.refs = refs;
         this.end = system.getWhenTerminated().toCompletableFuture();
     }
@@ -147,6 +147,11 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     @Override
     public CompletionStage<Outcome<GroupBackup>> backup(Index from, Duration within) {
+        Optional<String> stopped = shared.published().stopped();
+        if (stopped.isPresent()) {
+            Rejection rejection = new Rejection.NotServing(stopped.get());
+            return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
+        }
         return new Backups(system, shared, refs.replica()).from(from, within);
     }
 

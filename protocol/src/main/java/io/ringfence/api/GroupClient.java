@@ -59,7 +59,9 @@ public interface GroupClient<C, R> {
      * at.index().next()}.
      *
      * <p>{@code Rejected(ChangesGone)}: they are no longer kept. Start again with the state. {@code
-     * Rejected(Failed)}: the state machine cannot watch that query. Never completes exceptionally.
+     * Rejected(Failed)}: the state machine cannot watch that query. {@code Rejected(NotServing)}:
+     * the replica that was asked has failed or halted, or no node answered; ask another node. Never
+     * completes exceptionally.
      *
      * @param query what it shows is watched, as the state machine says
      * @param within at most 30 s
@@ -69,7 +71,8 @@ public interface GroupClient<C, R> {
     /**
      * All changes from that index on, as a stream. It waits while no node can be reached. A slow
      * consumer delays nobody. The stream fails with {@link WatchEnded} when the changes are no
-     * longer kept, or when that query cannot be watched.
+     * longer kept, or when that query cannot be watched. The stream of a {@code GroupHandle} also
+     * fails when the replica on its node has failed or halted.
      */
     Source<Change<R>, NotUsed> watch(C query, Index from);
 

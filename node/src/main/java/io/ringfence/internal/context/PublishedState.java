@@ -24,6 +24,7 @@ public final class PublishedState {
     private volatile Optional<EntryId> fence = Optional.empty();
     private volatile Optional<Failover> lastFailover = Optional.empty();
     private volatile boolean allEndSessions;
+    private volatile Runnable onHalt = () -> {};
     private final LaterCommands laterCommands;
 
     public PublishedState() {
@@ -44,7 +45,24 @@ public final class PublishedState {
     }
 
     public void replica(View now) {
+        boolean halts = now.volatileState().halted().isPresent() && halted().isEmpty();
         replica = Optional.of(now);
+        if (halts) onHalt.run();
+    }
+
+    /** Replaces the listener that the replica's thread calls when it halts. Must not block. */
+    public void onHalt(Runnable listener) {
+        onHalt = listener;
+    }
+
+    private Optional<String> halted() {
+        return replica.flatMap(view -> view.volatileState().halted());
+    }
+
+    /** Why the replica applies no more entries, if it has failed or halted. */
+    public Optional<String> stopped() {
+        if (!(serving instanceof ServingState.Poisoned failed)) return halted();
+        return Optional.of("the replica on this node has failed: " + failed.cause());
     }
 
     public ServingState serving() {

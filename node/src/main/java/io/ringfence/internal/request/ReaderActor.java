@@ -19,11 +19,9 @@ import io.ringfence.internal.message.ReaderMessage;
 import io.ringfence.internal.message.ReaderMessage.Take;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
-import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Message.Tick;
 import io.ringfence.protocol.replica.ReplicaReads;
@@ -167,9 +165,10 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
 
     private void look(long id) {
         Reading reading = readings.get(id);
-        // The replica may be gone, and this node leaves. Another one answers.
-        if (shared.published().serving() instanceof ServingState.Poisoned poisoned) {
-            end(id, notServing(Describe.serving(poisoned)));
+        // Another node has to answer.
+        Optional<String> stopped = shared.published().stopped();
+        if (stopped.isPresent()) {
+            end(id, notServing(stopped.get()));
             return;
         }
         Optional<PublishedState.View> view = shared.published().replica();
@@ -226,7 +225,8 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         freshness.confirmed(m.asked(), done.at().index());
         lookAll();
         // Later reads need another question.
-        if (readings.values().stream().anyMatch(r -> !r.running())) confirm();
+        if (readings.values().stream().anyMatch(r -> !r.running() && r.questions() >= m.number()))
+            confirm();
         return this;
     }
 

@@ -87,6 +87,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         this.serving = new ServingHistory(shared.timers().tick().chance());
         this.peerChanges = new PeerChanges(context.getSystem(), shared);
         ActorRef<WatchersMessage> self = context.getSelf();
+        shared.published().onHalt(() -> self.tell(new Applied()));
         machine.changes()
                 .reader(
                         () -> {
@@ -108,7 +109,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     }
 
     private Behavior<WatchersMessage> onTake(Take m) {
-        if (leaves) return reject(m.request(), new Rejection.NotServing(LEAVES));
+        if (leaves) return reject(m.request(), notServing(LEAVES));
         if (watchers.size() >= shared.settings().requestsMax()) {
             long retryAfter = shared.settings().tick().toMillis();
             return reject(m.request(), new Rejection.Overloaded(retryAfter));
@@ -146,11 +147,32 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
 
     private boolean isTold(Watcher watcher) {
         Optional<Outcome<Payload>> outcome = looked(watcher.pendingWatch());
+        // Another node that asks only wants to know which changes are kept here.
+        if (outcome.isEmpty() && watcher.pendingWatch().elsewhere().isPresent()) {
+            outcome = stalled().map(why -> new Outcome.Rejected<>(new Rejection.NotServing(why)));
+        }
         if (outcome.isEmpty() && shared.timers().nowMillis() >= watcher.deadlineMillis()) {
             outcome = Optional.of(watcher.pendingWatch().none());
         }
         outcome.ifPresent(o -> tell(watcher, o));
         return outcome.isPresent();
+    }
+
+    /** Why this replica gets no more changes, although the group may have some. */
+    private Optional<String> stalled() {
+        return shared.published().stopped().or(this::quarantine);
+    }
+
+    private Optional<String> quarantine() {
+        return shared.published()
+                .replica()
+                .flatMap(view -> view.state().recovery().quarantine())
+                .map(why -> "the replica on this node is quarantined: " + why);
+    }
+
+    /** A node that stops because its replica has failed names that cause. */
+    private Rejection notServing(String reason) {
+        return new Rejection.NotServing(shared.published().stopped().orElse(reason));
     }
 
     /** That changes are gone here is told only when no other node has them. */
@@ -209,7 +231,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     }
 
     private Behavior<WatchersMessage> end(String reason) {
-        watchers.forEach(w -> reject(w.request(), new Rejection.NotServing(reason)));
+        watchers.forEach(w -> reject(w.request(), notServing(reason)));
         watchers = new ArrayList<>();
         return this;
     }

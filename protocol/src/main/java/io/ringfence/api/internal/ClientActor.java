@@ -232,9 +232,13 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     }
 
     private void onAnswered(ClientWire.Answered answered) {
+        // The node may be about to stop, or its replica has. The next node gets the request: that
+        // may be the leader's, which answered meanwhile.
+        if (isNotServing(answered.outcome())
+                && pendingRequests.holderOf(answered.id()).equals(door)) {
+            door = Optional.empty();
+        }
         pendingRequests.settle(answered.id(), answered.outcome());
-        // The node may be about to end. What it refused is offered to the next one.
-        if (isNotServing(answered.outcome())) door = Optional.empty();
     }
 
     private static boolean isNotServing(Outcome<?> outcome) {

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Watches of a group's changes. A node remembers no watch: it is asked for the next changes from an
@@ -36,9 +37,22 @@ public final class Watches<C, R> {
     private static final Executor HERE = Runnable::run;
 
     private final Requester<C, R> requester;
+    private final BooleanSupplier stopped;
 
+    /** For a client that can ask any node. */
     public Watches(Requester<C, R> requester) {
+        this(requester, () -> false);
+    }
+
+    /**
+     * For a client that asks one replica only.
+     *
+     * @param stopped whether that replica has failed or halted, so that a stream would wait for
+     *     ever
+     */
+    public Watches(Requester<C, R> requester, BooleanSupplier stopped) {
         this.requester = requester;
+        this.stopped = stopped;
     }
 
     /** Never completes exceptionally. */
@@ -92,11 +106,11 @@ public final class Watches<C, R> {
                         });
     }
 
-    /** Whether no node will ever have another answer. */
-    private static boolean isOver(Outcome<?> outcome) {
-        return outcome instanceof Outcome.Rejected<?> o
-                && !(o.rejection() instanceof Rejection.NotServing)
-                && !(o.rejection() instanceof Rejection.Overloaded);
+    /** Whether no node that this client can ask will ever have another answer. */
+    private boolean isOver(Outcome<?> outcome) {
+        if (!(outcome instanceof Outcome.Rejected<?> o)) return false;
+        if (o.rejection() instanceof Rejection.NotServing) return stopped.getAsBoolean();
+        return !(o.rejection() instanceof Rejection.Overloaded);
     }
 
     private static WatchEnded ended(Outcome<?> outcome) {

@@ -1,0 +1,244 @@
+package io.ringfence;
+
+import static io.ringfence.TestNode.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.stream.javadsl.Sink;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.api.Applied;
+import io.ringfence.api.Change;
+import io.ringfence.api.Changes;
+import io.ringfence.api.Codec;
+import io.ringfence.api.Consistency;
+import io.ringfence.api.Context;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.RingfenceClient;
+import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.WatchEnded;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Rejection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What r3 answers after its replica of one group has halted, and that of another has failed. */
+class StoppedReplicaAnswersTest {
+    private static final String[] VOTERS = {"r1", "r2", "r3"};
+    private static final Counter COUNTER = new Counter();
+    private static final String CAUSE = "r3 cannot add seven";
+    private static final List<TestNode> NODES = new ArrayList<>();
+    private static final Map<Stop, Stopped> GROUPS = new EnumMap<>(Stop.class);
+
+    /** How the replica stops. */
+    enum Stop {
+        HALTS,
+        FAILS;
+
+        String group() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * @param before the last change that r3 applied
+     * @param missed the entry at which it stopped
+     * @param waiting a watch that began before that
+     */
+    private record Stopped(
+            GroupHandle<String, Long> r3,
+            EntryId before,
+            EntryId missed,
+            CompletionStage<Outcome<Changes<Long>>> waiting) {}
+
+    @BeforeAll
+    static void start() {
+        for (String voter : VOTERS) {
+            NODES.add(TestNode.start(voter, Disk.empty(), COUNTER, journals(voter), VOTERS));
+        }
+        NODES.forEach(node -> node.join(NODES.get(0)));
+        for (Stop stop : Stop.values()) GROUPS.put(stop, stopped(stop));
+    }
+
+    @AfterAll
+    static void stop() {
+        NODES.forEach(TestNode::close);
+    }
+
+    private static Config journals(String replica) {
+        StringBuilder settings = new StringBuilder();
+        settings.append("ringfence.profile = default\n");
+        settings.append("ringfence.snapshots.every-entries = 1000\n");
+        for (Stop stop : Stop.values()) {
+            settings.append(
+                    "ringfence.journals.%s.%s { class = io.ringfence.DiskJournal, disk = \"%s\" }\n"
+                            .formatted(stop.group(), replica, Disk.empty().name()));
+        }
+        return ConfigFactory.parseString(settings.toString());
+    }
+
+    private static Stopped stopped(Stop stop) {
+        GroupHandle<String, Long> r1 = init(0, stop, new Picky(Optional.empty()));
+        init(1, stop, new Picky(Optional.empty()));
+        GroupHandle<String, Long> r3 = init(2, stop, new Picky(Optional.of(stop)));
+        NODES.get(0)
+                .await(
+                        () ->
+                                assertThat(join(r1.status()).rules().map(RulesStatus::version))
+                                        .contains(1));
+        join(r1.transfer("r1", PATIENCE)).orElseThrow();
+        EntryId before = at(r1.session().submit("1", PATIENCE));
+        join(r3.query("get", Consistency.atLeast(before), PATIENCE)).orElseThrow();
+        var waiting = r3.changes("get", before.index().next(), Duration.ofSeconds(30));
+        return new Stopped(r3, before, at(r1.session().submit("7", PATIENCE)), waiting);
+    }
+
+    private static GroupHandle<String, Long> init(int node, Stop stop, Picky machine) {
+        return Ringfence.get(NODES.get(node).system())
+                .init(Group.of(stop.group(), machine).withVoters(VOTERS));
+    }
+
+    private static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+
+    private static EntryId at(CompletionStage<Outcome<Long>> outcome) {
+        assertThat(join(outcome)).isInstanceOf(Outcome.Done.class);
+        return ((Outcome.Done<Long>) join(outcome)).at();
+    }
+
+    private static void assertNamesTheCause(CompletionStage<? extends Outcome<?>> outcome) {
+        assertThat(outcome).succeedsWithin(PATIENCE).isInstanceOf(Outcome.Rejected.class);
+        Rejection rejection = ((Outcome.Rejected<?>) join(outcome)).rejection();
+        assertThat(rejection).isInstanceOf(Rejection.NotServing.class);
+        assertThat(rejection.reason()).contains(CAUSE);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void watchesAreRejectedWithTheCause(Stop stop) {
+        Stopped group = GROUPS.get(stop);
+        assertNamesTheCause(group.waiting());
+        assertNamesTheCause(group.r3().changes("get", group.missed().index(), Duration.ZERO));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aStreamOfThatNodeDeliversWhatWasAppliedAndThenFails(Stop stop) {
+        Stopped group = GROUPS.get(stop);
+        List<EntryId> seen = new ArrayList<>();
+        var stream =
+                group.r3()
+                        .watch("get", Index.of(1))
+                        .runForeach(change -> seen.add(change.at()), NODES.get(2).system());
+
+        assertThat(stream)
+                .failsWithin(PATIENCE)
+                .withThrowableThat()
+                .withCauseInstanceOf(WatchEnded.class)
+                .withMessageContaining(CAUSE);
+        assertThat(seen).containsExactly(group.before());
+    }
+
+    /** The client is on r3's own node, whose gateway is the first to answer it. */
+    @ParameterizedTest
+    @EnumSource
+    void aServiceWatchesAtAnotherNode(Stop stop) {
+        EntryId missed = GROUPS.get(stop).missed();
+        var system = NODES.get(2).system();
+        var client = RingfenceClient.get(system).group(stop.group(), COUNTER.codec());
+
+        assertThat(client.watch("get", missed.index()).runWith(Sink.head(), system))
+                .succeedsWithin(PATIENCE)
+                .isEqualTo(new Change<>(missed, 8L));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void readsAndBackupsAreRejectedWithTheCause(Stop stop) {
+        Stopped group = GROUPS.get(stop);
+        Duration longer = PATIENCE.multipliedBy(2);
+        assertNamesTheCause(group.r3().query("get", Consistency.atLeast(group.missed()), longer));
+        assertNamesTheCause(group.r3().query("get", Consistency.LOCAL, longer));
+        assertNamesTheCause(group.r3().backup(group.missed().index(), longer));
+    }
+
+    /** A counter that stops in that way at the command 7. */
+    private record Picky(Optional<Stop> stop)
+            implements StateMachine<Long, String, Long>, Codec<String, Long> {
+        @Override
+        public Long empty() {
+            return 0L;
+        }
+
+        @Override
+        public Applied<Long, Long> apply(Long state, Context context, String command) {
+            if (stops(Stop.FAILS, command)) throw new AssertionError(CAUSE);
+            return COUNTER.apply(state, context, command);
+        }
+
+        private boolean stops(Stop how, String command) {
+            return command.equals("7") && stop.equals(Optional.of(how));
+        }
+
+        @Override
+        public Long query(Long state, String query) {
+            return state;
+        }
+
+        @Override
+        public Optional<Long> change(
+                Long before, Context context, String command, Applied<Long, Long> applied) {
+            return Optional.of(applied.state());
+        }
+
+        @Override
+        public Function<Long, Optional<Long>> watched(String query) {
+            return Optional::of;
+        }
+
+        @Override
+        public SnapshotCodec<Long> snapshots() {
+            return COUNTER.snapshots();
+        }
+
+        @Override
+        public Codec<String, Long> codec() {
+            return this;
+        }
+
+        @Override
+        public byte[] encodeCommand(String command) {
+            return COUNTER.codec().encodeCommand(command);
+        }
+
+        @Override
+        public String decodeCommand(byte[] bytes) {
+            String command = COUNTER.codec().decodeCommand(bytes);
+            if (stops(Stop.HALTS, command)) throw new IllegalArgumentException(CAUSE);
+            return command;
+        }
+
+        @Override
+        public byte[] encodeReply(Long reply) {
+            return COUNTER.codec().encodeReply(reply);
+        }
+
+        @Override
+        public Long decodeReply(byte[] bytes) {
+            return COUNTER.codec().decodeReply(bytes);
+        }
+    }
+}
