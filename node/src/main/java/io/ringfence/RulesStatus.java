@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param known the version that its release knows
  * @param version by which new commands count, as its log says; 0 while some members told none yet
  * @param oldest the lowest version by which a command in its log counts
- * @param halted why it applies nothing more, when it met an entry that needs a later release
+ * @param halted why it applies nothing more, when it met an entry that it cannot apply
  * @param knownFormat the highest data format that the replica reports. It is 0 for a build that is
  *     older than data formats, and for a built-in state machine
  * @param format the active data format, as the replica's log says

@@ -39,7 +39,7 @@ class ClusterTest {
     }
 
     private TestNode startNode(int i) {
-        return TestNode.start(VOTERS[i], disks.get(i), new Counter(i == 0), VOTERS);
+        return TestNode.start(VOTERS[i], disks.get(i), new Counter(), VOTERS);
     }
 
     private void restart(int i, int seed) {
@@ -153,7 +153,9 @@ class ClusterTest {
     @Test
     @DisplayName("L6 a poisoned node leaves, and another leads")
     void anotherLeadsWhenTheLeaderIsPoisoned() throws Exception {
-        assertThat(nodes.get(1).submit("error")).isInstanceOf(Outcome.Unknown.class);
+        disks.get(0).breakForGood();
+        // The others store it; whether the leader still hears that is open.
+        assertThat(nodes.get(1).submit("0")).isNotInstanceOf(Outcome.Rejected.class);
         awaitEnd(nodes.get(0));
         assertThat(Ringfence.afterwards(nodes.get(0).system()))
                 .isEqualTo(Ringfence.Afterwards.FAIL);

@@ -13,9 +13,9 @@ import java.util.function.UnaryOperator;
 
 /**
  * A state machine for tests: a number that commands add to. What is not a number makes it throw;
- * {@code error} breaks one that is brittle, and adds nothing elsewhere.
+ * {@code error} halts one that is brittle, and adds nothing elsewhere.
  *
- * @param brittle whether it breaks
+ * @param brittle whether it halts
  * @param reading what is done with a state that was read from a snapshot
  * @param counting what is done with a sum
  */
@@ -50,7 +50,7 @@ public record Counter(boolean brittle, UnaryOperator<Long> reading, UnaryOperato
     @Override
     public Applied<Long, Long> apply(Long state, Context context, String command) {
         if (command.equals("error")) {
-            if (brittle) throw new AssertionError("the machine broke");
+            if (brittle) throw new InternalError("the machine broke");
             return new Applied<>(state, state);
         }
         long sum = counting.apply(state + Long.parseLong(command));

@@ -161,6 +161,17 @@ public final class Disk {
                         damage.apply(old.bytes().clone())));
     }
 
+    /** The next write fails, and the replica then finds its journal damaged: it fails for good. */
+    public synchronized void breakForGood() {
+        damage(
+                0,
+                bytes -> {
+                    bytes[bytes.length - 1] ^= 1;
+                    return bytes;
+                });
+        fail(1, Object.class);
+    }
+
     /** Ends when the batch is written and may be confirmed; fails when nothing was written. */
     synchronized CompletableFuture<Void> write(
             List<PersistentRepr> batch, Serialization serialization) {

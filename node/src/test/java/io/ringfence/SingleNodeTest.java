@@ -173,12 +173,12 @@ class SingleNodeTest {
     }
 
     @Test
-    @DisplayName("L6 an error of the machine poisons the node, for good")
-    void anErrorOfTheMachinePoisons() throws Exception {
-        node.close();
-        node = TestNode.start("r1", disk, new Counter(true), "r1");
+    @DisplayName("L6 a damaged journal poisons the node, for good")
+    void aDamagedJournalPoisons() throws Exception {
         TestProbe<ServingState> state = node.join(node).serving();
-        assertThat(node.submit("error")).isInstanceOf(Outcome.Unknown.class);
+        node.done("1");
+        disk.breakForGood();
+        assertThat(node.submit("1")).isInstanceOf(Outcome.Unknown.class);
         await(state, ServingState.Poisoned.class::isInstance);
         node.system()
                 .getWhenTerminated()

@@ -84,7 +84,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
         return new GroupHealth(state, summary, missing);
     }
 
-    /** Replicas that store and vote, and wait for a later release to apply what they store. */
+    /** Replicas that store and vote, but cannot apply what they store. */
     private static List<String> halted(List<ReplicaStatus> replicas) {
         return replicas.stream()
                 .filter(each -> each.rules().flatMap(RulesStatus::halted).isPresent())
@@ -94,7 +94,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
 
     private GroupHealth butHalted(List<String> halted) {
         if (halted.isEmpty() || state.compareTo(State.DEGRADED) > 0) return this;
-        String waits = summary + ". Needs a later release: " + String.join(", ", halted);
+        String waits = summary + ". Halted: " + String.join(", ", halted);
         return new GroupHealth(State.DEGRADED, waits.replace("Healthy:", "Degraded:"), missing);
     }
 

@@ -139,7 +139,7 @@ public final class NodeGroups {
         GroupMetrics metrics =
                 GroupMetrics.of(meterFactory, roster.group(), settings.replica().name(), published);
         Timers timers = reachability.timers().withWallAhead(settings.clockOffset());
-        LeaderDecisions decisions = LeaderDecisions.of(machine);
+        LeaderDecisions decisions = LeaderDecisions.of(roster.group(), machine);
         return new GroupContext(roster, settings, timers, published, metrics, decisions);
     }
 

@@ -3,6 +3,7 @@ package io.ringfence.internal.context;
 import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.machines.Suite;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.leader.LeaderState;
@@ -12,8 +13,10 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.StateAhead;
 import io.ringfence.protocol.replica.SafetyRules;
 import io.ringfence.protocol.session.DecidingState;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 
 /**
  * How the leader on this node decides on commands, and the states that it computes meanwhile for
@@ -26,25 +29,30 @@ public final class LeaderDecisions {
     private final int version;
     private final int format;
     private final Optional<StateAhead> given;
+    private final MachineErrors errors;
     private final AtomicReference<Computed> computed = new AtomicReference<>();
 
-    private LeaderDecisions(int version, int format, Optional<StateAhead> given) {
+    private LeaderDecisions(
+            int version, int format, Optional<StateAhead> given, MachineErrors errors) {
         this.version = version;
         this.format = format;
         this.given = given;
+        this.errors = errors;
     }
 
     /** Of a group whose commands nobody reads. */
     public static LeaderDecisions none() {
-        return new LeaderDecisions(0, 0, Optional.of(StateAhead.COMMANDS));
+        return new LeaderDecisions(0, 0, Optional.of(StateAhead.COMMANDS), new MachineErrors(""));
     }
 
-    public static LeaderDecisions of(StateMachine<?, ?, ?> machine) {
+    public static LeaderDecisions of(String group, StateMachine<?, ?, ?> machine) {
+        MachineErrors errors = new MachineErrors(group);
         boolean byState = machine instanceof EventSourcedMachine;
         return new LeaderDecisions(
                 machine.version(),
                 isBuiltIn(machine) ? 0 : 1,
-                byState ? Optional.empty() : Optional.of(new ReadCommands(machine.codec())));
+                byState ? Optional.empty() : Optional.of(ReadCommands.of(machine.codec(), errors)),
+                errors);
     }
 
     private static boolean isBuiltIn(StateMachine<?, ?, ?> machine) {
@@ -62,6 +70,11 @@ public final class LeaderDecisions {
     /** The version of the state machine's rules that this release knows. */
     public int version() {
         return version;
+    }
+
+    /** Where the leader and the replica on this node log the errors of the state machine. */
+    public MachineErrors errors() {
+        return errors;
     }
 
     /** Empty when the leader decides by a state, which the local replica's machine hands over. */
@@ -105,17 +118,29 @@ public final class LeaderDecisions {
     /**
      * Refuses a command that this release cannot read, instead of appending it. A replica of a
      * later release could read it, and would come to another state.
+     *
+     * @param codecs one for each data format
      */
-    private record ReadCommands(Codec<?, ?> codec) implements StateAhead {
+    private record ReadCommands(List<Codec<?, ?>> codecs, MachineErrors errors)
+            implements StateAhead {
+        static ReadCommands of(Codec<?, ?> codec, MachineErrors errors) {
+            List<Codec<?, ?>> codecs =
+                    IntStream.rangeClosed(DataFormat.FIRST, DataFormat.CURRENT)
+                            .<Codec<?, ?>>mapToObj(format -> DataFormat.in(format, codec))
+                            .toList();
+            return new ReadCommands(codecs, errors);
+        }
+
         @Override
         public Decided decide(Entry command, int version, int format) {
             // Before that, replicas may be there that do not know a refusal.
             if (version == 0) return new Decided(command, this);
             Content.Command c = (Content.Command) command.content();
             try {
-                Object read = codec.decodeCommand(c.payload().toByteArray());
+                Object read = codecs.get(format).decodeCommand(c.payload().toByteArray());
                 return new Decided(command.readAs(read), this);
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
+                errors.logIfUnexpected("decoding a command", e);
                 Content refused = Content.Decided.refused(ExceptionText.unreadable(e), c.session());
                 return new Decided(Entry.of(command.id(), command.stampMillis(), refused), this);
             }

@@ -34,9 +34,6 @@ final class Applier<S, C, R> {
     // A replica that restarts on its leader's node tells all results of the epoch again.
     private static final int RESULTS_MAX = 1_024;
 
-    /** The part of the heap that the log of a halted replica may take before its node ends. */
-    private static final int HALTED_HEAP_PART = 4;
-
     /** Of all replicas in this process. */
     private static final AtomicLong BEGINNINGS = new AtomicLong();
 
@@ -54,6 +51,8 @@ final class Applier<S, C, R> {
 
     /** Why nothing more is applied, if so. */
     private Optional<String> halted = Optional.empty();
+
+    private final HaltedLogs haltedLogs = new HaltedLogs();
 
     private final PriorityQueue<ReplicaMessage.RunQuery> queries =
             new PriorityQueue<>(Comparator.comparing(ReplicaMessage.RunQuery::at));
@@ -74,7 +73,7 @@ final class Applier<S, C, R> {
         this.chunks = chunks;
         this.replica = replica;
         this.taker = new SnapshotTaker(chunks, replica, metrics);
-        wishes.results().ifPresent(wanted -> reservations.begin(wanted, machine.rules()));
+        wishes.results().ifPresent(reservations::begin);
     }
 
     EntryId applied() {
@@ -92,10 +91,16 @@ final class Applier<S, C, R> {
         queries.addAll(reservations.release());
     }
 
+    /** The replica's actor has stopped. */
+    void end() {
+        haltedLogs.release();
+    }
+
     /** Cancels what was still to be done with the earlier state. */
     private void begin() {
         beginning = BEGINNINGS.incrementAndGet();
         halted = Optional.empty();
+        haltedLogs.release();
         taker.cancel();
         waiting = Optional.empty();
     }
@@ -108,13 +113,14 @@ final class Applier<S, C, R> {
         reset();
         try {
             machine.checkKnown(snapshot);
-        } catch (LaterRelease e) {
+        } catch (CannotApply e) {
             halt(snapshot.at(), e);
             return;
         }
         waiting = Optional.of(new ArrayList<>());
         long beginning = this.beginning;
-        chunks.read(snapshot.id(), machine::decode)
+        Machine<S, C, R> empty = machine;
+        chunks.read(snapshot.id(), records -> empty.decode(records, snapshot.position()))
                 .whenComplete(
                         (state, failure) ->
                                 replica.tell(
@@ -138,7 +144,8 @@ final class Applier<S, C, R> {
     private void goOn(Machine.Image<S> state, Snapshot snapshot, Throwable failure) {
         if (failure != null) {
             int written = snapshot.state().version();
-            throw new UnreadableState(written, machine.version(), SnapshotChunks.cause(failure));
+            int known = machine.snapshots(snapshot.position().format()).version();
+            throw new UnreadableState(written, known, SnapshotChunks.cause(failure));
         }
         machine = machine.at(state, snapshot);
         List<Runnable> held = waiting.orElseThrow();
@@ -153,13 +160,12 @@ final class Applier<S, C, R> {
     }
 
     /** The replica goes on to store entries and to vote. */
-    private void halt(EntryId at, LaterRelease why) {
+    private void halt(EntryId at, CannotApply why) {
         String reason =
                 "the state machine here applies nothing from entry "
                         + at
-                        + " on, which needs a later release than this one: "
-                        + why.getMessage()
-                        + ". Start the later release on this node";
+                        + " on: "
+                        + why.getMessage();
         halted = Optional.of(reason);
         replica.tell(new ReplicaMessage.Tell(new MachineMessage.Halted(at, reason)));
     }
@@ -214,7 +220,7 @@ final class Applier<S, C, R> {
 
     private void report(ReplicaMessage.ReportResults wanted) {
         wishes.results(wanted);
-        reservations.begin(wanted, machine.rules());
+        reservations.begin(wanted);
     }
 
     private void run(ReplicaMessage.RunQuery query) {
@@ -224,15 +230,16 @@ final class Applier<S, C, R> {
 
     /** The outcome of a command that reserves something for the leader on this node. */
     private void onReserved(RouterMessage.Settled m) {
-        queries.addAll(reservations.onReserved(m, machine.rules().codec()));
+        queries.addAll(reservations.onReserved(m, machine));
         answerQueries();
     }
 
     void apply(Log log, Index commit) {
         inOrder(() -> applyNow(log, commit));
-        // It takes no snapshots, so that its log can only grow.
-        boolean full = log.sizeBytes() > Runtime.getRuntime().maxMemory() / HALTED_HEAP_PART;
-        if (halted.isPresent() && full) throw new IllegalStateException(halted.get());
+        if (halted.isEmpty() || haltedLogs.fit(log.sizeBytes())) return;
+        haltedLogs.release();
+        throw new IllegalStateException(
+                "the logs of halted replicas exceed a quarter of the heap; " + halted.get());
     }
 
     private void applyNow(Log log, Index commit) {
@@ -241,7 +248,7 @@ final class Applier<S, C, R> {
             Optional<Machine.Reply<R>> reply;
             try {
                 reply = machine.apply(entry);
-            } catch (LaterRelease e) {
+            } catch (CannotApply e) {
                 halt(entry.id(), e);
                 break;
             }

@@ -2,24 +2,22 @@ package io.ringfence.internal.replica;
 
 import io.ringfence.api.Change;
 import io.ringfence.api.Codec;
+import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The changes of the last commands on one replica, as many as fit into its limit. One thread
  * writes. Readers on other threads each have a position, and are told when they have fallen behind.
  */
 public final class ChangeHistory<R> {
-    private static final Logger LOG = LoggerFactory.getLogger(ChangeHistory.class);
-
     /** Roughly what a change takes in memory beside its own bytes. */
     static final int OVERHEAD_BYTES = 256;
 
@@ -35,13 +33,14 @@ public final class ChangeHistory<R> {
      */
     record Section<R>(Index first, List<KeptChange<R>> changes, Index next) {}
 
-    private final Codec<?, R> codec;
     private final int changeBytesMax;
     private final LongSupplier bytesMax;
 
     /** In the order of their indexes, from {@link #oldest} on. */
     private final List<KeptChange<R>> kept = new ArrayList<>();
 
+    private volatile int format = DataFormat.FIRST;
+    private volatile Codec<?, R> codec;
     private int oldest;
     private volatile Runnable reader = () -> {};
     private Index first = Index.of(1);
@@ -58,6 +57,17 @@ public final class ChangeHistory<R> {
         this.bytesMax = bytesMax;
     }
 
+    /** From now on changes are encoded in that data format, by that codec. */
+    void use(int format, Codec<?, R> codec) {
+        this.codec = codec;
+        this.format = format;
+    }
+
+    /** The active data format. On any thread. */
+    int format() {
+        return format;
+    }
+
     /** The largest size of a change, and of all changes in one answer. */
     int changeBytesMax() {
         return changeBytesMax;
@@ -65,7 +75,7 @@ public final class ChangeHistory<R> {
 
     /** On any thread. */
     Change<R> decoded(KeptChange<R> change) {
-        return change.change(codec);
+        return change.change();
     }
 
     /** On any thread. */
@@ -97,12 +107,14 @@ public final class ChangeHistory<R> {
     /**
      * Adds the change of the entry, if it has one. A change that cannot be sent is not skipped
      * silently: watches have to start again after it.
+     *
+     * @param failed gets what the state machine or its codec threw
      */
-    void add(EntryId at, Supplier<Optional<R>> change) {
+    void add(EntryId at, Supplier<Optional<R>> change, Consumer<Throwable> failed) {
         try {
             change.get().ifPresent(what -> add(new Change<>(at, what)));
-        } catch (RuntimeException e) {
-            LOG.warn("the change of entry {} cannot be sent to watches", at, e);
+        } catch (Throwable e) {
+            failed.accept(e);
             synchronized (this) {
                 forgetUpTo(at.index());
             }
@@ -117,7 +129,7 @@ public final class ChangeHistory<R> {
                     "a change of " + size + " bytes is larger than one may be, " + changeBytesMax);
         }
         synchronized (this) {
-            kept.add(new KeptChange<>(change, encoded));
+            kept.add(new KeptChange<>(change, encoded, codec));
             bytes += size + OVERHEAD_BYTES;
             long limit = bytesMax.getAsLong();
             while (bytes > limit) forgetOldest();

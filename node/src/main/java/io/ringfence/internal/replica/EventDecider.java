@@ -2,7 +2,9 @@ package io.ringfence.internal.replica;
 
 import io.ringfence.api.Context;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.FailureText;
 import io.ringfence.internal.context.ExceptionText;
+import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.internal.context.ReplicaMetrics;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Content;
@@ -12,28 +14,39 @@ import io.ringfence.protocol.session.DecidingState.Decision;
 import java.util.Optional;
 
 /**
- * Has an event-sourced state machine decide on commands, on the leader's thread.
+ * Has an event-sourced state machine decide on commands, on the leader's thread. Whatever it throws
+ * rejects the command, even an error of the JVM: the state is immutable, and no other replica
+ * repeats the decision.
  *
  * @param bytesMax of the events and the reply of one command, together
  */
 record EventDecider<S, C>(
-        EventSourcedMachine<S, C, ?, ?> machine, int bytesMax, ReplicaMetrics metrics)
+        EventSourcedMachine<S, C, ?, ?> machine,
+        int bytesMax,
+        ReplicaMetrics metrics,
+        MachineErrors errors)
         implements DecidingState.Decider<S> {
     @Override
     public Decision<S> decide(S state, Entry command, int version, int format) {
         Payload payload = ((Content.Command) command.content()).payload();
+        EventSourcedMachine<S, C, ?, ?> inFormat = machine.in(format);
         C decoded;
         try {
-            decoded = machine.codec().decodeCommand(payload.toByteArray());
-        } catch (RuntimeException e) {
+            decoded = inFormat.codec().decodeCommand(payload.toByteArray());
+        } catch (Throwable e) {
+            errors.logIfUnexpected("decoding a command", e);
             return Decision.refused(ExceptionText.unreadable(e), state);
         }
         Context context = new Context(command.id(), command.stampMillis(), version);
         long begun = metrics.begin();
         try {
-            return decision(state, machine.decide(state, context, decoded));
-        } catch (RuntimeException e) {
-            return Decision.refused(ExceptionText.plainly(e), state);
+            return decision(state, inFormat.decide(state, context, decoded));
+        } catch (EventSourcedMachine.EncodingFailure e) {
+            errors.log("encoding a decision", e);
+            return Decision.refused(FailureText.of(e), state);
+        } catch (Throwable e) {
+            errors.logIfUnexpected("deciding on a command", e);
+            return Decision.refused(FailureText.of(e), state);
         } finally {
             metrics.decided(command.id(), begun);
         }
@@ -41,7 +54,7 @@ record EventDecider<S, C>(
 
     private Decision<S> decision(S before, EventSourcedMachine.Decided<S> decided) {
         long bytes = decided.reply().size();
-        for (Payload event : decided.events()) bytes += event.size();
+        for (Payload event : decided.events()) bytes += Math.max(1, event.size());
         if (bytes <= bytesMax) {
             return new Decision<>(
                     decided.events(),

@@ -15,10 +15,15 @@ final class KeptChange<R> {
     private final long epoch;
     private final long index;
     private final int bytes;
+    private final Codec<?, R> codec;
     private byte[] encoded;
     private volatile Change<R> change;
 
-    KeptChange(Change<R> change, byte[] encoded) {
+    /**
+     * @param codec that encoded it
+     */
+    KeptChange(Change<R> change, byte[] encoded, Codec<?, R> codec) {
+        this.codec = codec;
         this.epoch = change.at().epoch().value();
         this.index = change.at().index().value();
         this.bytes = encoded.length;
@@ -36,12 +41,12 @@ final class KeptChange<R> {
     }
 
     /** Decoded once, however many watches read it. */
-    Change<R> change(Codec<?, R> codec) {
+    Change<R> change() {
         Change<R> known = change;
-        return known == null ? decoded(codec) : known;
+        return known == null ? decoded() : known;
     }
 
-    private synchronized Change<R> decoded(Codec<?, R> codec) {
+    private synchronized Change<R> decoded() {
         if (change == null) {
             change = new Change<>(EntryId.of(epoch, index), codec.decodeReply(encoded));
             encoded = null;

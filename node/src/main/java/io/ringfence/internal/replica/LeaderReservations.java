@@ -1,12 +1,12 @@
 package io.ringfence.internal.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Reservation;
-import io.ringfence.api.StateMachine;
-import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -31,6 +31,9 @@ final class LeaderReservations<S, C, R> {
     private Optional<ReplicaMessage.ReportResults> leader = Optional.empty();
     private Optional<Reservation<S, C, R>> held = Optional.empty();
 
+    /** The state machine has yet to give the reservation of this epoch. */
+    private boolean due;
+
     /** A command that reserves more has no outcome yet. */
     private boolean asked;
 
@@ -52,29 +55,37 @@ final class LeaderReservations<S, C, R> {
     }
 
     /** An epoch begins. Queries that waited in an earlier one have their outcome. */
-    void begin(ReplicaMessage.ReportResults serving, StateMachine<S, C, R> rules) {
+    void begin(ReplicaMessage.ReportResults serving) {
         leader = Optional.of(serving);
-        held = rules.reservation(ahead);
+        held = Optional.empty();
+        due = true;
         asked = false;
         waiting.clear();
     }
 
     /** The answer to a query; empty while it waits for more to use up. */
     Optional<Outcome<Payload>> answer(ReplicaMessage.RunQuery query, Machine<S, C, R> machine) {
-        if (held.isEmpty() || query.clockMillis().isEmpty()) {
-            return Optional.of(machine.query(query.query()));
-        }
-        StateMachine<S, C, R> rules = machine.rules();
+        if (query.clockMillis().isEmpty()) return Optional.of(machine.query(query.query()));
+        long clockMillis = query.clockMillis().getAsLong();
         Optional<Outcome<Payload>> answer =
                 machine.answer(
                         query.query(),
                         (state, wanted) ->
-                                held.get()
-                                        .use(state, query.clockMillis().getAsLong(), wanted)
-                                        .map(use -> used(use, rules.codec()))
-                                        .orElseGet(() -> Optional.of(rules.query(state, wanted))));
+                                held(machine)
+                                        .flatMap(left -> left.use(state, clockMillis, wanted))
+                                        .map(use -> used(use, machine.codec()))
+                                        .orElseGet(() -> Optional.of(machine.ask(state, wanted))));
         if (answer.isEmpty()) waiting.add(query);
         return answer;
+    }
+
+    /** Asked for by the first query of an epoch, so that an exception rejects only that query. */
+    private Optional<Reservation<S, C, R>> held(Machine<S, C, R> machine) {
+        if (due) {
+            held = requireNonNull(machine.rules().reservation(ahead), "reservation returned null");
+            due = false;
+        }
+        return held;
     }
 
     private Optional<R> used(Reservation.Use<S, C, R> use, Codec<C, R> codec) {
@@ -93,10 +104,10 @@ final class LeaderReservations<S, C, R> {
     }
 
     /** Takes the outcome. Returns the queries that waited for it, which have to run again. */
-    List<ReplicaMessage.RunQuery> onReserved(RouterMessage.Settled m, Codec<C, R> codec) {
+    List<ReplicaMessage.RunQuery> onReserved(RouterMessage.Settled m, Machine<S, C, R> machine) {
         if (leader.filter(l -> l.epoch().value() == m.id()).isEmpty()) return List.of();
         List<ReplicaMessage.RunQuery> released = release();
-        Optional<Rejection> rejection = add(m.outcome(), codec);
+        Optional<Rejection> rejection = add(m.outcome(), machine);
         if (rejection.isEmpty())
             return released.stream().map(LeaderReservations::thatWaited).toList();
         Outcome<Payload> outcome = new Outcome.Rejected<>(rejection.get());
@@ -105,17 +116,20 @@ final class LeaderReservations<S, C, R> {
     }
 
     /** Why nothing was added, if so. Nobody was given any of it in either case. */
-    private Optional<Rejection> add(Outcome<Payload> outcome, Codec<C, R> codec) {
+    private Optional<Rejection> add(Outcome<Payload> outcome, Machine<S, C, R> machine) {
         if (outcome instanceof Outcome.Rejected<Payload> o) return Optional.of(o.rejection());
         if (outcome instanceof Outcome.Unknown<Payload> o) {
             return Optional.of(new Rejection.NotServing(o.reason()));
         }
         try {
             byte[] reply = ((Outcome.Done<Payload>) outcome).result().toByteArray();
-            held = held.map(before -> before.plus(codec.decodeReply(reply)));
+            R reserved = machine.codec().decodeReply(reply);
+            held =
+                    held(machine)
+                            .map(left -> requireNonNull(left.plus(reserved), "plus returned null"));
             return Optional.empty();
-        } catch (RuntimeException e) {
-            return Optional.of(new Rejection.Failed(ExceptionText.plainly(e)));
+        } catch (Throwable e) {
+            return Optional.of(machine.rejection("adding to a reservation", e));
         }
     }
 

@@ -1,14 +1,20 @@
 package io.ringfence.internal.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ringfence.api.Applied;
+import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.SessionFormat;
 import io.ringfence.api.internal.WatchFormat;
-import io.ringfence.internal.context.ExceptionText;
+import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.internal.context.LeaderDecisions;
+import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.internal.context.ReplicaMetrics;
 import io.ringfence.machines.LeaseReply;
 import io.ringfence.persistence.snapshot.SnapshotReader;
@@ -19,6 +25,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.StateAhead;
 import io.ringfence.protocol.session.DecidingState;
@@ -27,13 +34,17 @@ import io.ringfence.protocol.session.Sessions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * The user's state machine at one position of the log, together with the sessions of clients. An
- * exception of the machine is the answer to the command, on every replica alike. An {@link Error}
- * is not caught.
+ * exception of the machine is the answer to the command, on every replica alike. What another JVM
+ * might not throw, such as a {@link StackOverflowError}, halts the replica instead.
  */
 public final class Machine<S, C, R> {
+    private static final String APPLYING = "applying a command";
+    private static final String CHANGING = "computing a change; watches have to start again";
+
     private final StateMachine<S, C, R> rules;
     private final int replyBytesMax;
     private final ChangeHistory<R> changes;
@@ -49,6 +60,11 @@ public final class Machine<S, C, R> {
     /** By which commands count here; 0 while there is none. */
     private int version;
 
+    /** The active data format. */
+    private int format;
+
+    private Replies<C, R> replies;
+
     /**
      * @param decisions of the leader on this node
      */
@@ -62,6 +78,29 @@ public final class Machine<S, C, R> {
         this.replyBytesMax = replyBytesMax;
         this.changes = changes;
         this.state = rules.empty();
+        useFormat(DataFormat.FIRST);
+    }
+
+    private void useFormat(int format) {
+        this.format = format;
+        Codec<C, R> codec = DataFormat.in(format, rules.codec());
+        replies = new Replies<>(codec, format, replyBytesMax, errors());
+        changes.use(format, codec);
+    }
+
+    /** The codec in the active data format. */
+    Codec<C, R> codec() {
+        return replies.codec();
+    }
+
+    private MachineErrors errors() {
+        return decisions.errors();
+    }
+
+    /** The rejection of a request for which the state machine threw that. Thread-safe. */
+    public Rejection rejection(String call, Throwable thrown) {
+        errors().logIfUnexpected(call, thrown);
+        return new Rejection.Failed(FailureText.of(thrown));
     }
 
     /** The user's state machine. Thread-safe. */
@@ -86,6 +125,7 @@ public final class Machine<S, C, R> {
         machine.applied = snapshot.at();
         machine.stampMillis = snapshot.position().stampMillis();
         machine.version = snapshot.position().version();
+        machine.useFormat(snapshot.position().format());
         machine.appliedDigest.goOnFrom(snapshot.chain());
         changes.begin(snapshot.at());
         return machine;
@@ -93,7 +133,7 @@ public final class Machine<S, C, R> {
 
     /** What a snapshot at the last applied entry contains. */
     SnapshotContent<S> content() {
-        return new SnapshotContent<>(state, sessions, rules.snapshots(), version);
+        return new SnapshotContent<>(state, sessions, snapshots(format), version);
     }
 
     /**
@@ -103,29 +143,31 @@ public final class Machine<S, C, R> {
      */
     Optional<StateAhead> ahead(int bytesMax, ReplicaMetrics metrics) {
         if (!(rules instanceof EventSourcedMachine<S, C, ?, R> machine)) return Optional.empty();
-        EventDecider<S, C> decider = new EventDecider<>(machine, bytesMax, metrics);
+        EventDecider<S, C> decider = new EventDecider<>(machine, bytesMax, metrics, errors());
         return Optional.of(new DecidingState<>(decider, state, sessions));
     }
 
     /**
-     * @throws LaterRelease when what follows that snapshot counts by rules that are not known here
+     * @throws CannotApply when that snapshot is of a version or a format that is not known here
      */
     void checkKnown(Snapshot snapshot) {
-        checkKnown(snapshot.position().version());
+        checkKnown(snapshot.position().version(), snapshot.position().format());
     }
 
-    private void checkKnown(int version) {
-        if (version > rules.version()) throw LaterRelease.ofVersion(version, rules.version());
+    private void checkKnown(int version, int format) {
+        if (format > DataFormat.CURRENT) throw CannotApply.ofFormat(format, DataFormat.CURRENT);
+        if (version > rules.version()) throw CannotApply.ofVersion(version, rules.version());
     }
 
-    /** The version of the state's records. */
-    int version() {
-        return rules.snapshots().version();
+    /** The codec of snapshots in that data format. Thread-safe. */
+    SnapshotCodec<S> snapshots(int format) {
+        return DataFormat.in(format, rules.snapshots());
     }
 
-    Image<S> decode(SnapshotReader records) {
+    /** Reads the snapshot at that position. Thread-safe. */
+    Image<S> decode(SnapshotReader records, LogPosition at) {
         Sessions open = records.sessions();
-        return new Image<>(rules.snapshots().decode(records), open);
+        return new Image<>(snapshots(at.format()).decode(records), open);
     }
 
     /** The running digest over what was applied. */
@@ -144,8 +186,11 @@ public final class Machine<S, C, R> {
      * @throws RuntimeException when there is nothing to watch by its query
      */
     public PendingWatch news(WatchFormat.OfChanges watch) {
-        C query = rules.codec().decodeCommand(watch.query().toByteArray());
-        return new PendingChanges<>(changes, rules.watched(query), watch);
+        // Watches ask the first instance, which a restart or a snapshot has replaced since.
+        Codec<C, R> codec = DataFormat.in(changes.format(), rules.codec());
+        C query = codec.decodeCommand(watch.query().toByteArray());
+        return new PendingChanges<>(
+                changes, requireNonNull(rules.watched(query), "watched returned null"), watch);
     }
 
     /** Those who watch may see what was applied. */
@@ -161,7 +206,7 @@ public final class Machine<S, C, R> {
     /**
      * Applies the next entry. Empty when no client waits for it.
      *
-     * @throws LaterRelease when this release does not know it, and nothing was applied
+     * @throws CannotApply when the replica has to halt; nothing of the entry was applied
      */
     Optional<Reply<R>> apply(Entry entry) {
         Optional<Reply<R>> reply = reply(entry);
@@ -181,8 +226,9 @@ public final class Machine<S, C, R> {
             return Optional.of(Reply.told(entry.id(), closed));
         }
         if (entry.content() instanceof Content.VersionRaised c) {
-            checkKnown(c.version());
+            checkKnown(c.version(), c.format());
             version = c.version();
+            useFormat(c.format());
             return Optional.empty();
         }
         if (entry.content() instanceof Content.Decided c) return Optional.of(decided(entry, c));
@@ -190,7 +236,7 @@ public final class Machine<S, C, R> {
         return Optional.of(
                 command.session()
                         .map(session -> once(entry, command.payload(), session))
-                        .orElseGet(() -> execute(entry, command.payload())));
+                        .orElseGet(() -> execute(entry, command.payload()).commit()));
     }
 
     /** What a leader decided on: it was applied before if its session says so. */
@@ -199,14 +245,14 @@ public final class Machine<S, C, R> {
         Optional<DecidingState<?>> computed = decisions.after(entry.id());
         if (decided.session().isEmpty()) {
             change(entry, decided, computed);
-            return Reply.told(entry.id(), outcome(what));
+            return Reply.told(entry.id(), replies.outcome(what));
         }
         InSession session = decided.session().get();
         Sessions.Verdict verdict = sessions.admit(session, entry.stampMillis());
         if (verdict instanceof Sessions.Verdict.Execute) {
             change(entry, decided, computed);
             sessions = verdict.after().remember(session, what);
-            return Reply.told(entry.id(), outcome(what));
+            return Reply.told(entry.id(), replies.outcome(what));
         }
         return Reply.told(entry.id(), known(verdict).orElseThrow());
     }
@@ -214,9 +260,9 @@ public final class Machine<S, C, R> {
     private void change(Entry entry, Content.Decided decided, Optional<DecidingState<?>> computed) {
         if (decided.events().isEmpty()) return;
         if (!(rules instanceof EventSourcedMachine<S, C, ?, R> machine)) {
-            throw new LaterRelease("the log has events, and the state machine here has none");
+            throw CannotApply.ofEvents();
         }
-        change(entry, decided.events(), machine, computed);
+        change(entry, decided.events(), machine.in(format), computed);
     }
 
     private <E> void change(
@@ -226,15 +272,23 @@ public final class Machine<S, C, R> {
             Optional<DecidingState<?>> computed) {
         Context context = context(entry);
         S before = state;
+        List<E> events = read(entry, encoded, machine);
+        S after = computed.map(this::own).orElseGet(() -> fold(machine, events));
+        state = after;
+        addChange(entry, () -> machine.rules().change(before, context, events, after));
+    }
+
+    private <E> S fold(EventSourcedMachine<S, C, E, R> machine, List<E> events) {
         try {
-            List<E> events = read(entry, encoded, machine);
-            S after = computed.map(this::own).orElseGet(() -> machine.fold(before, events));
-            state = after;
-            changes.add(entry.id(), () -> machine.rules().change(before, context, events, after));
-        } catch (RuntimeException e) {
-            // The leader could apply them, or they were no entry.
-            throw new LaterRelease("an event: " + ExceptionText.plainly(e));
+            return machine.fold(state, events);
+        } catch (Throwable e) {
+            errors().log("applying an event", e);
+            throw CannotApply.inapplicable(e);
         }
+    }
+
+    private void addChange(Entry entry, Supplier<Optional<R>> change) {
+        changes.add(entry.id(), change, e -> errors().log(CHANGING, e));
     }
 
     @SuppressWarnings("unchecked") // the leader on this node had its first state from here
@@ -267,10 +321,11 @@ public final class Machine<S, C, R> {
         Sessions.Verdict verdict = sessions.admit(session, entry.stampMillis());
         Optional<Outcome<Payload>> known = known(verdict);
         if (known.isPresent()) return Reply.told(entry.id(), known.get());
-        Reply<R> reply = execute(entry, payload);
-        Remembered what = toRemember(reply);
-        sessions = verdict.after().remember(session, what);
-        return new Reply<>(entry.id(), reply.result(), reply.thrown(), Optional.of(outcome(what)));
+        Execution<R> execution = execute(entry, payload);
+        Replies.Kept kept = replies.toRemember(execution.reply(), version);
+        Reply<R> reply = execution.commit();
+        sessions = verdict.after().remember(session, kept.what());
+        return new Reply<>(entry.id(), reply.result(), reply.thrown(), Optional.of(kept.first()));
     }
 
     /** The outcome of a command that is not executed now; empty when it is. */
@@ -280,18 +335,31 @@ public final class Machine<S, C, R> {
         if (verdict instanceof Sessions.Verdict.Refuse v) {
             return Optional.of(new Outcome.Rejected<>(v.rejection()));
         }
-        return Optional.of(outcome(((Sessions.Verdict.Repeat) verdict).what()));
+        return Optional.of(replies.outcome(((Sessions.Verdict.Repeat) verdict).what()));
     }
 
-    private Reply<R> execute(Entry entry, Payload payload) {
+    /** A command's result, which has no effect yet: the replica may still halt before it. */
+    private record Execution<R>(Reply<R> reply, Runnable effect) {
+        static <R> Execution<R> thrown(Entry entry, Throwable thrown) {
+            return new Execution<>(Reply.thrown(entry.id(), thrown), () -> {});
+        }
+
+        Reply<R> commit() {
+            effect.run();
+            return reply;
+        }
+    }
+
+    private Execution<R> execute(Entry entry, Payload payload) {
         C command;
         try {
             command = read(entry, payload);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
+            errors().logIfUnexpected("decoding a command", e);
             // Once a version counts, leaders refuse what they cannot read. Before that it has
             // failed, on every replica alike.
-            if (version > 0) throw new LaterRelease("a command: " + ExceptionText.plainly(e));
-            return Reply.thrown(entry.id(), e);
+            if (version == 0 && !CannotApply.dependsOnJvm(e)) return Execution.thrown(entry, e);
+            throw CannotApply.unreadable("a command", e);
         }
         return execute(entry, command);
     }
@@ -299,65 +367,48 @@ public final class Machine<S, C, R> {
     @SuppressWarnings("unchecked") // the leader on this node reads by the same codec
     private C read(Entry entry, Payload payload) {
         Object read = entry.takeRead();
-        return read == null ? rules.codec().decodeCommand(payload.toByteArray()) : (C) read;
+        return read == null ? codec().decodeCommand(payload.toByteArray()) : (C) read;
     }
 
     @SuppressWarnings("unchecked") // as above
-    private static <E> List<E> read(
+    private <E> List<E> read(
             Entry entry, List<Payload> encoded, EventSourcedMachine<?, ?, E, ?> machine) {
         Object read = entry.takeRead();
-        return read == null ? machine.decode(encoded) : (List<E>) read;
+        try {
+            return read == null ? machine.decode(encoded) : (List<E>) read;
+        } catch (Throwable e) {
+            errors().log("decoding an event", e);
+            throw CannotApply.unreadable("an event", e);
+        }
     }
 
-    private Reply<R> execute(Entry entry, C command) {
+    private Execution<R> execute(Entry entry, C command) {
         Context context = context(entry);
+        S before = state;
+        Applied<S, R> after;
         try {
-            S before = state;
-            Applied<S, R> after = rules.apply(before, context, command);
-            state = after.state();
-            changes.add(entry.id(), () -> rules.change(before, context, command, after));
-            return Reply.of(entry.id(), after.reply());
-        } catch (RuntimeException e) {
-            return Reply.thrown(entry.id(), e);
+            after = requireNonNull(rules.apply(before, context, command), "apply returned null");
+            // Earlier builds accept a null state, and the entries that they applied keep their
+            // result.
+            if (format != DataFormat.FIRST) {
+                requireNonNull(after.state(), "apply returned a null state");
+            }
+        } catch (Throwable e) {
+            errors().logIfUnexpected(APPLYING, e);
+            if (CannotApply.dependsOnJvm(e)) throw CannotApply.ofJvm(APPLYING, e);
+            return Execution.thrown(entry, e);
         }
-    }
-
-    /** The same on every replica, because they compare it. */
-    private Remembered toRemember(Reply<R> reply) {
-        if (reply.thrown().isPresent()) {
-            return new Remembered.Failed(ExceptionText.steadily(reply.thrown().get()));
-        }
-        try {
-            byte[] encoded = rules.codec().encodeReply(reply.result(), version);
-            return new Remembered.Kept(reply.entry(), Payload.wrap(encoded));
-        } catch (RuntimeException e) {
-            String why = "applied, but its reply has no bytes: " + ExceptionText.steadily(e);
-            return new Remembered.Lost(why);
-        }
-    }
-
-    private Outcome<Payload> outcome(Remembered what) {
-        if (what instanceof Remembered.Kept r) return done(r.reply(), r.at());
-        if (what instanceof Remembered.Failed r) return failed(r.message());
-        if (what instanceof Remembered.Lost r) return new Outcome.Unknown<>(r.why());
-        throw new AssertionError("no outcome of " + what);
+        return new Execution<>(
+                Reply.of(entry.id(), after.reply()),
+                () -> {
+                    state = after.state();
+                    addChange(entry, () -> rules.change(before, context, command, after));
+                });
     }
 
     /** The outcome of a command that was applied, for its client. */
     Outcome<Payload> outcome(Reply<R> reply) {
-        if (reply.told().isPresent()) return reply.told().get();
-        if (reply.thrown().isPresent()) return failed(ExceptionText.plainly(reply.thrown().get()));
-        try {
-            return done(Payload.wrap(rules.codec().encodeReply(reply.result())), reply.entry());
-        } catch (RuntimeException e) {
-            String why = "applied, but its reply has no bytes: " + ExceptionText.plainly(e);
-            return new Outcome.Unknown<>(why);
-        }
-    }
-
-    private Outcome<Payload> done(Payload reply, EntryId at) {
-        if (reply.size() <= replyBytesMax) return new Outcome.Done<>(reply, at);
-        return new Outcome.Unknown<>("applied, but its reply of " + tooLarge(reply));
+        return replies.outcome(reply);
     }
 
     /** The answer to a query, from the state as it is. */
@@ -365,34 +416,23 @@ public final class Machine<S, C, R> {
         return answer(query, (now, asked) -> Optional.of(ask(now, asked))).orElseThrow();
     }
 
-    private R ask(S now, C query) {
-        return rules instanceof EventSourcedMachine<S, C, ?, R> machine
-                ? machine.rules().query(now, context(applied, stampMillis), query)
-                : rules.query(now, query);
+    /** What the state machine answers. Throws what it throws. */
+    R ask(S now, C query) {
+        R answer =
+                rules instanceof EventSourcedMachine<S, C, ?, R> machine
+                        ? machine.rules().query(now, context(applied, stampMillis), query)
+                        : rules.query(now, query);
+        return requireNonNull(answer, "query returned null");
     }
 
     /** The same as somebody finds it from the state and the query; empty when he does not yet. */
     Optional<Outcome<Payload>> answer(Payload query, BiFunction<S, C, Optional<R>> finding) {
         try {
-            C decoded = rules.codec().decodeCommand(query.toByteArray());
-            return finding.apply(state, decoded).map(this::answered);
-        } catch (RuntimeException e) {
-            return Optional.of(failed(ExceptionText.plainly(e)));
+            C decoded = codec().decodeCommand(query.toByteArray());
+            return finding.apply(state, decoded).map(result -> replies.answer(result, applied));
+        } catch (Throwable e) {
+            return Optional.of(new Outcome.Rejected<>(rejection("answering a query", e)));
         }
-    }
-
-    private Outcome<Payload> answered(R result) {
-        Payload encoded = Payload.wrap(rules.codec().encodeReply(result));
-        if (encoded.size() <= replyBytesMax) return new Outcome.Done<>(encoded, applied);
-        return failed("the answer of " + tooLarge(encoded));
-    }
-
-    private String tooLarge(Payload reply) {
-        return reply.size() + " bytes is larger than a reply may be, " + replyBytesMax;
-    }
-
-    private static Outcome<Payload> failed(String message) {
-        return new Outcome.Rejected<>(new Rejection.Failed(message));
     }
 
     /**
@@ -403,10 +443,7 @@ public final class Machine<S, C, R> {
      * @param told the outcome when the session decided it
      */
     record Reply<R>(
-            EntryId entry,
-            R result,
-            Optional<RuntimeException> thrown,
-            Optional<Outcome<Payload>> told) {
+            EntryId entry, R result, Optional<Throwable> thrown, Optional<Outcome<Payload>> told) {
         /** Whether it was refused now, for its token does not hold the lease. */
         boolean fencesToken() {
             return result instanceof LeaseReply.Fenced;
@@ -416,7 +453,7 @@ public final class Machine<S, C, R> {
             return new Reply<>(entry, result, Optional.empty(), Optional.empty());
         }
 
-        private static <R> Reply<R> thrown(EntryId entry, RuntimeException e) {
+        private static <R> Reply<R> thrown(EntryId entry, Throwable e) {
             return new Reply<>(entry, null, Optional.of(e), Optional.empty());
         }
 

@@ -144,7 +144,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                         shared.settings().stashCapacity(),
                         applier::take,
                         this::hear,
-                        chunks::end);
+                        this::onEnded);
         this.snapshots = new Snapshots(context.getSystem(), shared, chunks, applier);
         this.reports = new OperatorReports(shared, context.getLog());
         Config config = context.getSystem().settings().config();
@@ -152,6 +152,11 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         this.departure = new Departure(shared, siblings.router(), Rosters.mayJoin(config), reader);
         this.retention = storage.retention(config);
         this.rules = rules(shared, reader);
+    }
+
+    private void onEnded() {
+        chunks.end();
+        applier.end();
     }
 
     private static ReplicaRules rules(GroupContext shared, boolean reader) {

@@ -14,7 +14,6 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.ClientRequest;
 import io.ringfence.api.internal.WatchFormat;
 import io.ringfence.api.internal.Watches;
-import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.WatchersMessage;
@@ -117,8 +116,8 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         PendingWatch pendingWatch;
         try {
             pendingWatch = news(m.request().payload());
-        } catch (RuntimeException e) {
-            return reject(m.request(), new Rejection.Failed(ExceptionText.plainly(e)));
+        } catch (Throwable e) {
+            return reject(m.request(), machine.rejection("starting a watch", e));
         }
         Watcher watcher = new Watcher(m.request(), pendingWatch, deadlineMillis(m.request()));
         if (isTold(watcher)) return this;
@@ -188,12 +187,11 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     }
 
     /** An exception of the state machine ends only the watch that caused it. */
-    private static Optional<Outcome<Payload>> looked(PendingWatch pendingWatch) {
+    private Optional<Outcome<Payload>> looked(PendingWatch pendingWatch) {
         try {
             return pendingWatch.look();
-        } catch (RuntimeException e) {
-            return Optional.of(
-                    new Outcome.Rejected<>(new Rejection.Failed(ExceptionText.plainly(e))));
+        } catch (Throwable e) {
+            return Optional.of(new Outcome.Rejected<>(machine.rejection("filtering a change", e)));
         }
     }
 

@@ -47,14 +47,15 @@ class LeaderDecisionsTest {
 
     @Test
     void builtInStateMachinesReportNoDataFormat() {
-        assertThat(LeaderDecisions.of(AtomicCounter.machine()).format()).isZero();
-        assertThat(LeaderDecisions.of(Suite.machine()).format()).isZero();
-        assertThat(LeaderDecisions.of(new KeyExpiry().machine()).format()).isZero();
+        assertThat(LeaderDecisions.of("group", AtomicCounter.machine()).format()).isZero();
+        assertThat(LeaderDecisions.of("group", Suite.machine()).format()).isZero();
+        assertThat(LeaderDecisions.of("group", new KeyExpiry().machine()).format()).isZero();
     }
 
     @Test
     void aCommandThatNobodyReadsIsRefusedOnceAVersionCounts() {
-        StateAhead reads = LeaderDecisions.of(AtomicCounter.machine()).given().orElseThrow();
+        StateAhead reads =
+                LeaderDecisions.of("counter", AtomicCounter.machine()).given().orElseThrow();
         Entry command = Entry.of(EntryId.of(1, 1), 5, new Content.Command(Payload.utf8("draw")));
         assertThat(reads.decide(command, 0, 0).entry()).isSameAs(command);
         Entry refused = reads.decide(command, 1, 0).entry();

@@ -2,6 +2,7 @@ package io.ringfence.internal.replica;
 
 import static io.ringfence.internal.replica.Messages.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ringfence.Counter;
 import io.ringfence.api.Applied;
@@ -106,9 +107,11 @@ class ChangeHistoryTest {
     void aSmallChangeIsDecodedOnceAndALargeOneIsKeptAsItIs() {
         Change<Long> change = new Change<>(EntryId.of(3, 7), 1_000L);
         KeptChange<Long> small =
-                new KeptChange<>(change, new Counter().codec().encodeReply(1_000L));
+                new KeptChange<>(
+                        change, new Counter().codec().encodeReply(1_000L), new Counter().codec());
         KeptChange<Long> large =
-                new KeptChange<>(change, new byte[KeptChange.ENCODED_BYTES_MAX + 1]);
+                new KeptChange<>(
+                        change, new byte[KeptChange.ENCODED_BYTES_MAX + 1], new Counter().codec());
 
         assertThat(history.decoded(small))
                 .isEqualTo(change)
@@ -174,7 +177,7 @@ class ChangeHistoryTest {
         int count = ChangeHistory.READ_MAX + 1;
         for (int i = 1; i <= count; i++) {
             long sum = i;
-            large.add(EntryId.of(1, i), () -> Optional.of(sum));
+            large.add(EntryId.of(1, i), () -> Optional.of(sum), thrown -> fail(thrown));
         }
         large.reach(EntryId.of(1, count));
         ChangeHistory.Section<Long> section = large.read(Index.of(1));

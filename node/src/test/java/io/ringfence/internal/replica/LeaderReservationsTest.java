@@ -40,8 +40,7 @@ class LeaderReservationsTest {
     private long index;
 
     private void begin(long epoch) {
-        reservations.begin(
-                new ReplicaMessage.ReportResults(Term.of(epoch), leader.getRef()), machine.rules());
+        reservations.begin(new ReplicaMessage.ReportResults(Term.of(epoch), leader.getRef()));
     }
 
     private static Payload take(int count) {
@@ -77,8 +76,7 @@ class LeaderReservationsTest {
 
     private List<ReplicaMessage.RunQuery> settle(LeaderMessage.Submit m, Outcome<Payload> outcome) {
         assertThat(m.replyTo()).isEqualTo(settled.getRef());
-        return reservations.onReserved(
-                new RouterMessage.Settled(m.id(), outcome), TimestampOracle.codec());
+        return reservations.onReserved(new RouterMessage.Settled(m.id(), outcome), machine);
     }
 
     private void fill() {

@@ -65,13 +65,6 @@ class MachineTest {
     }
 
     @Test
-    @DisplayName("L6 an error of the machine is no answer")
-    void anErrorIsNoAnswer() {
-        assertThatThrownBy(() -> machine.apply(entry(1, 1, "error")))
-                .isInstanceOf(AssertionError.class);
-    }
-
-    @Test
     void aReplyOverTheLimitIsNoRejectionForTheCommandIsApplied() {
         assertThat(apply(entry(1, 1, "1234"))).isInstanceOf(Outcome.Unknown.class);
         assertThat(machine.query(Payload.utf8("get")))
@@ -182,7 +175,7 @@ class MachineTest {
         Machine<Long, Long, Long> sum = numbers();
         sum.apply(raised(1, 1));
         Digest before = sum.chain();
-        assertThatThrownBy(() -> sum.apply(entry(1, 2, "x"))).isInstanceOf(LaterRelease.class);
+        assertThatThrownBy(() -> sum.apply(entry(1, 2, "x"))).isInstanceOf(CannotApply.class);
         assertThat(sum.applied()).isEqualTo(EntryId.of(1, 1));
         assertThat(sum.chain()).isEqualTo(before);
     }
@@ -197,7 +190,7 @@ class MachineTest {
         assertThat(sum.outcome(sum.apply(entry(1, 5, "5")).orElseThrow()))
                 .isEqualTo(new Outcome.Done<>(Payload.utf8("20"), EntryId.of(1, 5)));
         assertThatThrownBy(() -> sum.apply(raised(6, 3)))
-                .hasMessage(
+                .hasMessageContaining(
                         "the group goes by version 3 of the state machine's rules, and this release"
                                 + " knows up to version 2");
     }

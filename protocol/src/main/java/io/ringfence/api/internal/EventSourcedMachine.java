@@ -1,5 +1,7 @@
 package io.ringfence.api.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
@@ -8,6 +10,8 @@ import io.ringfence.api.EventCodec;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.Difference;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import java.util.ArrayList;
@@ -24,12 +28,36 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     private final Codec<C, R> codec;
     private final EventCodec<E> events;
     private final SnapshotCodec<S> snapshots;
+    private final int format;
 
+    /** This state machine in each data format. */
+    private final List<EventSourcedMachine<S, C, E, R>> formats;
+
+    /** With the codecs as the state machine gives them, which write the current data format. */
     public EventSourcedMachine(EventSourced<S, C, E, R> rules) {
         this.rules = rules;
         this.codec = rules.codec();
         this.events = rules.events();
         this.snapshots = rules.snapshots();
+        this.format = DataFormat.CURRENT;
+        this.formats = new ArrayList<>();
+        for (int each = DataFormat.FIRST; each <= DataFormat.CURRENT; each++) {
+            formats.add(new EventSourcedMachine<>(this, each));
+        }
+    }
+
+    private EventSourcedMachine(EventSourcedMachine<S, C, E, R> given, int format) {
+        this.rules = given.rules;
+        this.codec = DataFormat.in(format, given.codec);
+        this.events = DataFormat.in(format, given.events);
+        this.snapshots = DataFormat.in(format, given.snapshots);
+        this.format = format;
+        this.formats = given.formats;
+    }
+
+    /** The same state machine, with codecs that write and read that data format. */
+    public EventSourcedMachine<S, C, E, R> in(int format) {
+        return formats.get(format);
     }
 
     public EventSourced<S, C, E, R> rules() {
@@ -43,20 +71,83 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     /** What a command comes to: its events as bytes, its reply, and the state after them. */
     public record Decided<S>(List<Payload> events, Payload reply, S after, List<?> decoded) {}
 
+    /** An event or a reply of a decision cannot be written, or does not come back as it was. */
+    public static final class EncodingFailure extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        private EncodingFailure(String message, Throwable cause) {
+            super(FailureText.ERROR + message, cause);
+        }
+    }
+
     /**
-     * On the leader, once.
-     *
-     * @throws RuntimeException when the command is refused; the message says why
+     * On the leader, once. It applies the events as they are decoded, like every other replica.
+     * Whatever this method throws rejects the command.
      */
     public Decided<S> decide(S state, Context context, C command) {
-        Decision<E, R> decision = rules.decide(state, context, command);
-        S after = fold(state, decision.events());
-        List<Payload> events = new ArrayList<>();
+        Decision<E, R> decision =
+                requireNonNull(rules.decide(state, context, command), "decide returned null");
+        List<Payload> encoded = new ArrayList<>(decision.events().size());
+        List<E> decoded = new ArrayList<>(decision.events().size());
+        S after = state;
         for (E event : decision.events()) {
-            events.add(Payload.wrap(this.events.encode(event)));
+            Payload bytes = encode(event);
+            E read = readBack(event, bytes);
+            after = requireNonNull(rules.apply(after, read), "apply returned null");
+            encoded.add(bytes);
+            decoded.add(read);
         }
-        byte[] reply = codec().encodeReply(decision.reply(), context.version());
-        return new Decided<>(events, Payload.wrap(reply), after, decision.events());
+        return new Decided<>(encoded, encodeReply(decision.reply(), context), after, decoded);
+    }
+
+    private Payload encode(E event) {
+        try {
+            return Payload.wrap(requireNonNull(events.encode(event), "encode returned null"));
+        } catch (Throwable e) {
+            throw failure(name(event) + " cannot be encoded", e);
+        }
+    }
+
+    private E readBack(E event, Payload bytes) {
+        E read;
+        Optional<String> difference;
+        try {
+            read = requireNonNull(events.decode(bytes.toByteArray()), "decode returned null");
+            // The first format sorts maps.
+            difference =
+                    format == DataFormat.FIRST
+                            ? Difference.ignoringOrder(event, read)
+                            : Difference.between(event, read);
+        } catch (Throwable e) {
+            throw failure(name(event) + " cannot be read back", e);
+        }
+        if (difference.isEmpty()) return read;
+        throw new EncodingFailure(
+                name(event) + " is read back as another value: " + difference.get(), null);
+    }
+
+    private Payload encodeReply(R reply, Context context) {
+        try {
+            byte[] bytes = codec.encodeReply(reply, context.version());
+            requireNonNull(bytes, "encodeReply returned null");
+            // Some codecs write a null that they cannot read. Others support it.
+            if (reply == null) codec.decodeReply(bytes.clone());
+            return Payload.wrap(bytes);
+        } catch (Throwable e) {
+            throw failure(
+                    reply == null
+                            ? "the reply is null, which the codec does not support"
+                            : "the reply cannot be encoded",
+                    e);
+        }
+    }
+
+    private static String name(Object event) {
+        return "the event " + event.getClass().getName();
+    }
+
+    private static EncodingFailure failure(String what, Throwable cause) {
+        return new EncodingFailure(what + " (" + FailureText.withClass(cause) + ")", cause);
     }
 
     public S fold(S state, List<E> events) {

@@ -82,8 +82,8 @@ public final class Requester<C, R> {
         Payload payload;
         try {
             payload = Payload.wrap(codec.encodeCommand(request));
-        } catch (RuntimeException e) {
-            return rejected(new Rejection.BadRequest(String.valueOf(e.getMessage())));
+        } catch (Throwable e) {
+            return rejected(new Rejection.BadRequest(FailureText.of(e)));
         }
         if (payload.size() > commandBytesMax) {
             return rejected(new Rejection.TooLarge(payload.size(), commandBytesMax));
@@ -174,9 +174,12 @@ public final class Requester<C, R> {
         Outcome.Done<Payload> done = (Outcome.Done<Payload>) outcome;
         try {
             return new Outcome.Done<>(reading.apply(done), done.at(), done.ageMillis());
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             return new Outcome.Unknown<>(
-                    "done at " + done.at() + ", but the reply cannot be read: " + e.getMessage());
+                    "done at "
+                            + done.at()
+                            + ", but the reply cannot be read: "
+                            + FailureText.part(e));
         }
     }
 

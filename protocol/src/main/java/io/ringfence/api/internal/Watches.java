@@ -60,8 +60,8 @@ public final class Watches<C, R> {
         Payload encoded;
         try {
             encoded = Payload.wrap(requester.codec().encodeCommand(query));
-        } catch (RuntimeException e) {
-            Rejection bad = new Rejection.BadRequest(String.valueOf(e.getMessage()));
+        } catch (Throwable e) {
+            Rejection bad = new Rejection.BadRequest(FailureText.of(e));
             return CompletableFuture.completedFuture(new Outcome.Rejected<>(bad));
         }
         Duration wait = within.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : Requester.bounded(within);

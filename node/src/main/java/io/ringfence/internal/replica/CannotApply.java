@@ -1,0 +1,99 @@
+package io.ringfence.internal.replica;
+
+import io.ringfence.api.internal.FailureText;
+
+/**
+ * This replica cannot apply an entry that other replicas may apply. It halts before the entry,
+ * because it would otherwise reach another state than they do. The message gives the cause, and
+ * says what to do.
+ */
+final class CannotApply extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private static final String LATER = "the entry needs a later release than this one";
+
+    private CannotApply(String message) {
+        super(message);
+    }
+
+    /** Whether another JVM, with another stack, heap or class path, might not have thrown it. */
+    static boolean dependsOnJvm(Throwable thrown) {
+        return thrown instanceof VirtualMachineError || thrown instanceof LinkageError;
+    }
+
+    static CannotApply ofVersion(int version, int known) {
+        return new CannotApply(
+                LATER
+                        + ": the group goes by version "
+                        + version
+                        + " of the state machine's rules, and this release knows up to version "
+                        + known
+                        + ". Start the later release on this node");
+    }
+
+    static CannotApply ofFormat(int format, int known) {
+        return new CannotApply(
+                "the group uses data format "
+                        + format
+                        + ", and this build knows the formats up to "
+                        + known
+                        + ". This node needs a later release of Ringfence");
+    }
+
+    static CannotApply ofEvents() {
+        return new CannotApply(
+                LATER
+                        + ": it contains events, and the state machine here is not event-sourced."
+                        + " Start the later release on this node");
+    }
+
+    /**
+     * @param what "a command" or "an event"
+     */
+    static CannotApply unreadable(String what, Throwable thrown) {
+        if (dependsOnJvm(thrown)) return ofJvm("decoding " + what, thrown);
+        return new CannotApply(
+                what
+                        + " cannot be decoded ("
+                        + FailureText.part(thrown)
+                        + "). Either "
+                        + LATER
+                        + ", or the codec cannot read what it wrote. Start the release that the"
+                        + " leader ran; if this node runs it already, correct the codec");
+    }
+
+    /** The leader applied the event, or it would not be in the log. */
+    static CannotApply inapplicable(Throwable thrown) {
+        if (dependsOnJvm(thrown)) return ofJvm("applying an event", thrown);
+        return new CannotApply(
+                "apply threw "
+                        + FailureText.withClass(thrown)
+                        + " for an event that the leader applied. Either "
+                        + LATER
+                        + ", or apply has another result here than on the leader. Start the release"
+                        + " that the leader ran; if this node runs it already, correct apply");
+    }
+
+    /**
+     * @param call such as "applying a command"
+     */
+    static CannotApply ofJvm(String call, Throwable thrown) {
+        return new CannotApply(
+                call
+                        + " threw "
+                        + FailureText.withClass(thrown)
+                        + ", which may not happen on other nodes. "
+                        + remedy(thrown)
+                        + ". If that does not help, see \"A replica has halted\" in"
+                        + " docs/operate/when-something-is-wrong.md");
+    }
+
+    private static String remedy(Throwable thrown) {
+        if (thrown instanceof StackOverflowError)
+            return "Restart this node with a larger stack (-Xss)";
+        if (thrown instanceof OutOfMemoryError)
+            return "Restart this node with a larger heap (-Xmx)";
+        if (thrown instanceof LinkageError) return "Check the class path, and restart this node";
+        return "Restart this node";
+    }
+}

@@ -1,0 +1,107 @@
+package io.ringfence.internal.replica;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringfence.api.Codec;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.internal.context.ExceptionText;
+import io.ringfence.internal.context.MachineErrors;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.session.Remembered;
+
+/**
+ * Turns the replies and exceptions of a state machine into outcomes for clients, and into what
+ * sessions remember.
+ *
+ * @param codec in the active data format
+ * @param bytesMax of one reply
+ */
+record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors errors) {
+    private static final String ENCODING = "encoding a reply";
+    private static final String NO_BYTES = "applied, but its reply has no bytes: ";
+    private static final String NULL_BYTES = "encodeReply returned null";
+
+    /**
+     * The result of a session's command.
+     *
+     * @param what the same on every replica, because they compare it
+     * @param first the first response, which may say more about a failure
+     */
+    record Kept(Remembered what, Outcome<Payload> first) {}
+
+    /**
+     * @param version the active state machine version
+     * @throws CannotApply when other replicas may be able to encode the reply
+     */
+    Kept toRemember(Machine.Reply<R> reply, int version) {
+        if (reply.thrown().isPresent()) {
+            Throwable thrown = reply.thrown().get();
+            Remembered what = new Remembered.Failed(ExceptionText.remembered(thrown, format));
+            return new Kept(what, failed(FailureText.of(thrown)));
+        }
+        try {
+            byte[] encoded = requireNonNull(codec.encodeReply(reply.result(), version), NULL_BYTES);
+            Remembered what = new Remembered.Kept(reply.entry(), Payload.wrap(encoded));
+            return new Kept(what, outcome(what));
+        } catch (Throwable e) {
+            Outcome<Payload> first = withoutBytes(e);
+            if (CannotApply.dependsOnJvm(e)) throw CannotApply.ofJvm(ENCODING, e);
+            // A codec's message may show a value in an order that differs between JVMs.
+            boolean asReleased = format == DataFormat.FIRST && e instanceof RuntimeException;
+            String why = asReleased ? ExceptionText.steadily(e) : e.getClass().getName();
+            return new Kept(new Remembered.Lost(NO_BYTES + why), first);
+        }
+    }
+
+    Outcome<Payload> outcome(Remembered what) {
+        if (what instanceof Remembered.Kept r) return done(r.reply(), r.at());
+        if (what instanceof Remembered.Failed r) return failed(r.message());
+        if (what instanceof Remembered.Lost r)
+            return new Outcome.Unknown<>(FailureText.cut(r.why()));
+        throw new AssertionError("no outcome of " + what);
+    }
+
+    /** The outcome of a command that was applied, for its client. */
+    Outcome<Payload> outcome(Machine.Reply<R> reply) {
+        if (reply.told().isPresent()) return reply.told().get();
+        if (reply.thrown().isPresent()) return failed(FailureText.of(reply.thrown().get()));
+        try {
+            return done(encoded(reply.result()), reply.entry());
+        } catch (Throwable e) {
+            return withoutBytes(e);
+        }
+    }
+
+    /** The outcome of a query. Throws what the codec throws. */
+    Outcome<Payload> answer(R result, EntryId at) {
+        Payload encoded = encoded(result);
+        if (encoded.size() <= bytesMax) return new Outcome.Done<>(encoded, at);
+        return failed("the answer of " + tooLarge(encoded));
+    }
+
+    private Payload encoded(R result) {
+        return Payload.wrap(requireNonNull(codec.encodeReply(result), NULL_BYTES));
+    }
+
+    private Outcome<Payload> withoutBytes(Throwable thrown) {
+        errors.log(ENCODING, thrown);
+        return new Outcome.Unknown<>(NO_BYTES + FailureText.part(thrown));
+    }
+
+    private Outcome<Payload> done(Payload reply, EntryId at) {
+        if (reply.size() <= bytesMax) return new Outcome.Done<>(reply, at);
+        return new Outcome.Unknown<>("applied, but its reply of " + tooLarge(reply));
+    }
+
+    private String tooLarge(Payload reply) {
+        return reply.size() + " bytes is larger than a reply may be, " + bytesMax;
+    }
+
+    private static Outcome<Payload> failed(String message) {
+        return new Outcome.Rejected<>(new Rejection.Failed(FailureText.cut(message)));
+    }
+}

@@ -1,0 +1,100 @@
+package io.ringfence.api.internal;
+
+import java.util.ConcurrentModificationException;
+import java.util.List;
+
+/** Describes what a state machine or a codec threw, in a text of limited length. */
+public final class FailureText {
+    /** The length of the longest text in an entry or a response. */
+    public static final int CHARS_MAX = 1_000;
+
+    /** Begins the text of a failure that is not a deliberate rejection. */
+    public static final String ERROR = "state machine error: ";
+
+    /** Leaves room for the sentence around a text. */
+    private static final int PART_CHARS_MAX = 700;
+
+    private static final List<Class<? extends Throwable>> PROGRAMMING_ERRORS =
+            List.of(
+                    Error.class,
+                    ArithmeticException.class,
+                    ArrayStoreException.class,
+                    ClassCastException.class,
+                    ConcurrentModificationException.class,
+                    IndexOutOfBoundsException.class,
+                    NegativeArraySizeException.class,
+                    NullPointerException.class);
+
+    /** The same in later JDKs, in Kotlin and in Scala. */
+    private static final List<String> PROGRAMMING_ERROR_NAMES =
+            List.of(
+                    "java.lang.MatchException",
+                    "kotlin.NoWhenBranchMatchedException",
+                    "kotlin.UninitializedPropertyAccessException",
+                    "scala.MatchError");
+
+    private FailureText() {}
+
+    /** Whether it is of a class that programs do not throw in order to reject a command. */
+    public static boolean isProgrammingError(Throwable thrown) {
+        for (Class<? extends Throwable> type : PROGRAMMING_ERRORS) {
+            if (type.isInstance(thrown)) return true;
+        }
+        // Immutable collections throw this one without a message.
+        if (thrown instanceof UnsupportedOperationException) return ownMessage(thrown) == null;
+        return PROGRAMMING_ERROR_NAMES.contains(thrown.getClass().getName());
+    }
+
+    /** The message of a deliberate rejection; the class and the message of a programming error. */
+    public static String of(Throwable thrown) {
+        return cut(uncut(thrown), CHARS_MAX);
+    }
+
+    /** As {@link #of}, but short enough to be a part of a sentence. */
+    public static String part(Throwable thrown) {
+        return cut(uncut(thrown), PART_CHARS_MAX);
+    }
+
+    /** The class and the message, short enough to be a part of a sentence. */
+    public static String withClass(Throwable thrown) {
+        return cut(classAndMessage(thrown), PART_CHARS_MAX);
+    }
+
+    private static String uncut(Throwable thrown) {
+        return isProgrammingError(thrown) ? ERROR + classAndMessage(thrown) : message(thrown);
+    }
+
+    private static String classAndMessage(Throwable thrown) {
+        String message = ownMessage(thrown);
+        return thrown.getClass().getName() + (message == null ? "" : ": " + message);
+    }
+
+    /** The whole message, or the name of the class if there is none. */
+    public static String message(Throwable thrown) {
+        String message = ownMessage(thrown);
+        return message == null ? thrown.getClass().getName() : message;
+    }
+
+    private static String ownMessage(Throwable thrown) {
+        try {
+            return thrown.getMessage();
+        } catch (Throwable e) {
+            return thrown.getClass().getName()
+                    + ", whose getMessage threw "
+                    + e.getClass().getName();
+        }
+    }
+
+    /** At most {@link #CHARS_MAX} characters. A longer text ends with its original length. */
+    public static String cut(String text) {
+        return cut(text, CHARS_MAX);
+    }
+
+    private static String cut(String text, int charsMax) {
+        if (text.length() <= charsMax) return text;
+        String note = "... (" + text.length() + " characters)";
+        int end = charsMax - note.length();
+        if (Character.isHighSurrogate(text.charAt(end - 1))) end--;
+        return text.substring(0, end) + note;
+    }
+}
