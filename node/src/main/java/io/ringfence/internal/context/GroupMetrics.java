@@ -25,7 +25,7 @@ public final class GroupMetrics {
         Tags tags = Tags.of("group", group, "replica", replica);
         StateGauges.register(meterFactory, tags, published);
         return new GroupMetrics(
-                new ReplicaMetrics(meterFactory, tags),
+                new ReplicaMetrics(meterFactory, group, tags),
                 new LeaderMetrics(meterFactory, tags),
                 new RouterMetrics(meterFactory, tags));
     }

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import io.ringfence.api.internal.CallMonitor;
 import io.ringfence.protocol.Boundary;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.log.Entry;
@@ -41,10 +42,14 @@ public final class ReplicaMetrics {
     private final Counter written;
     private final Counter received;
     private final Counter sent;
+    private final CallMonitor leaderCalls;
+    private final CallMonitor replicaCalls;
     private long fenced;
     private long discarded;
 
-    ReplicaMetrics(MeterFactory meterFactory, Tags tags) {
+    ReplicaMetrics(MeterFactory meterFactory, String group, Tags tags) {
+        this.leaderCalls = CallMonitor.logging(group);
+        this.replicaCalls = CallMonitor.logging(group);
         this.clock = meterFactory.clock();
         this.persist =
                 meterFactory.latency(
@@ -162,8 +167,20 @@ public final class ReplicaMetrics {
         snapshotFailures.increment();
     }
 
+    /** Monitors the calls of the state machine on the replica's thread. */
+    public CallMonitor calls() {
+        return replicaCalls;
+    }
+
+    /** Before a decision. Returns the time that {@link #decided} has to get afterwards. */
+    public long deciding() {
+        leaderCalls.enter("decide");
+        return begin();
+    }
+
     /** After a decision on that command: a slow one delays all others, and heartbeats. */
     public void decided(EntryId command, long begun) {
+        leaderCalls.exit();
         long took = since(begun);
         decide.record(took, TimeUnit.NANOSECONDS);
         if (took < SLOW_DECISION_NANOS) return;

@@ -246,11 +246,14 @@ final class Applier<S, C, R> {
         List<LeaderMessage.Result> results = new ArrayList<>();
         for (Entry entry : log.range(machine.applied().index().next(), commit)) {
             Optional<Machine.Reply<R>> reply;
+            metrics.calls().enter("apply");
             try {
                 reply = machine.apply(entry);
             } catch (CannotApply e) {
                 halt(entry.id(), e);
                 break;
+            } finally {
+                metrics.calls().exit();
             }
             if (isWanted(entry)) {
                 reply.map(this::result).or(() -> marked(entry)).ifPresent(results::add);
@@ -290,9 +293,14 @@ final class Applier<S, C, R> {
         if (halted.isPresent()) refuseQueries(halted.get());
         while (!queries.isEmpty() && !queries.peek().at().isAfter(applied().index())) {
             ReplicaMessage.RunQuery next = queries.poll();
-            reservations
-                    .answer(next, machine)
-                    .ifPresent(outcome -> LeaderReservations.tell(next, outcome));
+            metrics.calls().enter("query");
+            try {
+                reservations
+                        .answer(next, machine)
+                        .ifPresent(outcome -> LeaderReservations.tell(next, outcome));
+            } finally {
+                metrics.calls().exit();
+            }
         }
     }
 

@@ -38,7 +38,7 @@ record EventDecider<S, C>(
             return Decision.refused(ExceptionText.unreadable(e), state);
         }
         Context context = new Context(command.id(), command.stampMillis(), version);
-        long begun = metrics.begin();
+        long begun = metrics.deciding();
         try {
             return decision(state, inFormat.decide(state, context, decoded));
         } catch (EventSourcedMachine.EncodingFailure e) {
