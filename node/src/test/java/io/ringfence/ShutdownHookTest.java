@@ -20,7 +20,7 @@ class ShutdownHookTest {
     /** All shutdown hooks of a process run at the same time, the host's beside its container's. */
     @Test
     void aContainerEndsItsRequestsAndThenClosesTheHost() throws Exception {
-        Process program = start("ringfence.shutdown-hook = off");
+        Process program = start(ContainerProgram.class, "ringfence.shutdown-hook = off");
         try (BufferedReader output = program.inputReader()) {
             readTo("serves", output);
             // Process.destroy() would close its output.
@@ -33,7 +33,23 @@ class ShutdownHookTest {
         }
     }
 
-    private Process start(String settings) throws IOException {
+    /** Akka exits on the thread of the error, without which the actor system cannot terminate. */
+    @Test
+    void aFatalErrorStopsTheDatabaseBeforeTheProcessExits() throws Exception {
+        String oneThread = "akka.actor.default-dispatcher.fork-join-executor.parallelism-max = 1";
+        Process program = start(FatalErrorProgram.class, oneThread);
+        try (BufferedReader output = program.inputReader()) {
+            assertThat(output.lines().toList())
+                    .anyMatch(line -> line.contains("in an actor of the application"));
+            assertThat(program.waitFor()).isNotZero();
+            assertThat(EmbeddedPostgres.stopLeftover(root.resolve("r1"))).isEmpty();
+        } finally {
+            program.destroyForcibly().onExit().join();
+            EmbeddedPostgres.stopLeftover(root.resolve("r1"));
+        }
+    }
+
+    private Process start(Class<?> program, String settings) throws IOException {
         int port;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
@@ -51,7 +67,7 @@ class ShutdownHookTest {
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        ContainerProgram.class.getName(),
+                        program.getName(),
                         root.resolve("r1").toString(),
                         all)
                 .redirectErrorStream(true)

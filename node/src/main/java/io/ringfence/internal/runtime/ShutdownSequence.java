@@ -3,6 +3,7 @@ package io.ringfence.internal.runtime;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -12,11 +13,20 @@ import org.slf4j.LoggerFactory;
 /**
  * The way from a signal to an orderly end: the actor system that runs now leaves the cluster, or,
  * when there is none, the thread that would start one is interrupted; the process ends when that
- * thread has closed the rest.
+ * thread has closed the rest. If the actor system does not terminate in time, that thread is
+ * interrupted too, so that the process leaves no database running.
  */
 public final class ShutdownSequence {
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownSequence.class);
     private static final Duration GRACE = Duration.ofSeconds(60);
+
+    /**
+     * After an actor called {@code System.exit}: its dispatcher may have other threads, or none.
+     */
+    private static final Duration GRACE_WITHOUT_THREAD = Duration.ofSeconds(10);
+
+    /** For the database, once the actor system has been given up. */
+    private static final Duration RELEASE = Duration.ofSeconds(30);
 
     private final Thread runner;
     private final CountDownLatch asked = new CountDownLatch(1);
@@ -52,11 +62,48 @@ public final class ShutdownSequence {
         if (ended.getCount() == 0) return;
         ask();
         try {
-            boolean inTime = ended.await(GRACE.toSeconds(), TimeUnit.SECONDS);
-            if (!inTime) LOG.error("did not stop cleanly within {} s", GRACE.toSeconds());
+            Duration grace = grace(exitingStack());
+            if (ended.await(grace.toSeconds(), TimeUnit.SECONDS)) return;
+            if (grace.isZero())
+                LOG.error("exiting after a fatal error, without leaving the cluster");
+            else LOG.error("did not stop cleanly within {} s", grace.toSeconds());
+            // A process that goes on keeps its data until its actor system can no longer write.
+            if (exitingStack().isEmpty()) return;
+            runner.interrupt();
+            if (!ended.await(RELEASE.toSeconds(), TimeUnit.SECONDS)) {
+                LOG.error("the database did not stop within {} s", RELEASE.toSeconds());
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /**
+     * A thread that calls {@code System.exit} blocks until all shutdown hooks are done. Akka calls
+     * it on the thread of a fatal error, and the actor system may need that thread to terminate.
+     */
+    private static Duration grace(List<StackTraceElement> exiting) {
+        List<String> inAkka =
+                exiting.stream()
+                        .filter(frame -> frame.getClassName().startsWith("akka."))
+                        .map(StackTraceElement::getMethodName)
+                        .toList();
+        if (inAkka.isEmpty()) return GRACE;
+        return inAkka.contains("uncaughtException") ? Duration.ZERO : GRACE_WITHOUT_THREAD;
+    }
+
+    /** Of the thread that waits for the shutdown hooks; empty unless the process is exiting. */
+    private static List<StackTraceElement> exitingStack() {
+        return Thread.getAllStackTraces().values().stream()
+                .map(List::of)
+                .filter(stack -> stack.stream().anyMatch(ShutdownSequence::runsHooks))
+                .findAny()
+                .orElse(List.of());
+    }
+
+    private static boolean runsHooks(StackTraceElement frame) {
+        return frame.getClassName().equals("java.lang.Shutdown")
+                && frame.getMethodName().equals("runHooks");
     }
 
     private synchronized void ask() {
