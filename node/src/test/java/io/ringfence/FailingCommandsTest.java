@@ -244,10 +244,10 @@ class FailingCommandsTest {
     @Test
     void anEndlessRecursionInApplyHaltsItsGroupUntilAReleaseRejectsTheEntry() {
         assertThat(submit("halting", "7").orElseThrow()).isEqualTo(7);
-        CompletionStage<Outcome<Long>> endless = group("halting").submit("endless", WITHIN);
+        CompletionStage<Outcome<Long>> endless =
+                group("halting").session().submit("endless", WITHIN);
         TestNode any = nodes.get(0).node();
         any.await(() -> assertThat(replicas("halting")).allMatch(s -> halted(s).isPresent()));
-        assertThat(get(endless)).isInstanceOf(Outcome.Unknown.class);
         long index = replicas("halting").get(0).appliedIndex() + 1;
         for (ReplicaStatus each : replicas("halting")) {
             assertThat(halted(each).orElseThrow())
@@ -257,6 +257,7 @@ class FailingCommandsTest {
         assertAllApply("commands", submit("commands", "1").orElseThrow());
 
         stop();
+        assertThat(get(endless)).isInstanceOf(Outcome.Unknown.class);
         start(index);
         assertAllApply("halting", 7);
         for (Node each : nodes) {

@@ -69,9 +69,14 @@ class DocumentedCodeTest {
             import io.ringfence.testkit.MachineCheck;
             import java.nio.file.Path;
             import java.time.Duration;
+            import java.util.List;
+            import java.util.Optional;
             import java.util.concurrent.CompletionStage;
+            import java.util.function.Function;
             import org.junit.jupiter.api.Test;
             import org.junit.jupiter.api.io.TempDir;
+            import org.pcollections.HashTreePMap;
+            import org.pcollections.PMap;
             """;
 
     /** What statements stand in, with what the text before them explains. */

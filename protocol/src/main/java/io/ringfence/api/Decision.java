@@ -7,6 +7,7 @@ import java.util.List;
  * reply.
  *
  * @param events in order; none when the command changes nothing
+ * @param reply null rejects the command, unless the codec can write and read null
  */
 public record Decision<E, R>(List<E> events, R reply) {
     public Decision {

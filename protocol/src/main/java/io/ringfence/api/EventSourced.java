@@ -29,8 +29,9 @@ public interface EventSourced<S, C, E, R> {
      * random number, and must have no effect outside, because a leader that is replaced leaves
      * decisions behind that never count.
      *
-     * <p>An exception refuses the command: the caller gets {@code Rejected(Failed(message))}, and
-     * nothing changes.
+     * <p>Anything that it throws, errors included, rejects the command: the caller gets {@code
+     * Rejected(Failed(message))}, and nothing changes. So does an event that its codec does not
+     * read back as it was, and a reply that cannot be encoded.
      *
      * @param state after everything that was decided before, be it durable yet or not
      */
@@ -39,8 +40,9 @@ public interface EventSourced<S, C, E, R> {
     /**
      * The state after an event. Every replica calls it with the same events in the same order, and
      * again when it recovers, so it may look at nothing but its arguments. An event that was once
-     * written keeps its meaning in every later release. An exception for a new event refuses the
-     * command.
+     * written keeps its meaning in every later release. It gets each event as the codec decodes it,
+     * on the leader too. An exception or a null state on the leader rejects the command; an
+     * exception on another replica halts that replica.
      */
     S apply(S state, E event);
 
@@ -48,7 +50,8 @@ public interface EventSourced<S, C, E, R> {
      * The answer to a query; an exception becomes {@code Rejected(Failed(message))}. By default it
      * is what {@link #decide} replies, and a command that has events is refused.
      *
-     * @param context of the last entry that was applied here
+     * @param context of the last entry that was applied here. Its time is not the current time: it
+     *     stands still while the group has no writes
      */
     default R query(S state, Context context, C query) {
         Decision<E, R> decision = decide(state, context, query);

@@ -28,6 +28,9 @@ public interface StateMachine<S, C, R> {
     /**
      * The state after the command, and the reply to it. An exception is an answer too: the caller
      * gets {@code Rejected(Failed(message))} and the state stays as it was, on every replica alike.
+     * That includes checked exceptions and {@link AssertionError}. A {@link VirtualMachineError} or
+     * {@link LinkageError}, such as a stack overflow, may not happen on every node, and halts the
+     * replica before the entry. The new state must not be null.
      */
     Applied<S, R> apply(S state, Context context, C command);
 
@@ -50,9 +53,11 @@ public interface StateMachine<S, C, R> {
 
     /**
      * The answer to a query; an exception becomes {@code Rejected(Failed(message))}. By default it
-     * is what {@link #apply} replies, in a context of zeros, and a command that would change the
-     * state is refused. A machine with an answer of its own should refuse commands too: otherwise
-     * their callers take them for applied.
+     * is what {@link #apply} replies, and a command that would change the state is refused. That
+     * call has no entry: its {@link Context#timeMillis} is 0, its entry id is {@link EntryId#ZERO},
+     * and its version is {@link #version}. A query that needs the time must contain it. A machine
+     * with an answer of its own should refuse commands too: otherwise their callers take them for
+     * applied.
      */
     default R query(S state, C query) {
         Applied<S, R> applied = apply(state, new Context(EntryId.ZERO, 0, version()), query);

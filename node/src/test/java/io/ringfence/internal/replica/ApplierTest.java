@@ -1,6 +1,7 @@
 package io.ringfence.internal.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestInbox;
@@ -16,18 +17,24 @@ import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.persistence.MemoryChunks;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Message;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of the machine's state while another one is read in its place. */
+/** What becomes of the machine's state while another one is read, and of a halted replica. */
 class ApplierTest {
     private static final ReplicaId R1 = ReplicaId.of("r1");
     private static final int COLLECTIONS_MAX = 10;
@@ -40,15 +47,7 @@ class ApplierTest {
                     () -> new MemoryChunks(config).open("counter", R1, Ownership.BY_DIRECTORY),
                     ForkJoinPool.commonPool(),
                     message -> {});
-    private final Applier<Long, String, Long> applier =
-            new Applier<>(
-                    Machines.of(new Counter(false, this::read), 1_000),
-                    chunks,
-                    replica.getRef(),
-                    GroupMetrics.none().replica(),
-                    new LeaderReservations<>(
-                            Duration.ZERO, TestInbox.<RouterMessage>create().getRef()),
-                    new LeaderWishes());
+    private final Applier<Long, String, Long> applier = applier();
 
     /** The state that was read last. */
     private volatile WeakReference<Long> last = new WeakReference<>(null);
@@ -64,6 +63,16 @@ class ApplierTest {
                                         + Disk.empty().name())
                         .withFallback(ConfigFactory.load());
         return config;
+    }
+
+    private Applier<Long, String, Long> applier() {
+        return new Applier<>(
+                Machines.of(new Counter(false, this::read), 1_000),
+                chunks,
+                replica.getRef(),
+                GroupMetrics.none().replica(),
+                new LeaderReservations<>(Duration.ZERO, TestInbox.<RouterMessage>create().getRef()),
+                new LeaderWishes());
     }
 
     @AfterEach
@@ -98,5 +107,33 @@ class ApplierTest {
         assertThat(last.refersTo(null)).isFalse();
         restore(snapshot);
         assertThat(alone).isTrue();
+    }
+
+    /** Of an unknown version. Its entries share their bytes, and so take little heap. */
+    private static Log haltingLog(long bytes) {
+        Content command = new Content.Command(Payload.wrap(new byte[1 << 20]));
+        List<Entry> entries = new ArrayList<>();
+        entries.add(Entry.of(EntryId.of(1, 1), 1, new Content.VersionRaised(2)));
+        while (entries.size() <= bytes >> 20) {
+            entries.add(Entry.of(EntryId.of(1, entries.size() + 1L), 1, command));
+        }
+        return Log.EMPTY.append(entries);
+    }
+
+    @Test
+    void theLogsOfAllHaltedReplicasShareAQuarterOfTheHeap() {
+        Log fifth = haltingLog(Runtime.getRuntime().maxMemory() / 5);
+        Applier<Long, String, Long> other = applier();
+        try {
+            applier.apply(fifth, Index.of(1));
+            applier.apply(fifth, Index.of(2));
+            assertThatThrownBy(() -> other.apply(fifth, Index.of(1)))
+                    .hasMessageContainingAll("a quarter of the heap", "entry 1/1");
+            applier.end();
+            other.apply(fifth, Index.of(2));
+        } finally {
+            applier.end();
+            other.end();
+        }
     }
 }

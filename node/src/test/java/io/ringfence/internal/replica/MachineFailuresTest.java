@@ -13,6 +13,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
+import io.ringfence.Counter;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -30,6 +31,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -154,6 +158,26 @@ class MachineFailuresTest {
         assertThat(halt(commands, commands.command("5"))).contains("-Xmx");
         faults.throwIn("apply", new NoSuchMethodError());
         assertThat(halt(commands, commands.command("5"))).contains("class path");
+    }
+
+    private static <T> T withStack(long bytes, Callable<T> work) throws Exception {
+        FutureTask<T> task = new FutureTask<>(work);
+        new Thread(null, task, "replica", bytes).start();
+        return task.get();
+    }
+
+    private static long depth(long levels) {
+        return levels == 0 ? 0 : 1 + depth(levels - 1);
+    }
+
+    @Test
+    void aLargerStackAppliesTheEntryAtWhichASmallerOneHalts() throws Exception {
+        Counter deep = new Counter(false, UnaryOperator.identity(), MachineFailuresTest::depth);
+        MachineDriver<Long, String, Long> group = new MachineDriver<>(deep, CURRENT);
+        Entry entry = group.inSession(1, "500000");
+        assertThat(withStack(1L << 20, () -> halt(group, entry))).contains("StackOverflowError");
+        assertThat(withStack(256L << 20, () -> group.apply(entry)))
+                .isEqualTo(new Outcome.Done<>(Payload.utf8("500000"), entry.id()));
     }
 
     @ParameterizedTest
