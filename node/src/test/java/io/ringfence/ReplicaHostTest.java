@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
+import akka.actor.ActorRef;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
@@ -15,6 +17,8 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
+import io.ringfence.internal.membership.GroupNodes;
+import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.CounterCommand;
 import io.ringfence.machines.CounterCommand.Add;
@@ -25,6 +29,7 @@ import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.persistence.StartupException;
+import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import java.io.IOException;
@@ -75,20 +80,23 @@ class ReplicaHostTest {
 
     @Test
     void afterItsReplicaFailedItNamesTheCause() throws Exception {
-        var group = Group.of("counter", new Counter(true)).withVoters("r1");
+        var group = Group.of("counter", new Counter()).withVoters("r1");
         Config r1 = ConfigFactory.parseString("ringfence.replica = r1").withFallback(settings());
         try (var host = ReplicaHost.start(group, root, r1)) {
             host.submit("1", PATIENCE).toCompletableFuture().join().orElseThrow();
-            host.group().toCompletableFuture().join().submit("error", PATIENCE);
+            Throwable cause = new Invariants.Violation("the rules broke");
+            Adapter.toClassic(host.system())
+                    .actorSelection("/system/" + GroupNodes.nameOf("counter"))
+                    .tell(new GroupActorMessage.LeaderFailed(cause), ActorRef.noSender());
             awaitEnd(host.system());
 
             assertThat(host.readiness().toCompletableFuture().join().reason())
-                    .contains("the machine broke");
+                    .contains("the rules broke");
             assertThat(host.group(group).serving()).isInstanceOf(ServingState.Poisoned.class);
             assertThat(host.query("get", Duration.ofMillis(100)).toCompletableFuture().join())
                     .isInstanceOf(Outcome.Rejected.class)
                     .asString()
-                    .contains("the machine broke");
+                    .contains("the rules broke");
         }
     }
 

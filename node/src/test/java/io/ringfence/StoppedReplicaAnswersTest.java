@@ -20,6 +20,7 @@ import io.ringfence.api.WatchEnded;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.ServingState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -39,6 +40,7 @@ class StoppedReplicaAnswersTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Counter COUNTER = new Counter();
     private static final String CAUSE = "r3 cannot add seven";
+    private static final Disk FAILING = Disk.empty();
     private static final List<TestNode> NODES = new ArrayList<>();
     private static final Map<Stop, Stopped> GROUPS = new EnumMap<>(Stop.class);
 
@@ -46,6 +48,10 @@ class StoppedReplicaAnswersTest {
     enum Stop {
         HALTS,
         FAILS;
+
+        String cause() {
+            return this == HALTS ? CAUSE : "CorruptRecord";
+        }
 
         String group() {
             return name().toLowerCase(Locale.ROOT);
@@ -82,9 +88,10 @@ class StoppedReplicaAnswersTest {
         settings.append("ringfence.profile = default\n");
         settings.append("ringfence.snapshots.every-entries = 1000\n");
         for (Stop stop : Stop.values()) {
+            Disk disk = stop == Stop.FAILS && replica.equals("r3") ? FAILING : Disk.empty();
             settings.append(
                     "ringfence.journals.%s.%s { class = io.ringfence.DiskJournal, disk = \"%s\" }\n"
-                            .formatted(stop.group(), replica, Disk.empty().name()));
+                            .formatted(stop.group(), replica, disk.name()));
         }
         return ConfigFactory.parseString(settings.toString());
     }
@@ -102,6 +109,16 @@ class StoppedReplicaAnswersTest {
         EntryId before = at(r1.session().submit("1", PATIENCE));
         join(r3.query("get", Consistency.atLeast(before), PATIENCE)).orElseThrow();
         var waiting = r3.changes("get", before.index().next(), Duration.ofSeconds(30));
+        if (stop == Stop.FAILS) {
+            FAILING.breakForGood();
+            // An entry without a change, which r3 fails to write.
+            join(r1.session().submit("no number", PATIENCE));
+            NODES.get(2)
+                    .await(
+                            () ->
+                                    assertThat(r3.serving())
+                                            .isInstanceOf(ServingState.Poisoned.class));
+        }
         return new Stopped(r3, before, at(r1.session().submit("7", PATIENCE)), waiting);
     }
 
@@ -119,19 +136,20 @@ class StoppedReplicaAnswersTest {
         return ((Outcome.Done<Long>) join(outcome)).at();
     }
 
-    private static void assertNamesTheCause(CompletionStage<? extends Outcome<?>> outcome) {
+    private static void assertNamesTheCause(
+            Stop stop, CompletionStage<? extends Outcome<?>> outcome) {
         assertThat(outcome).succeedsWithin(PATIENCE).isInstanceOf(Outcome.Rejected.class);
         Rejection rejection = ((Outcome.Rejected<?>) join(outcome)).rejection();
         assertThat(rejection).isInstanceOf(Rejection.NotServing.class);
-        assertThat(rejection.reason()).contains(CAUSE);
+        assertThat(rejection.reason()).contains(stop.cause());
     }
 
     @ParameterizedTest
     @EnumSource
     void watchesAreRejectedWithTheCause(Stop stop) {
         Stopped group = GROUPS.get(stop);
-        assertNamesTheCause(group.waiting());
-        assertNamesTheCause(group.r3().changes("get", group.missed().index(), Duration.ZERO));
+        assertNamesTheCause(stop, group.waiting());
+        assertNamesTheCause(stop, group.r3().changes("get", group.missed().index(), Duration.ZERO));
     }
 
     @ParameterizedTest
@@ -148,7 +166,7 @@ class StoppedReplicaAnswersTest {
                 .failsWithin(PATIENCE)
                 .withThrowableThat()
                 .withCauseInstanceOf(WatchEnded.class)
-                .withMessageContaining(CAUSE);
+                .withMessageContaining(stop.cause());
         assertThat(seen).containsExactly(group.before());
     }
 
@@ -170,12 +188,13 @@ class StoppedReplicaAnswersTest {
     void readsAndBackupsAreRejectedWithTheCause(Stop stop) {
         Stopped group = GROUPS.get(stop);
         Duration longer = PATIENCE.multipliedBy(2);
-        assertNamesTheCause(group.r3().query("get", Consistency.atLeast(group.missed()), longer));
-        assertNamesTheCause(group.r3().query("get", Consistency.LOCAL, longer));
-        assertNamesTheCause(group.r3().backup(group.missed().index(), longer));
+        assertNamesTheCause(
+                stop, group.r3().query("get", Consistency.atLeast(group.missed()), longer));
+        assertNamesTheCause(stop, group.r3().query("get", Consistency.LOCAL, longer));
+        assertNamesTheCause(stop, group.r3().backup(group.missed().index(), longer));
     }
 
-    /** A counter that stops in that way at the command 7. */
+    /** A counter that halts at the command 7, if that is how it stops. */
     private record Picky(Optional<Stop> stop)
             implements StateMachine<Long, String, Long>, Codec<String, Long> {
         @Override
@@ -185,7 +204,6 @@ class StoppedReplicaAnswersTest {
 
         @Override
         public Applied<Long, Long> apply(Long state, Context context, String command) {
-            if (stops(Stop.FAILS, command)) throw new AssertionError(CAUSE);
             return COUNTER.apply(state, context, command);
         }
 

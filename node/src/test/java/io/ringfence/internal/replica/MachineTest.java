@@ -65,6 +65,12 @@ class MachineTest {
     }
 
     @Test
+    void anErrorOfTheJvmIsNoAnswer() {
+        assertThatThrownBy(() -> machine.apply(entry(1, 1, "error")))
+                .isInstanceOf(CannotApply.class);
+    }
+
+    @Test
     void aReplyOverTheLimitIsNoRejectionForTheCommandIsApplied() {
         assertThat(apply(entry(1, 1, "1234"))).isInstanceOf(Outcome.Unknown.class);
         assertThat(machine.query(Payload.utf8("get")))
