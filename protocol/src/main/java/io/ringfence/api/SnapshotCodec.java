@@ -43,15 +43,20 @@ public interface SnapshotCodec<S> {
     S decode(Iterator<byte[]> records);
 
     /**
-     * Checks that the stored records of a state decode to that state. Called once for each
-     * snapshot, before the log is compacted behind it. By default it decodes all records, which
-     * needs heap for a second state: a codec for large states overrides it, and checks one record
-     * at a time.
+     * Checks that the stored records of a state decode to that state. Called for each snapshot,
+     * before the log is compacted behind it, and for the empty state when a group starts.
+     *
+     * <p>By default it decodes all records, which needs heap for a second state. When the heap has
+     * no room for that, the node calls {@link #decode} instead with slices of the records, each
+     * after the first few records, and discards the results. That shows less, and fails if records
+     * depend on one another. So a codec for large states overrides this method, and checks one
+     * record at a time.
      *
      * @throws IllegalArgumentException when they do not; the message shows the difference
      */
     default void verify(S state, Iterator<byte[]> records) {
         Optional<String> difference = Difference.between(state, decode(records));
         if (difference.isPresent()) throw new IllegalArgumentException(difference.get());
+        if (records.hasNext()) throw new IllegalArgumentException("decode left records unread");
     }
 }

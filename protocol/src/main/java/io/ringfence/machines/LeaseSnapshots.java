@@ -35,6 +35,17 @@ final class LeaseSnapshots implements SnapshotCodec<TreePMap<String, Lease>> {
         return TreePMap.from(state);
     }
 
+    @Override
+    public void verify(TreePMap<String, Lease> state, Iterator<byte[]> records) {
+        RecordCheck check = new RecordCheck(records);
+        check.entries("the lease", state, record -> entry(kept(record)));
+        check.end();
+    }
+
+    static Map.Entry<String, Lease> entry(LeasesProto.Kept kept) {
+        return Map.entry(kept.getName(), lease(kept));
+    }
+
     static Lease lease(LeasesProto.Kept kept) {
         return new Lease(
                 kept.getHolder(),

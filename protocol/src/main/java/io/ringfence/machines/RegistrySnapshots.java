@@ -35,10 +35,22 @@ final class RegistrySnapshots implements SnapshotCodec<TreePMap<String, Value>> 
         return TreePMap.from(state);
     }
 
+    @Override
+    public void verify(TreePMap<String, Value> state, Iterator<byte[]> records) {
+        RecordCheck check = new RecordCheck(records);
+        check.entries("the key", state, RegistrySnapshots::entry);
+        check.end();
+    }
+
     static void add(Map<String, Value> state, byte[] record) {
+        Map.Entry<String, Value> entry = entry(record);
+        state.put(entry.getKey(), entry.getValue());
+    }
+
+    static Map.Entry<String, Value> entry(byte[] record) {
         RegistryProto.Kept kept = kept(record);
         Payload bytes = Payload.wrap(kept.getValue().toByteArray());
-        state.put(kept.getKey(), new Value(Index.of(kept.getVersion()), bytes));
+        return Map.entry(kept.getKey(), new Value(Index.of(kept.getVersion()), bytes));
     }
 
     private static RegistryProto.Kept kept(byte[] record) {

@@ -89,11 +89,7 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
             } else if (kept.hasTransacts()) transacts = kept.getTransacts();
             else throw new IllegalArgumentException("a record that this version does not know");
         }
-        if (!registry.keySet().containsAll(ephemeral.keySet())
-                || !leases.keySet().containsAll(ephemeral.values())) {
-            throw new IllegalArgumentException(
-                    "a key lives by a lease, and one of them is missing");
-        }
+        requireBoth(ephemeral, registry, leases);
         Suite.State state =
                 new Suite.State(
                         TreePMap.from(registry),
@@ -103,6 +99,43 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
                         transacts);
         seen.accept(state);
         return state;
+    }
+
+    @Override
+    public void verify(Suite.State state, Iterator<byte[]> records) {
+        RecordCheck check = new RecordCheck(records);
+        check.entries("the key", state.registry(), SuiteSnapshots::key);
+        check.entries("the lease", state.leases(), r -> LeaseSnapshots.entry(kept(r).getLease()));
+        if (state.nextTimestamp() != 0) {
+            check.value(
+                    "the next timestamp",
+                    state.nextTimestamp(),
+                    r -> kept(r).getTimestamps().getNext());
+        }
+        check.entries("the lease of the key", state.ephemeral().all(), SuiteSnapshots::leaseOfKey);
+        if (state.transacts())
+            check.value("the use of transactions", true, r -> kept(r).getTransacts());
+        check.end();
+        requireBoth(state.ephemeral().all(), state.registry(), state.leases());
+    }
+
+    private static Map.Entry<String, Value> key(byte[] record) {
+        if (SuiteCodec.isOfRegistry(record)) return RegistrySnapshots.entry(record);
+        throw new IllegalArgumentException("the record of a key is missing");
+    }
+
+    private static Map.Entry<String, String> leaseOfKey(byte[] record) {
+        SuiteProto.Kept kept = kept(record);
+        return Map.entry(kept.getEphemeral().getKey(), kept.getEphemeral().getLease());
+    }
+
+    private static void requireBoth(
+            Map<String, String> ephemeral, Map<String, Value> registry, Map<String, Lease> leases) {
+        if (!registry.keySet().containsAll(ephemeral.keySet())
+                || !leases.keySet().containsAll(ephemeral.values())) {
+            throw new IllegalArgumentException(
+                    "a key lives by a lease, and one of them is missing");
+        }
     }
 
     private static SuiteProto.Kept kept(byte[] record) {
