@@ -62,8 +62,9 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
     /**
      * Makes every replica take a snapshot at one entry, which {@code Done} names once it is
      * committed. Each replica takes the snapshot after it applied that entry, and shows it in its
-     * status when it is complete. One that is behind may take a newer one instead. Waits like
-     * {@link #submit}. Never completes exceptionally.
+     * status when it is complete, or in {@link ReplicaStatus#snapshotFailure} if it failed. One
+     * that is behind may take a newer one instead. Waits like {@link #submit}. Never completes
+     * exceptionally.
      *
      * @param within at most a day
      */
@@ -71,7 +72,8 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
 
     /**
      * The whole state right after one entry, for a file. Makes every replica take a snapshot, and
-     * waits until this node's replica has it. Never completes exceptionally.
+     * waits until this node's replica has written it and read it back. If that fails, the outcome
+     * is {@code Rejected(Failed)} with the cause. Never completes exceptionally.
      *
      * @param within at most a day; a large state is written for a while
      */

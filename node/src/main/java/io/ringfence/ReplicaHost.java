@@ -12,6 +12,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.internal.ConfigLists;
 import io.ringfence.internal.context.GuestConfig;
 import io.ringfence.internal.context.Rosters;
+import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.NodeDatabase;
 import io.ringfence.internal.runtime.NodePlace;
@@ -23,6 +24,7 @@ import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.replica.ReplicaState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,7 +138,9 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
      * @param overrides what the program itself sets, over {@code application.conf}
      * @throws StartupException when the directory or the database cannot be used; says why
      * @throws com.typesafe.config.ConfigException when a setting is missing or wrong
-     * @throws IllegalArgumentException when a setting is refused, or the replica is not a voter
+     * @throws IllegalArgumentException when a setting is refused, or the replica is not a voter, or
+     *     a new group of one replica has types whose values cannot be stored. A new group of
+     *     several replicas fails with that cause once all of them run
      */
     public static <C, R> ReplicaHost<C, R> start(
             Group<?, C, R> group, Path directory, Config overrides) throws InterruptedException {
@@ -267,6 +271,12 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         @Override
         public boolean isGuest() {
             return systems.isPresent();
+        }
+
+        @Override
+        public void check(Function<String, ReplicaState> stored) {
+            TypeProblems.rejectNew(
+                    all.stream().map(HostedGroup::description).toList(), settings, stored);
         }
 
         @Override

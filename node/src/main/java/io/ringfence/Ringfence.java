@@ -50,7 +50,9 @@ public final class Ringfence implements Extension {
      *
      * @throws IllegalArgumentException when that cannot work, with one line that says why: the
      *     replica on this node is not a voter of the group, or has no journal for it; the group has
-     *     no voters, or no codec; or the name is taken by another description
+     *     no voters, or no codec; the name is taken by another description; or a new group of one
+     *     replica has types whose values cannot be stored. A new group of several replicas fails
+     *     with that cause once all of them run
      */
     public <S, C, R> GroupHandle<C, R> init(Group<S, C, R> group) {
         return nodeGroups.init(group);

@@ -60,7 +60,12 @@ public final class TestNode implements AutoCloseable {
             String replica, Disk disk, Counter machine, Config over, String... voters) {
         Config config = config(replica, disk, voters.length == 1, over);
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "test", config);
-        return new TestNode(system, Group.of(GROUP, machine).withVoters(voters));
+        try {
+            return new TestNode(system, Group.of(GROUP, machine).withVoters(voters));
+        } catch (IllegalArgumentException e) {
+            system.terminate();
+            throw e;
+        }
     }
 
     /** Starts a node whose replica joins the group that exists. */

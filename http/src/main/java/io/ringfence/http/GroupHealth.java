@@ -55,7 +55,9 @@ record GroupHealth(State state, String summary, List<String> missing) {
         }
         Optional<Members> members = members(replicas).map(NamedMembers::members);
         if (members.isPresent()) {
-            return of(members.get(), sound(replicas), serving).butHalted(halted(replicas));
+            return of(members.get(), sound(replicas), serving)
+                    .degradedBy("Halted", halted(replicas))
+                    .degradedBy("Snapshots fail", failingSnapshots(replicas));
         }
         if (serving instanceof ServingState.NotServing s) return notServing(s, List.of());
         String waits = "The group serves. The replica on this node is not a member yet";
@@ -92,10 +94,17 @@ record GroupHealth(State state, String summary, List<String> missing) {
                 .toList();
     }
 
-    private GroupHealth butHalted(List<String> halted) {
-        if (halted.isEmpty() || state.compareTo(State.DEGRADED) > 0) return this;
-        String waits = summary + ". Halted: " + String.join(", ", halted);
-        return new GroupHealth(State.DEGRADED, waits.replace("Healthy:", "Degraded:"), missing);
+    private static List<String> failingSnapshots(List<ReplicaStatus> replicas) {
+        return replicas.stream()
+                .filter(each -> each.snapshotFailure().isPresent())
+                .map(ReplicaStatus::replica)
+                .toList();
+    }
+
+    private GroupHealth degradedBy(String trouble, List<String> replicas) {
+        if (replicas.isEmpty() || state.compareTo(State.DEGRADED) > 0) return this;
+        String longer = summary + ". " + trouble + ": " + String.join(", ", replicas);
+        return new GroupHealth(State.DEGRADED, longer.replace("Healthy:", "Degraded:"), missing);
     }
 
     private static GroupHealth notServing(ServingState.NotServing s, List<String> missing) {

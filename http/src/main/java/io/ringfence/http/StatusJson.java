@@ -6,6 +6,7 @@ import io.ringfence.GroupRules;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.RulesStatus;
+import io.ringfence.SnapshotFailure;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
@@ -65,6 +66,7 @@ final class StatusJson {
         json.put("commitIndex", s.commitIndex());
         json.put("appliedIndex", s.appliedIndex());
         json.put("snapshot", of(s.snapshot()));
+        json.put("snapshotFailure", s.snapshotFailure().map(StatusJson::of).orElse(null));
         json.put("digest", s.digest().isEmpty() ? null : s.digest());
         json.put("retainedFrom", s.retainedFrom());
         json.put("resync", s.resync().map(StatusJson::of).orElse(null));
@@ -86,6 +88,13 @@ final class StatusJson {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("endedMillis", bound.endedMillis());
         json.put("silentMillis", bound.silentMillis());
+        return json;
+    }
+
+    private static Map<String, Object> of(SnapshotFailure failure) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("at", of(failure.at()));
+        json.put("reason", failure.reason());
         return json;
     }
 

@@ -3,6 +3,7 @@ package io.ringfence.http;
 import io.ringfence.Failover;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.SnapshotFailure;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Members;
@@ -34,6 +35,7 @@ final class Replicas {
     private ServingState serving = SERVING;
     private Optional<String> phase = Optional.empty();
     private Optional<Failover> failover = Optional.empty();
+    private Optional<SnapshotFailure> snapshotFailure = Optional.empty();
     private boolean reachable = true;
     private long ageMillis;
 
@@ -97,6 +99,12 @@ final class Replicas {
         return patient.as(replica);
     }
 
+    static ReplicaStatus failingSnapshots(String replica, String reason) {
+        Replicas failing = new Replicas();
+        failing.snapshotFailure = Optional.of(new SnapshotFailure(EntryId.of(5, 1_100), reason));
+        return failing.as(replica);
+    }
+
     static ReplicaStatus diverged(String replica) {
         Replicas diverged = new Replicas();
         diverged.digest = "000000000000";
@@ -146,7 +154,9 @@ final class Replicas {
                 reachable,
                 ageMillis,
                 ageMillis < 0 ? Optional.empty() : Optional.of(new NamedMembers(MEMBERS, ZERO)),
-                ageMillis < 0 ? Optional.empty() : Optional.of(process(replica)));
+                ageMillis < 0 ? Optional.empty() : Optional.of(process(replica)),
+                Optional.empty(),
+                snapshotFailure);
     }
 
     private static ProcessStatus process(String replica) {

@@ -125,6 +125,23 @@ class StatusPageTest {
     }
 
     @Test
+    void aFailedSnapshotIsShownWithItsCause() throws IOException {
+        String reason =
+                "the snapshot at 5/1100 could not be read back (java.lang.IllegalArgumentException:"
+                    + " State.holds[<ann>].owner is written as 1 and read back as 2). The log is"
+                    + " not compacted, and grows in memory.";
+        open(
+                Replicas.follower("r1"),
+                Replicas.leader("r2", Optional.empty()),
+                Replicas.failingSnapshots("r3", reason));
+
+        assertThat(browser.texts("#health"))
+                .containsExactly("Degraded: 3 of 3 replicas, 1 may fail. Snapshots fail: r3");
+        assertThat(browser.texts("#replicas span.bad")).containsExactly(reason);
+        paint("snapshot-failure");
+    }
+
+    @Test
     void eachPageLinksToTheOthers() throws IOException {
         open(Replicas.follower("r1"), Replicas.leader("r2", Optional.empty()));
         assertThat(browser.eval("[...document.querySelectorAll('#nodes a')].map(a => a.href)"))

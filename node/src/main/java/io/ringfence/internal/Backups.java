@@ -3,6 +3,7 @@ package io.ringfence.internal;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.ringfence.GroupBackup;
+import io.ringfence.SnapshotFailure;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Requester;
 import io.ringfence.internal.context.GroupContext;
@@ -29,8 +30,13 @@ record Backups(ActorSystem<?> system, GroupContext shared, ActorRef<ReplicaMessa
 
     private void look(Index index, long endNanos, CompletableFuture<Outcome<GroupBackup>> outcome) {
         Optional<GroupBackup> backup = backup(index);
+        Optional<SnapshotFailure> failure =
+                shared.published().snapshotFailure().filter(f -> !f.at().index().isBefore(index));
         if (backup.isPresent()) {
             outcome.complete(new Outcome.Done<>(backup.get(), backup.get().at()));
+        } else if (failure.isPresent()) {
+            String reason = shared.replica() + ": " + failure.get().reason();
+            outcome.complete(new Outcome.Rejected<>(new Rejection.Failed(reason)));
         } else if (System.nanoTime() - endNanos >= 0) {
             outcome.complete(new Outcome.Rejected<>(new Rejection.NotServing(reason(index))));
         } else {
@@ -55,10 +61,20 @@ record Backups(ActorSystem<?> system, GroupContext shared, ActorRef<ReplicaMessa
                 .filter(s -> s.standing().isVoter());
     }
 
+    /** The state machine has reached a snapshot only if it decoded it, or wrote and verified it. */
+    private boolean wasRead(Snapshot snapshot) {
+        return shared.published()
+                .replica()
+                .filter(view -> !view.applied().index().isBefore(snapshot.index()))
+                .isPresent();
+    }
+
     private Optional<GroupBackup> backup(Index index) {
         Optional<ReplicaState> state = whole();
         Optional<Snapshot> newest =
-                state.flatMap(ReplicaState::snapshot).filter(s -> !s.index().isBefore(index));
+                state.flatMap(ReplicaState::snapshot)
+                        .filter(s -> !s.index().isBefore(index))
+                        .filter(this::wasRead);
         return newest.map(
                 snapshot ->
                         new LocalBackup(

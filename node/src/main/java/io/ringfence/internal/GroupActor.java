@@ -192,6 +192,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                 .onMessage(LeaderFailed.class, m -> poison(m.cause()))
                 .onMessage(Duplicate.class, m -> refuse(m.cause()))
                 .onMessage(ReaderVotes.class, m -> refuse(m.cause()))
+                .onMessage(GroupActorMessage.BootstrapRefused.class, m -> refuse(m.cause()))
                 .onMessage(Removed.class, this::onRemoved)
                 .onMessage(MemberLost.class, this::onMemberLost)
                 .onMessage(MemberReturned.class, this::onMemberReturned)

@@ -24,6 +24,7 @@ import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.context.FailoverGauges;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupMetrics;
+import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.context.HostedGroups;
 import io.ringfence.internal.context.LaterCommands;
 import io.ringfence.internal.context.LeaderDecisions;
@@ -31,6 +32,7 @@ import io.ringfence.internal.context.MeterFactory;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.Rosters;
 import io.ringfence.internal.context.Timers;
+import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.leader.BalanceActor;
 import io.ringfence.internal.membership.ForcedDisconnect;
 import io.ringfence.internal.membership.GroupNodes;
@@ -42,6 +44,7 @@ import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.replica.ChangeHistory;
 import io.ringfence.internal.replica.Machine;
 import io.ringfence.internal.replica.Storage;
+import io.ringfence.internal.runtime.StoredState;
 import io.ringfence.persistence.ChunkStores;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.Ownership;
@@ -50,6 +53,7 @@ import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import scala.Option;
@@ -126,6 +130,14 @@ public final class NodeGroups {
         Config config = system.settings().config();
         Roster roster = Rosters.of(group, settings.replica(), config);
         GroupValidator.check(group, roster, settings.replica(), config);
+        // A host has checked all of its groups together, before it created the actor system.
+        if (HostSetup.of(system).isEmpty()) {
+            TypeProblems.rejectNew(
+                    List.of(group),
+                    config,
+                    name -> StoredState.read(name, settings.replica(), config));
+        }
+        TypeProblems.log(group);
         return roster;
     }
 

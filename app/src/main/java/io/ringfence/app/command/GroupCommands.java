@@ -3,6 +3,9 @@ package io.ringfence.app.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.machines.TimestampCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,16 +32,70 @@ final class GroupCommands {
 
     @Command(
             name = "snapshot",
-            description =
-                    "Makes every replica take a snapshot at one entry, and prints that entry.")
+            description = {
+                "Makes every replica take a snapshot at one entry, and prints that entry.",
+                "Waits until the running replicas have written it and read it back. Exit code 1 if"
+                        + " one of them fails."
+            })
     static final class Snapshot extends ClientCommand {
+        private static final Duration WRITING = Duration.ofMinutes(30);
+        private static final long POLL_MILLIS = 200;
+        private static final long UNRESPONSIVE_MILLIS = 5_000;
+
         @Override
-        public Integer call() {
+        public Integer call() throws InterruptedException {
             JsonNode at = ask(client().request("/v1/snapshot").as("POST"));
+            long index = at.path("index").asLong();
+            await(index);
             return tell(
                     at,
-                    "snapshot at epoch %d, index %d"
-                            .formatted(at.path("epoch").asLong(), at.path("index").asLong()));
+                    "snapshot at epoch %d, index %d".formatted(at.path("epoch").asLong(), index));
+        }
+
+        private void await(long index) throws InterruptedException {
+            long begun = System.nanoTime();
+            while (!isTaken(ask(client().request("/v1/cluster")), index)) {
+                if (System.nanoTime() - begun > WRITING.toNanos()) {
+                    throw new CommandFailure(
+                            Exit.UNKNOWN,
+                            "the snapshot at index %d is not complete after %d minutes: see the status command"
+                                    .formatted(index, WRITING.toMinutes()));
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        }
+
+        /**
+         * Whether a replica has the snapshot, or a later one, and no other is still to write it.
+         *
+         * @throws CommandFailure when the snapshot failed on a replica
+         */
+        static boolean isTaken(JsonNode cluster, long index) {
+            boolean taken = false;
+            boolean pending = false;
+            for (JsonNode replica : cluster.path("replicas")) {
+                JsonNode failure = replica.path("snapshotFailure");
+                if (failure.path("at").path("index").asLong() >= index) {
+                    throw new CommandFailure(
+                            Exit.REJECTED,
+                            replica.path("replica").asText()
+                                    + ": "
+                                    + failure.path("reason").asText());
+                }
+                if (replica.path("snapshot").path("index").asLong() >= index) taken = true;
+                else pending |= takesSnapshots(replica);
+            }
+            return taken && !pending;
+        }
+
+        private static boolean takesSnapshots(JsonNode replica) {
+            return replica.path("reachable").asBoolean()
+                    && replica.path("ageMillis").asLong() < UNRESPONSIVE_MILLIS
+                    && List.of("leader", "follower", "learner")
+                            .contains(replica.path("role").asText())
+                    && !replica.path("serving").path("state").asText().equals("poisoned")
+                    && !replica.path("rules").path("halted").isTextual()
+                    && !replica.path("resync").isObject();
         }
     }
 

@@ -91,6 +91,8 @@ final class StatusCommand extends ClientCommand {
         if (!damage.isEmpty()) remarks.add("quarantined: " + damage);
         String halted = r.path("rules").path("halted").asText("");
         if (!halted.isEmpty()) remarks.add(halted);
+        String failure = r.path("snapshotFailure").path("reason").asText("");
+        if (!failure.isEmpty()) remarks.add(Table.plain(failure));
         receives(r).ifPresent(remarks::add);
         return remarks;
     }

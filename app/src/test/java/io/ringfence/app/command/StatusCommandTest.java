@@ -49,6 +49,12 @@ class StatusCommandTest {
     }
 
     @Test
+    void aFailedSnapshotIsShown() throws Exception {
+        assertThat(remarks("{'replica': 'r1', 'snapshotFailure': {'reason': 'it is unreadable'}}"))
+                .containsExactly("r1: it is unreadable");
+    }
+
+    @Test
     void damageAndItsCureAreShown() throws Exception {
         assertThat(
                         remarks(

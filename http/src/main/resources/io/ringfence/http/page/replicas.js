@@ -79,6 +79,7 @@ function notes(r, replicas) {
   const wrong = text => el("span", { class: "bad" }, text);
   if (r.quarantine) found.push(wrong("Quarantined: " + r.quarantine));
   if (r.rules?.halted) found.push(wrong(r.rules.halted));
+  if (r.snapshotFailure) found.push(wrong(r.snapshotFailure.reason));
   const at = differs(r, replicas);
   if (at !== null) found.push(wrong("Its state differs from the others' at entry " + count(at)));
   if (r.resync) {

@@ -68,6 +68,13 @@ public final class Heap {
         return Math.max(0, maxBytes - usedBytes);
     }
 
+    /** In use after the last collection; in use now, if no collection has reported a figure. */
+    public long usedBytes() {
+        long collected = usedBytes;
+        Runtime runtime = Runtime.getRuntime();
+        return collected > 0 ? collected : runtime.totalMemory() - runtime.freeMemory();
+    }
+
     /** Tells the listener the bytes in use after each collection, for as long as the JVM runs. */
     public void onCollected(LongConsumer listener) {
         listeners.add(listener);

@@ -1,11 +1,14 @@
 package io.ringfence.internal.context;
 
 import io.ringfence.Failover;
+import io.ringfence.SnapshotFailure;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
 import java.util.Optional;
@@ -23,6 +26,7 @@ public final class PublishedState {
     private volatile Optional<LeaderState> leader = Optional.empty();
     private volatile Optional<EntryId> fence = Optional.empty();
     private volatile Optional<Failover> lastFailover = Optional.empty();
+    private volatile Optional<SnapshotFailure> snapshotFailure = Optional.empty();
     private volatile boolean allEndSessions;
     private volatile Runnable onHalt = () -> {};
     private final LaterCommands laterCommands;
@@ -63,6 +67,17 @@ public final class PublishedState {
     public Optional<String> stopped() {
         if (!(serving instanceof ServingState.Poisoned failed)) return halted();
         return Optional.of("the replica on this node has failed: " + failed.cause());
+    }
+
+    /** The latest failure, until the replica has a snapshot at that entry or at a later one. */
+    public Optional<SnapshotFailure> snapshotFailure() {
+        Optional<Snapshot> newest = replica.flatMap(view -> view.state().snapshot());
+        Index covered = newest.map(Snapshot::index).orElse(Index.ZERO);
+        return snapshotFailure.filter(failure -> failure.at().index().isAfter(covered));
+    }
+
+    public void snapshotFailed(SnapshotFailure failure) {
+        snapshotFailure = Optional.of(failure);
     }
 
     public ServingState serving() {

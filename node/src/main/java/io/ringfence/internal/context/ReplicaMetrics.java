@@ -91,7 +91,7 @@ public final class ReplicaMetrics {
                 meterFactory.counter(
                         "ringfence.snapshot.failures",
                         tags,
-                        "Snapshots that could not be written.");
+                        "Snapshots that could not be written or read back.");
         this.decide =
                 meterFactory.timer(
                         "ringfence.decide",

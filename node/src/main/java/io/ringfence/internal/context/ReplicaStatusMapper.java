@@ -75,7 +75,8 @@ public final class ReplicaStatusMapper {
                 0,
                 s.founding().map(founding -> members(s, founding)),
                 Optional.of(process.status()),
-                Optional.of(rules(s, volatileState)));
+                Optional.of(rules(s, volatileState)),
+                shared.published().snapshotFailure());
     }
 
     private RulesStatus rules(ReplicaState s, VolatileState volatileState) {
@@ -147,7 +148,8 @@ public final class ReplicaStatusMapper {
                 ageMillis,
                 s.members(),
                 s.process(),
-                s.rules());
+                s.rules(),
+                s.snapshotFailure());
     }
 
     /** For a replica that this node never heard from. */

@@ -79,6 +79,10 @@ final class StateGauges {
                 "ringfence.snapshot.index",
                 "The entry of its newest snapshot.",
                 v -> v.state().snapshot().map(s -> s.index().value()).orElse(0L));
+        of(
+                "ringfence.snapshot.failing",
+                "1 from a failed snapshot until a later one succeeds.",
+                v -> published.snapshotFailure().isPresent() ? 1 : 0);
         inBytes(
                 "ringfence.snapshot.size",
                 "The size of its newest snapshot.",

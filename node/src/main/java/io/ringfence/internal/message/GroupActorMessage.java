@@ -26,6 +26,9 @@ public interface GroupActorMessage {
     /** The replica of this node votes, but was started as a reader; a sentence for people. */
     record ReaderVotes(String cause) implements GroupActorMessage {}
 
+    /** The group is new, and its state machine has types that cannot be stored; for people. */
+    record BootstrapRefused(String cause) implements GroupActorMessage {}
+
     /**
      * That member was downed or removed, or its process has ended.
      *

@@ -1,6 +1,7 @@
 package io.ringfence.internal.message;
 
 import akka.actor.typed.ActorRef;
+import io.ringfence.SnapshotFailure;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
@@ -9,6 +10,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -82,8 +84,17 @@ public interface ReplicaMessage {
     record Unrestored(long beginning, SnapshotId snapshot, String reason)
             implements ReplicaMessage {}
 
-    /** The machine's state could not be written. */
-    record Unwritten(EntryId at, Throwable cause) implements ReplicaMessage {}
+    /**
+     * The machine's state could not be written, or could not be read back.
+     *
+     * @param stored the snapshot, if its chunks are in the store
+     */
+    record Unwritten(
+            long beginning, SnapshotFailure failure, Optional<SnapshotId> stored, Throwable cause)
+            implements ReplicaMessage {}
+
+    /** A snapshot from another replica is intact, but the machine's codec cannot decode it. */
+    record Undecodable(SnapshotId snapshot, Throwable cause) implements ReplicaMessage {}
 
     /** Asks for the state of this replica. */
     record Look(ActorRef<ReplicaView> replyTo) implements ReplicaMessage {}

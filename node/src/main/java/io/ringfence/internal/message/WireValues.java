@@ -7,6 +7,7 @@ import io.ringfence.Failover;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.RulesStatus;
+import io.ringfence.SnapshotFailure;
 import io.ringfence.api.internal.ProtoValues;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.persistence.codec.MembersCodec;
@@ -83,6 +84,7 @@ final class WireValues {
                                         .setMembersAt(ProtoValues.record(named.at())));
         s.process().ifPresent(process -> record.setProcess(record(process)));
         s.rules().ifPresent(rules -> record.setRules(record(rules)));
+        s.snapshotFailure().ifPresent(failure -> record.setSnapshotFailure(record(failure)));
         return record.build();
     }
 
@@ -113,7 +115,21 @@ final class WireValues {
                 r.getAgeMillis(),
                 r.hasMembers() ? Optional.of(members(r)) : Optional.empty(),
                 r.hasProcess() ? Optional.of(process(r.getProcess())) : Optional.empty(),
-                r.hasRules() ? Optional.of(rules(r.getRules())) : Optional.empty());
+                r.hasRules() ? Optional.of(rules(r.getRules())) : Optional.empty(),
+                r.hasSnapshotFailure()
+                        ? Optional.of(snapshotFailure(r.getSnapshotFailure()))
+                        : Optional.empty());
+    }
+
+    private static WireProto.SnapshotFailure record(SnapshotFailure failure) {
+        return WireProto.SnapshotFailure.newBuilder()
+                .setAt(ProtoValues.record(failure.at()))
+                .setReason(failure.reason())
+                .build();
+    }
+
+    private static SnapshotFailure snapshotFailure(WireProto.SnapshotFailure r) {
+        return new SnapshotFailure(ProtoValues.entryId(r.getAt()), r.getReason());
     }
 
     private static WireProto.Rules record(RulesStatus s) {

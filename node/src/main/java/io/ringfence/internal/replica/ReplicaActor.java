@@ -18,6 +18,7 @@ import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
 import com.typesafe.config.Config;
+import io.ringfence.api.StateMachine;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PermanentFailure;
 import io.ringfence.internal.context.PublishedState;
@@ -25,6 +26,7 @@ import io.ringfence.internal.context.ReplicaMetrics;
 import io.ringfence.internal.context.Rosters;
 import io.ringfence.internal.context.RuleLog;
 import io.ringfence.internal.context.Ticks;
+import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -37,6 +39,7 @@ import io.ringfence.internal.message.ReplicaMessage.ReadChunk;
 import io.ringfence.internal.message.ReplicaMessage.Restored;
 import io.ringfence.internal.message.ReplicaMessage.Taken;
 import io.ringfence.internal.message.ReplicaMessage.Tell;
+import io.ringfence.internal.message.ReplicaMessage.Undecodable;
 import io.ringfence.internal.message.ReplicaMessage.Unrestored;
 import io.ringfence.internal.message.ReplicaMessage.Unwritten;
 import io.ringfence.internal.message.ReplicaMessage.Wake;
@@ -83,6 +86,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private final Storage storage;
     private final Siblings siblings;
     private final ReplicaRules rules;
+    private final StateMachine<?, ?, ?> stateMachine;
     private final SnapshotChunks chunks;
     private final Applier<?, ?, ?> applier;
     private final Snapshots snapshots;
@@ -128,6 +132,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         this.written = ReplicaState.blank(shared.replica());
         this.storage = storage;
         this.siblings = siblings;
+        this.stateMachine = machine.rules();
         this.chunks = SnapshotChunks.of(context, shared, storage);
         this.metrics = shared.metrics().replica();
         this.applier =
@@ -145,7 +150,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                         applier::take,
                         this::hear,
                         this::onEnded);
-        this.snapshots = new Snapshots(context.getSystem(), shared, chunks, applier);
+        this.snapshots = new Snapshots(context, shared, chunks, applier, stateMachine);
         this.reports = new OperatorReports(shared, context.getLog());
         Config config = context.getSystem().settings().config();
         boolean reader = Rosters.isReader(config);
@@ -214,7 +219,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 .onCommand(Taken.class, this::onTaken)
                 .onCommand(Restored.class, m -> Effect().none().thenRun(now -> onRestored(now, m)))
                 .onCommand(Unrestored.class, this::onUnrestored)
-                .onCommand(Unwritten.class, m -> Effect().none().thenRun(s -> onUnwritten(s, m)))
+                .onCommand(Unwritten.class, m -> Effect().none().thenRun(s -> snapshots.on(s, m)))
+                .onCommand(Undecodable.class, m -> Effect().none().thenRun(() -> snapshots.on(m)))
                 .onCommand(Wake.class, (s, m) -> onWake(s))
                 .onCommand(Look.class, this::onLook)
                 .build();
@@ -227,10 +233,24 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
             knownLeaders.heard(m.leader(), first.leader());
         }
         List<Message> messages = said.stream().map(Deliver::message).toList();
+        if (refusesBootstrap(state, messages)) return Effect().none();
         catchUpWithTime();
         Decision decision = rules.on(state, volatileState, messages);
         RuleLog.decided(context.getLog(), shared.replica(), messages, decision);
         return carryOut(decision, Optional.of(first.leader()));
+    }
+
+    /** Only now is it certain that the group is new: see {@link TypeProblems}. */
+    private boolean refusesBootstrap(ReplicaState state, List<Message> messages) {
+        if (!state.log().isEmpty()) return false;
+        Optional<String> refusal =
+                messages.stream()
+                                .anyMatch(
+                                        m -> m instanceof Message.Found f && !f.founding().isAnew())
+                        ? TypeProblems.refusal(shared.group(), stateMachine)
+                        : Optional.empty();
+        refusal.map(GroupActorMessage.BootstrapRefused::new).ifPresent(siblings.group()::tell);
+        return refusal.isPresent();
     }
 
     private Effect<Event, ReplicaState> onWake(ReplicaState state) {
@@ -291,7 +311,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         } else if (action instanceof Action.Reset) {
             applier.reset();
         } else if (!reports.tell(action)) {
-            snapshots.perform(action);
+            snapshots.perform(after, action);
         }
     }
 
@@ -325,21 +345,6 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private Effect<Event, ReplicaState> onUnrestored(ReplicaState state, Unrestored m) {
         if (!applier.isCurrent(m.beginning())) return Effect().none();
         return decide(state, new Message.SnapshotLost(m.snapshot(), m.reason()));
-    }
-
-    private void onUnwritten(ReplicaState state, Unwritten m) {
-        applier.taker().writeNext();
-        // Without this very one its group cannot be founded.
-        if (state.beginsAs().isPresent()) {
-            Tell again = new Tell(new Message.Recovered());
-            context.scheduleOnce(shared.settings().restartMax(), context.getSelf(), again);
-        }
-        context.getLog()
-                .warn(
-                        "{}: no snapshot at {}; the next one will be tried: {}",
-                        shared.replica(),
-                        m.at(),
-                        m.cause().toString());
     }
 
     /** The sender of an open stream leads, so this node's clients are sent there. */

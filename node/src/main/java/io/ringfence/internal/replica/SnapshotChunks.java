@@ -3,6 +3,7 @@ package io.ringfence.internal.replica;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
+import io.ringfence.api.SnapshotCodec;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.persistence.ChunkFailure;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -110,7 +112,7 @@ final class SnapshotChunks {
         CompletableFuture<ChunkedSnapshot> result = new CompletableFuture<>();
         last.handle((before, failure) -> null)
                 .thenCompose(before -> store)
-                .thenCompose(s -> written(s, at, records, result))
+                .thenComposeAsync(s -> written(s, at, records, result), executor)
                 .whenComplete(
                         (snapshot, failure) -> {
                             if (failure == null) result.complete(snapshot);
@@ -128,6 +130,30 @@ final class SnapshotChunks {
                 SnapshotWriter.write(s, at, records.get(), executor);
         result.whenComplete((snapshot, failure) -> writing.cancel(false));
         return writing;
+    }
+
+    /**
+     * Reads a snapshot back on a thread that may block, and again while the database is down. Other
+     * requests do not wait. Thread-safe.
+     */
+    <T> CompletionStage<T> verify(
+            ChunkedSnapshot snapshot,
+            BooleanSupplier cancelled,
+            Function<SnapshotVerifier, T> check) {
+        return store.thenCompose(
+                s -> {
+                    SnapshotVerifier verifier =
+                            new SnapshotVerifier(
+                                    () -> SnapshotReader.of(s, snapshot),
+                                    snapshot.bytes(),
+                                    HeapRoom::now,
+                                    () -> closed || cancelled.getAsBoolean());
+                    return persistently(
+                            "reading a snapshot back",
+                            () ->
+                                    CompletableFuture.supplyAsync(
+                                            () -> check.apply(verifier), executor));
+                });
     }
 
     /** Like {@link SnapshotReader#whole}, on a thread that may block. */
@@ -187,6 +213,41 @@ final class SnapshotChunks {
                 "checking a snapshot",
                 s -> CompletableFuture.supplyAsync(() -> flaw(s, snapshot.id()), executor),
                 flaw -> new Message.SnapshotChecked(snapshot.id(), flaw));
+    }
+
+    /**
+     * Like {@link #check}, and decodes the state if the heap has room for it.
+     *
+     * @param undecodable gets the codec's failure, and then the rules get no result from here
+     */
+    void checkAndDecode(
+            Snapshot snapshot, SnapshotCodec<?> codec, Consumer<Throwable> undecodable) {
+        SnapshotId id = snapshot.id();
+        String what = "checking a snapshot";
+        report(
+                what,
+                inTurn(what, s -> CompletableFuture.supplyAsync(() -> flaw(s, id), executor))
+                        .thenAccept(
+                                flaw -> {
+                                    if (flaw.isEmpty()) decode(id, codec, undecodable);
+                                    else tell.accept(new Message.SnapshotChecked(id, flaw));
+                                }));
+    }
+
+    private void decode(SnapshotId id, SnapshotCodec<?> codec, Consumer<Throwable> undecodable) {
+        verify(ChunkNames.of(id), () -> false, verifier -> verifier.decodeIfRoom(codec))
+                .whenComplete(
+                        (decoded, failure) -> {
+                            if (closed) return;
+                            if (failure == null || isDamage(failure)) {
+                                Optional<String> flaw =
+                                        Optional.ofNullable(failure)
+                                                .map(e -> cause(e).getMessage());
+                                tell.accept(new Message.SnapshotChecked(id, flaw));
+                            } else {
+                                undecodable.accept(cause(failure));
+                            }
+                        });
     }
 
     private static Optional<String> flaw(ChunkStore s, SnapshotId id) {

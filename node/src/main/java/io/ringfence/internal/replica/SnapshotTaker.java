@@ -1,18 +1,30 @@
 package io.ringfence.internal.replica;
 
 import akka.actor.typed.ActorRef;
+import io.ringfence.SnapshotFailure;
+import io.ringfence.api.SnapshotCodec;
 import io.ringfence.internal.context.ReplicaMetrics;
 import io.ringfence.internal.message.ReplicaMessage;
+import io.ringfence.internal.replica.SnapshotVerifier.Coverage;
 import io.ringfence.persistence.ChunkNames;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.protocol.Digest;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Message;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Writes the snapshots of a replica's own state, one at a time. Used on the actor's thread. */
+/**
+ * Writes the snapshots of a replica's own state, one at a time. The rules learn of a snapshot, and
+ * compact the log, only after it was read back from the store. Used on the actor's thread.
+ */
 final class SnapshotTaker {
     /**
      * A snapshot to write.
@@ -22,10 +34,15 @@ final class SnapshotTaker {
      */
     record Request(long beginning, LogPosition at, Digest chain, SnapshotContent<?> content) {}
 
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
+
     private final SnapshotChunks chunks;
     private final ActorRef<ReplicaMessage> replica;
     private final ReplicaMetrics metrics;
-    private CompletableFuture<ChunkedSnapshot> writing = CompletableFuture.completedFuture(null);
+    private final AtomicBoolean warnedOfSlices = new AtomicBoolean();
+
+    /** Completes when the latest snapshot has succeeded or failed. */
+    private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
     /** The next snapshot to write, while another one is being written. */
     private Optional<Request> next = Optional.empty();
@@ -43,40 +60,81 @@ final class SnapshotTaker {
 
     /** Cancels the snapshot that is being written, and the one that waits. */
     void cancel() {
-        writing.cancel(false);
+        ended.cancel(false);
         next = Optional.empty();
     }
 
     /** One at a time, and then the newest of those that were requested meanwhile. */
     void writeNext() {
-        if (next.isEmpty() || !writing.isDone()) return;
+        if (next.isEmpty() || !ended.isDone()) return;
         Request request = next.get();
         next = Optional.empty();
         write(request);
     }
 
     private void write(Request request) {
-        LogPosition at = request.at();
-        int version = request.content().codec().version();
-        long beganAt = metrics.begin();
-        CompletableFuture<ChunkedSnapshot> begun =
-                chunks.write(at.id(), request.content()::records);
-        writing = begun;
-        begun.whenComplete(
-                (written, failure) -> {
-                    if (failure == null) {
-                        metrics.snapshotWritten(written.bytes(), beganAt);
-                        replica.tell(
-                                new ReplicaMessage.Taken(
-                                        request.beginning(),
-                                        told(at, request.chain(), version, written)));
-                    } else if (!begun.isCancelled()) {
-                        metrics.snapshotFailed();
-                        replica.tell(
-                                new ReplicaMessage.Unwritten(
-                                        at.id(), SnapshotChunks.cause(failure)));
-                    }
-                });
+        Attempt attempt = new Attempt(request);
+        ended = attempt.ended;
+        CompletableFuture<ChunkedSnapshot> writing =
+                chunks.write(request.at().id(), request.content()::records);
+        ended.whenComplete((result, cancelled) -> writing.cancel(false));
+        writing.whenComplete(attempt::onWritten);
+    }
+
+    /** One snapshot, from its first record to its result. Continues on other threads. */
+    private final class Attempt {
+        private final Request request;
+        private final int version;
+        private final long beganAt = metrics.begin();
+
+        /** Has no value, so that the taker does not keep an old state alive. */
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+        Attempt(Request request) {
+            this.request = request;
+            this.version = request.content().codec().version();
+        }
+
+        void onWritten(ChunkedSnapshot written, Throwable failure) {
+            if (failure != null) {
+                fail(SnapshotFailures::unwritten, Optional.empty(), failure);
+                return;
+            }
+            chunks.verify(written, ended::isDone, verifier -> verifier.verify(request.content()))
+                    .whenComplete((coverage, unread) -> onVerified(written, coverage, unread));
+        }
+
+        private void onVerified(ChunkedSnapshot written, Coverage coverage, Throwable failure) {
+            if (failure != null) {
+                fail(SnapshotFailures::unverified, Optional.of(ChunkNames.id(written)), failure);
+                return;
+            }
+            if (!ended.complete(null)) return;
+            if (coverage == Coverage.SLICES) warnOfSlices(request.content().codec());
+            metrics.snapshotWritten(written.bytes(), beganAt);
+            Message.Local message = told(request.at(), request.chain(), version, written);
+            replica.tell(new ReplicaMessage.Taken(request.beginning(), message));
+        }
+
+        private void fail(
+                BiFunction<EntryId, Throwable, SnapshotFailure> describing,
+                Optional<SnapshotId> stored,
+                Throwable failure) {
+            if (!ended.complete(null)) return;
+            Throwable cause = SnapshotChunks.cause(failure);
+            SnapshotFailure described = describing.apply(request.at().id(), cause);
+            replica.tell(
+                    new ReplicaMessage.Unwritten(request.beginning(), described, stored, cause));
+        }
+    }
+
+    private void warnOfSlices(SnapshotCodec<?> codec) {
+        if (warnedOfSlices.getAndSet(true)) return;
+        LOG.warn(
+                "the heap has no room for a second copy of the state, so the snapshots of {} are"
+                        + " decoded in slices, and are not compared with the state. Override"
+                        + " SnapshotCodec.verify, or give the JVM more heap (-Xmx)",
+                codec.getClass().getName());
     }
 
     private static Message.Local told(

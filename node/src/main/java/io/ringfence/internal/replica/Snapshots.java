@@ -1,6 +1,11 @@
 package io.ringfence.internal.replica;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.ActorContext;
+import io.ringfence.SnapshotFailure;
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -9,17 +14,23 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.LogPosition;
+import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.MessageLines;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Action;
+import io.ringfence.protocol.replica.ReplicaState;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Carries out the snapshot actions that the rules decide on. */
 final class Snapshots {
+    private final ActorContext<ReplicaMessage> context;
     private final ActorSystem<?> system;
+    private final StateMachine<?, ?, ?> machine;
     private final GroupContext shared;
     private final SnapshotChunks chunks;
     private final Applier<?, ?, ?> applier;
@@ -30,11 +41,14 @@ final class Snapshots {
     private record Part(SnapshotId snapshot, int chunk) {}
 
     Snapshots(
-            ActorSystem<?> system,
+            ActorContext<ReplicaMessage> context,
             GroupContext shared,
             SnapshotChunks chunks,
-            Applier<?, ?, ?> applier) {
-        this.system = system;
+            Applier<?, ?, ?> applier,
+            StateMachine<?, ?, ?> machine) {
+        this.context = context;
+        this.machine = machine;
+        this.system = context.getSystem();
         this.shared = shared;
         this.chunks = chunks;
         this.applier = applier;
@@ -63,7 +77,7 @@ final class Snapshots {
         }
     }
 
-    void perform(Action action) {
+    void perform(ReplicaState state, Action action) {
         if (action instanceof Action.TakeFingerprint a) {
             applier.takeFingerprint(a.at());
         } else if (action instanceof Action.TakeSnapshot a) {
@@ -80,7 +94,7 @@ final class Snapshots {
             shared.metrics().replica().received(a.bytes().size());
             chunks.store(a.snapshot(), a.chunk(), a.bytes());
         } else if (action instanceof Action.CheckSnapshot a) {
-            chunks.check(a.snapshot());
+            check(state, a.snapshot());
         } else if (action instanceof Action.SendPiece a) {
             send(a.to(), a.message());
         } else if (action instanceof Action.SendChunk a) {
@@ -90,6 +104,51 @@ final class Snapshots {
         } else {
             throw new AssertionError("no way to do " + action);
         }
+    }
+
+    /**
+     * A received snapshot replaces the replica's own snapshots and log, so it is decoded first. Not
+     * so one of a later version: the replica stores that one, and its state machine halts.
+     */
+    private void check(ReplicaState state, Snapshot snapshot) {
+        LogPosition at = snapshot.position();
+        boolean later = at.version() > machine.version() || at.format() > DataFormat.CURRENT;
+        if (later || state.snapshots().ids().contains(snapshot.id())) {
+            chunks.check(snapshot);
+            return;
+        }
+        ActorRef<ReplicaMessage> self = context.getSelf();
+        chunks.checkAndDecode(
+                snapshot,
+                DataFormat.in(at.format(), machine.snapshots()),
+                cause -> self.tell(new ReplicaMessage.Undecodable(snapshot.id(), cause)));
+    }
+
+    /** The rules fetch a snapshot again at once when they learn of a flaw, so they learn late. */
+    void on(ReplicaMessage.Undecodable m) {
+        report(SnapshotFailures.unreadable(m.snapshot().at(), m.cause()), m.cause());
+        later(new Message.SnapshotChecked(m.snapshot(), Optional.of("it cannot be decoded")));
+    }
+
+    /** The rules never learn of that snapshot, so the log stays. */
+    void on(ReplicaState state, ReplicaMessage.Unwritten m) {
+        if (!applier.isCurrent(m.beginning())) return;
+        m.stored().filter(id -> !state.snapshots().ids().contains(id)).ifPresent(chunks::drop);
+        report(m.failure(), m.cause());
+        applier.taker().writeNext();
+        // Without this very one its group cannot be founded.
+        if (state.beginsAs().isPresent()) later(new Message.Recovered());
+    }
+
+    private void report(SnapshotFailure failure, Throwable cause) {
+        shared.metrics().replica().snapshotFailed();
+        shared.published().snapshotFailed(failure);
+        context.getLog().error("{}: {}", shared.replica(), failure.reason(), cause);
+    }
+
+    private void later(Message message) {
+        ReplicaMessage tell = new ReplicaMessage.Tell(message);
+        context.scheduleOnce(shared.settings().restartMax(), context.getSelf(), tell);
     }
 
     /** On any thread; a piece that is lost is asked for again. */

@@ -50,8 +50,9 @@ public final class StoppedReplica implements AutoCloseable {
      */
     public static StoppedReplica open(Config config, String group, ReplicaId replica) {
         CompletableFuture<ReplicaState> recovered = new CompletableFuture<>();
+        String journal = Journal.pluginIn(config, group, replica).orElseThrow();
         ActorSystem<Tell> system =
-                ActorSystem.create(new Shell(group, replica, recovered), SYSTEM, config);
+                ActorSystem.create(new Shell(group, replica, journal, recovered), SYSTEM, config);
         StoppedReplica opened = new StoppedReplica(system, recovered);
         opened.endsWithTheSystem(recovered);
         return opened;
@@ -100,10 +101,14 @@ public final class StoppedReplica implements AutoCloseable {
         private final ReplicaRules rules;
         private final CompletableFuture<ReplicaState> recovered;
 
-        Shell(String group, ReplicaId replica, CompletableFuture<ReplicaState> recovered) {
+        Shell(
+                String group,
+                ReplicaId replica,
+                String journal,
+                CompletableFuture<ReplicaState> recovered) {
             super(PersistenceId.ofUniqueId(Journal.persistenceId(group, replica)));
             this.replica = replica;
-            this.journal = Journal.pluginId(group, replica);
+            this.journal = journal;
             this.rules = ReplicaRules.of(Roster.of(group, replica.name()), 1);
             this.recovered = recovered;
         }

@@ -4,7 +4,9 @@ import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
+import io.ringfence.protocol.replica.ReplicaState;
 import java.util.List;
+import java.util.function.Function;
 
 /** What a program does with the actor systems of its node. */
 public interface NodeProgram {
@@ -22,6 +24,13 @@ public interface NodeProgram {
     default boolean isGuest() {
         return false;
     }
+
+    /**
+     * Called before the first actor system is created, and throws if the node must not start.
+     *
+     * @param stored reads this node's replica of the group with that name, and blocks
+     */
+    default void check(Function<String, ReplicaState> stored) {}
 
     /** Creates the next actor system. Its name is a part of every node's address. */
     default ActorSystem<?> create(ActorSystemSetup setup) {

@@ -65,6 +65,7 @@ public final class NodeRuntime {
                 StoredState.checkSizes(group, place.replica(), settings, running);
             }
         }
+        program.check(group -> StoredState.read(group, place.replica(), settings, running));
         current = start(running, settings(place.seeds(), false), database.owned(place));
     }
 

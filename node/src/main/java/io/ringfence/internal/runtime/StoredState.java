@@ -18,7 +18,7 @@ import io.ringfence.protocol.replica.ReplicaState;
 import java.util.concurrent.CompletionException;
 
 /** What a replica has in its journal, before it runs. */
-final class StoredState {
+public final class StoredState {
     /**
      * No cluster, and nothing that the application starts in its own actor system, or at its end.
      */
@@ -41,7 +41,16 @@ final class StoredState {
      * @throws CompletionException when that cannot be read
      */
     static ReplicaState read(String group, ReplicaId replica, Config settings, Database database) {
-        Config config = Journal.configure(ALONE.withFallback(settings), database, group, replica);
+        return read(group, replica, Journal.configure(settings, database, group, replica));
+    }
+
+    /**
+     * The same with settings that have the replica's journal.
+     *
+     * @throws CompletionException when that cannot be read
+     */
+    public static ReplicaState read(String group, ReplicaId replica, Config settings) {
+        Config config = ALONE.withFallback(settings);
         try (StoppedReplica stopped = StoppedReplica.open(config, group, replica)) {
             return stopped.state();
         }

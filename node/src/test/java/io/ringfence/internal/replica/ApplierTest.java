@@ -54,6 +54,9 @@ class ApplierTest {
 
     private volatile boolean alone;
 
+    /** False while the snapshot is written and read back. */
+    private volatile boolean restoring;
+
     private static Config config;
 
     private static Config config() {
@@ -82,6 +85,7 @@ class ApplierTest {
     }
 
     private Long read(Long state) {
+        if (!restoring) return state;
         for (int i = 0; i < COLLECTIONS_MAX && !last.refersTo(null); i++) System.gc();
         alone = last.refersTo(null);
         // An object of its own, which nobody else has.
@@ -91,6 +95,7 @@ class ApplierTest {
     }
 
     private void restore(Snapshot snapshot) {
+        restoring = true;
         applier.restore(snapshot);
         replica.expectMessageClass(ReplicaMessage.Restored.class, TestNode.PATIENCE).goOn().run();
         // The probe keeps what it received last, and with it the state.

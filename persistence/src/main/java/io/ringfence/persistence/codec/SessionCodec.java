@@ -15,6 +15,7 @@ import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Session;
 import io.ringfence.protocol.session.Sessions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -99,21 +100,42 @@ public final class SessionCodec {
 
     /** Takes as many records as there are of sessions, and no more. */
     public static Sessions decode(Iterator<byte[]> records) {
-        int count =
-                RecordDecoder.decode(
-                        "SessionTable",
-                        Proto.SessionTable.parser(),
-                        records.next(),
-                        0,
-                        p -> number(p.hasSessions(), p.getSessions(), "number of sessions"));
+        int count = count(records.next());
         List<Session> all = new ArrayList<>();
-        while (all.size() < count) {
-            byte[] record = records.next();
-            all.add(
-                    RecordDecoder.decode(
-                            FORMAT, Proto.Session.parser(), record, 0, SessionCodec::session));
-        }
+        while (all.size() < count) all.add(session(records.next()));
         return Sessions.of(all);
+    }
+
+    /**
+     * Like {@link #decode}, but holds one session at a time.
+     *
+     * @throws IllegalArgumentException unless the records decode to those sessions
+     */
+    public static void verify(Sessions written, Iterator<byte[]> records) {
+        if (count(records.next()) != written.all().size()) {
+            throw new IllegalArgumentException("the number of sessions differs");
+        }
+        for (Session each : written.all()) {
+            // Bytes are compared: UTF-8 replaces half a surrogate pair in an exception's message.
+            byte[] read = record(session(records.next())).toByteArray();
+            if (!Arrays.equals(read, record(each).toByteArray())) {
+                throw new IllegalArgumentException("session " + each.id() + " differs");
+            }
+        }
+    }
+
+    private static int count(byte[] record) {
+        return RecordDecoder.decode(
+                "SessionTable",
+                Proto.SessionTable.parser(),
+                record,
+                0,
+                p -> number(p.hasSessions(), p.getSessions(), "number of sessions"));
+    }
+
+    private static Session session(byte[] record) {
+        return RecordDecoder.decode(
+                FORMAT, Proto.Session.parser(), record, 0, SessionCodec::session);
     }
 
     private static Proto.Session record(Session session) {

@@ -84,7 +84,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
             // The reader checks the digest at the end. Until then its records cannot be trusted.
             if (reader.hasNext()) throw new IllegalArgumentException("records were left over");
             return made;
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             if (reader.failure instanceof ChunkFailure.Unavailable away) throw away;
             verify(store, snapshot);
             throw new ChunkFailure.Unreadable(snapshot, e);
@@ -101,6 +101,23 @@ public final class SnapshotReader implements Iterator<byte[]> {
             if (follow) sessions = SessionCodec.decode(this);
         }
         return sessions;
+    }
+
+    /**
+     * Reads the sessions one at a time, in place of {@link #sessions()}.
+     *
+     * @throws IllegalArgumentException unless they are those that were written
+     */
+    public void verifySessions(Sessions written) {
+        boolean follow = readWord();
+        sessions = written;
+        if (follow) SessionCodec.verify(written, this);
+        else if (!written.isEmpty()) throw new IllegalArgumentException("the sessions are missing");
+    }
+
+    /** Throws the failure of the chunk store again, if there was one. */
+    public void throwIfFailed() {
+        if (failure != null) throw failure;
     }
 
     @Override

@@ -73,7 +73,8 @@ public final class SnapshotWriter {
                 flights.add(draft.write(next++, chunk));
                 dueNanos += store.chunkBytes() * 1_000_000_000L / store.writtenBytesPerSecond();
             }
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
+            // A codec in Kotlin or Scala may throw a checked exception.
             fail(e);
             return;
         }

@@ -1,0 +1,12 @@
+package io.ringfence;
+
+import io.ringfence.protocol.EntryId;
+
+/**
+ * A snapshot that a replica could not write, or could not read back. The replica keeps its log, and
+ * reports the failure until it has a snapshot at that entry or at a later one.
+ *
+ * @param at the entry of the snapshot
+ * @param reason the cause and what to do about it, for people
+ */
+public record SnapshotFailure(EntryId at, String reason) {}

@@ -1,0 +1,131 @@
+package io.ringfence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.CoordinatedShutdown;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.api.Outcome;
+import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.replica.Event.GroupFounded;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The start of groups whose state machine has values that cannot be stored. */
+class TypeProblemsTest {
+    private static final Duration WITHIN = Duration.ofSeconds(60);
+    private static final Config DEFAULT = ConfigFactory.parseString("ringfence.profile = default");
+    private static final String[] VOTERS = {"r1", "r2", "r3"};
+
+    /** Its empty state is read back as another one. */
+    private static final Counter FAULTY = new Counter(false, state -> state == 0 ? -1 : state);
+
+    private final List<TestNode> nodes = new ArrayList<>();
+
+    @TempDir Path root;
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(TestNode::close);
+        nodes.clear();
+    }
+
+    private void start(Counter machine, List<Disk> disks) {
+        for (int i = 0; i < VOTERS.length; i++) {
+            nodes.add(TestNode.start(VOTERS[i], disks.get(i), machine, DEFAULT, VOTERS));
+        }
+        nodes.forEach(node -> node.join(nodes.get(0)));
+    }
+
+    private static long add(GroupHandle<String, Long> group) {
+        Outcome<Long> outcome = group.session().submit("1", WITHIN).toCompletableFuture().join();
+        assertThat(outcome).isInstanceOf(Outcome.Done.class);
+        return ((Outcome.Done<Long>) outcome).result();
+    }
+
+    @Test
+    void aNewGroupOfThreeFailsButOneWithDataStartsAndRebuildsAWipedReplica() {
+        List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
+        Queue<Object> written = new ConcurrentLinkedQueue<>();
+        disks.forEach(disk -> disk.watch(written::add));
+
+        start(FAULTY, disks);
+
+        for (TestNode node : nodes) {
+            assertThat(node.system().getWhenTerminated()).succeedsWithin(WITHIN);
+            assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.FAIL);
+            assertThat(CoordinatedShutdown.get(node.system()).getShutdownReason().toString())
+                    .contains("the new group counter does not start", "read back as -1");
+        }
+        assertThat(written).noneMatch(GroupFounded.class::isInstance);
+
+        stop();
+        start(new Counter(), disks);
+        assertThat(add(nodes.get(0).group())).isOne();
+        nodes.get(0).awaitLevel();
+
+        stop();
+        start(FAULTY, List.of(disks.get(0), disks.get(1), Disk.empty()));
+        assertThat(add(nodes.get(0).group())).isEqualTo(2);
+        nodes.get(0).awaitLevel();
+        assertThat(nodes.get(2).local()).isEqualTo(2);
+    }
+
+    @Test
+    void initRejectsANewGroupOfOne() {
+        assertThatThrownBy(
+                        () -> nodes.add(TestNode.start("r1", Disk.empty(), FAULTY, DEFAULT, "r1")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("the new group counter does not start", "read back as -1");
+    }
+
+    @Test
+    void aHostRejectsANewGroupUnlessAnotherOneHasData() throws Exception {
+        var counter = Group.of("counter", new Counter()).withVoters("r1");
+        var faulty = Group.of("faulty", FAULTY).withVoters("r1");
+
+        assertThatThrownBy(() -> setup(counter).withGroup(faulty).start().close())
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("the new group faulty does not start", "read back as -1");
+        assertThat(ProcessHandle.allProcesses().map(p -> p.info().commandLine().orElse("")))
+                .noneMatch(line -> line.contains(root.toString()));
+
+        try (var host = setup(counter).start()) {
+            assertThat(add(host.group().toCompletableFuture().join())).isOne();
+        }
+        try (var host = setup(counter).withGroup(faulty).start()) {
+            assertThat(add(host.group().toCompletableFuture().join())).isEqualTo(2);
+            HostedGroup<String, Long> failed = host.group(faulty);
+            TestProbe.create(host.system())
+                    .awaitAssert(
+                            WITHIN,
+                            () ->
+                                    assertThat(failed.serving())
+                                            .isInstanceOf(ServingState.Poisoned.class));
+            assertThat(failed.readiness().toCompletableFuture().join().toString())
+                    .contains("the new group faulty does not start");
+            assertThat(add(host.group().toCompletableFuture().join())).isEqualTo(3);
+        }
+    }
+
+    private ReplicaSetup<String, Long> setup(Group<Long, String, Long> group) throws IOException {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + free.getLocalPort();
+            return ReplicaSetup.of(group, root.resolve("r1"))
+                    .withNode("r1", address)
+                    .withSeeds(address);
+        }
+    }
+}
