@@ -1,6 +1,5 @@
 package io.ringfence.api;
 
-import io.ringfence.api.internal.JsonTypes;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -81,6 +80,11 @@ public interface EventSourced<S, C, E, R> {
         return 1;
     }
 
+    /** The JSON of the three default codecs. Override it to add Jackson modules. */
+    default JsonMapping json() {
+        return JsonMapping.DEFAULT;
+    }
+
     /**
      * Encodes commands and replies: by default as JSON, as {@link JsonCodec} has it, by the types
      * that the class names. Lists and maps that are empty are left out, and one that is missing is
@@ -90,16 +94,16 @@ public interface EventSourced<S, C, E, R> {
      *     do
      */
     default Codec<C, R> codec() {
-        return new JsonTypes<>(this).codec();
+        return json().typesOf(this).codec();
     }
 
     /** Encodes events: by default as {@link #codec}. */
     default EventCodec<E> events() {
-        return new JsonTypes<>(this).events();
+        return json().typesOf(this).events();
     }
 
-    /** Encodes the state for snapshots: by default as {@link #codec}, in one piece. */
+    /** Encodes the state for snapshots: by default as {@link #codec}. */
     default SnapshotCodec<S> snapshots() {
-        return new JsonTypes<>(this).snapshots();
+        return json().typesOf(this).snapshots();
     }
 }

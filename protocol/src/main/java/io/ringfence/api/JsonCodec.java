@@ -1,10 +1,6 @@
 package io.ringfence.api;
 
-import io.ringfence.api.internal.JsonCommands;
-import io.ringfence.api.internal.JsonEvents;
-import io.ringfence.api.internal.JsonForm;
-import io.ringfence.api.internal.JsonSnapshots;
-import io.ringfence.api.internal.JsonType;
+import io.ringfence.api.internal.codec.JsonCommands;
 
 /**
  * Commands and replies as JSON. Records, enums and sealed interfaces of them need no annotations:
@@ -15,33 +11,31 @@ import io.ringfence.api.internal.JsonType;
  * <p>What was once written must stay readable. So keep the names of the records and of their
  * components. A component can be added: in what was written before it is null, 0 or false, and as
  * long as it is, nothing of it is written. Upgrade every node and service before one of them uses
- * it, since others refuse what they do not know. Let equal values have an equal order: a {@code
- * HashSet} does not.
+ * it, since others refuse what they do not know.
+ *
+ * <p>Each command and reply is read back when it is encoded. The manual's page on types lists the
+ * types that work; {@link JsonMapping} adds Jackson modules for others.
  *
  * @param commands the common type of all commands and queries
  * @param replies the common type of all replies
  */
 public record JsonCodec<C, R>(Class<C> commands, Class<R> replies) implements Codec<C, R> {
-    private static final JsonForm FORM = JsonForm.WITHOUT_NULLS;
-
     public static <C, R> JsonCodec<C, R> of(Class<C> commands, Class<R> replies) {
         return new JsonCodec<>(commands, replies);
     }
 
-    /**
-     * A state as one record of a snapshot, in the same JSON. For states of some megabytes at most.
-     */
+    /** A state in the same JSON, which is written, read and verified as a stream. */
     public static <S> SnapshotCodec<S> snapshots(Class<S> state) {
-        return new JsonSnapshots<>(JsonType.of(FORM, state));
+        return JsonMapping.DEFAULT.snapshots(state);
     }
 
     /** Events as JSON, like commands; empty lists and maps are left out as well. */
     public static <E> EventCodec<E> events(Class<E> events) {
-        return new JsonEvents<>(JsonType.of(JsonForm.WITHOUT_EMPTY, events));
+        return JsonMapping.DEFAULT.events(events);
     }
 
     /**
-     * @throws IllegalArgumentException when it has no JSON; the message says why
+     * @throws IllegalArgumentException when it is not read back as it is; the message says why
      */
     @Override
     public byte[] encodeCommand(C command) {
@@ -54,7 +48,7 @@ public record JsonCodec<C, R>(Class<C> commands, Class<R> replies) implements Co
     }
 
     /**
-     * @throws IllegalArgumentException when it has no JSON; the message says why
+     * @throws IllegalArgumentException when it is not read back as it is; the message says why
      */
     @Override
     public byte[] encodeReply(R reply) {
@@ -72,6 +66,6 @@ public record JsonCodec<C, R>(Class<C> commands, Class<R> replies) implements Co
     }
 
     private JsonCommands<C, R> json() {
-        return new JsonCommands<>(JsonType.of(FORM, commands), JsonType.of(FORM, replies));
+        return JsonCommands.of(this);
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -179,7 +179,7 @@ class JsonCodecTest {
 
     @Test
     void equalStatesHaveEqualSnapshots() {
-        Map<String, Long> amounts = new LinkedHashMap<>();
+        Map<String, Long> amounts = new HashMap<>();
         amounts.put("tea", 2L);
         amounts.put("rice", 1L);
         SnapshotCodec<Stock> snapshots = JsonCodec.snapshots(Stock.class);

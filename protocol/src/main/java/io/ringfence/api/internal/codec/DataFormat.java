@@ -2,7 +2,9 @@ package io.ringfence.api.internal.codec;
 
 import io.ringfence.api.Codec;
 import io.ringfence.api.EventCodec;
+import io.ringfence.api.JsonCodec;
 import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.StateMachine;
 
 /**
  * The data formats of the default JSON. The log says which one is active, so that all replicas
@@ -18,14 +20,33 @@ public final class DataFormat {
     private DataFormat() {}
 
     public static <C, R> Codec<C, R> in(int format, Codec<C, R> codec) {
-        return codec;
+        JsonCommands<C, R> json = json(codec);
+        return json == null ? codec : json.in(format);
+    }
+
+    /** Null for a user's own codec. */
+    static <C, R> JsonCommands<C, R> json(Codec<C, R> codec) {
+        if (codec instanceof JsonCodec<C, R> plain) return JsonCommands.of(plain);
+        return codec instanceof JsonCommands<C, R> json ? json : null;
     }
 
     public static <E> EventCodec<E> in(int format, EventCodec<E> codec) {
-        return codec;
+        return codec instanceof JsonEvents<E> json ? json.in(format) : codec;
     }
 
     public static <S> SnapshotCodec<S> in(int format, SnapshotCodec<S> codec) {
-        return codec;
+        return codec instanceof JsonSnapshots<S> json ? json.in(format) : codec;
+    }
+
+    /**
+     * The state with which a group leaves the first data format. Snapshots of that format lose the
+     * order of maps and sets, so replicas that restored different snapshots have different orders,
+     * which later formats would show as different digests. Therefore each replica takes the order
+     * that it would have after a restart from such a snapshot.
+     */
+    public static <S> S upgraded(StateMachine<S, ?, ?> machine, S state) {
+        if (!(machine.snapshots() instanceof JsonSnapshots<S> json)) return state;
+        S empty = machine.empty();
+        return Difference.ignoringOrder(empty, state).isEmpty() ? empty : json.upgraded(state);
     }
 }

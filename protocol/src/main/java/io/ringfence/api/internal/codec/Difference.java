@@ -51,6 +51,14 @@ public final class Difference {
         return new Difference(false).describe(written, read);
     }
 
+    /**
+     * @throws IllegalArgumentException with the difference, if there is one
+     */
+    static void require(Object written, Object read) {
+        Optional<String> difference = between(written, read);
+        if (difference.isPresent()) throw new IllegalArgumentException(difference.get());
+    }
+
     private Optional<String> describe(Object written, Object read) {
         if (same(written, read)) return Optional.empty();
         String root = written == null ? "the value" : ValueText.typeOf(written);
@@ -199,7 +207,6 @@ public final class Difference {
     }
 
     private boolean otherKeys(Collection<?> a, Collection<?> b) {
-        path.clear();
         found =
                 "is written with the keys "
                         + ValueText.elements(a)

@@ -2,7 +2,10 @@ package io.ringfence.api.internal.codec;
 
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.EventSourcedMachine;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Finds, before a group starts, the types of its state machine whose values cannot be stored. */
 public final class TypeCheck {
@@ -10,7 +13,21 @@ public final class TypeCheck {
 
     /** One sentence for each problem, with its path and what to do; empty when there is none. */
     public static List<String> problems(StateMachine<?, ?, ?> machine) {
-        return ofEmptyState(machine);
+        Set<String> problems = new LinkedHashSet<>();
+        if (machine.snapshots() instanceof JsonSnapshots<?> json) {
+            problems.addAll(TypeWalk.problems(json.state(), "the state"));
+        }
+        if (problems.isEmpty()) problems.addAll(ofEmptyState(machine));
+        JsonCommands<?, ?> commands = DataFormat.json(machine.codec());
+        if (commands != null) {
+            problems.addAll(TypeWalk.problems(commands.command(), "the commands"));
+            problems.addAll(TypeWalk.problems(commands.reply(), "the replies"));
+        }
+        if (machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
+                && sourced.rules().events() instanceof JsonEvents<?> json) {
+            problems.addAll(TypeWalk.problems(json.event(), "the events"));
+        }
+        return List.copyOf(problems);
     }
 
     private static <S> List<String> ofEmptyState(StateMachine<S, ?, ?> machine) {

@@ -1,19 +1,24 @@
-package io.ringfence.api.internal;
+package io.ringfence.api.internal.codec;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 
 /** Finds the names and types of all components of a type, and of the types of these. */
 final class JsonShape {
     private final SerializationConfig config;
     private final Set<JavaType> seen = new HashSet<>();
-    private final StringBuilder text = new StringBuilder();
+    private final StringBuilder text;
 
-    JsonShape(SerializationConfig config) {
+    /**
+     * @param format what else the JSON depends on
+     */
+    JsonShape(SerializationConfig config, String format) {
         this.config = config;
+        this.text = new StringBuilder(format);
     }
 
     /** The same on every JVM; not negative. */
@@ -24,7 +29,7 @@ final class JsonShape {
 
     private void add(JavaType type) {
         Class<?> raw = type.getRawClass();
-        if (type.isContainerType()) {
+        if (type.isContainerType() || (raw == Optional.class && type.isReferenceType())) {
             text.append('[');
             if (type.getKeyType() != null) add(type.getKeyType());
             add(type.getContentType());

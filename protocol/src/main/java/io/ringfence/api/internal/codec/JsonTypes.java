@@ -1,4 +1,4 @@
-package io.ringfence.api.internal;
+package io.ringfence.api.internal.codec;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
@@ -9,12 +9,14 @@ import io.ringfence.api.SnapshotCodec;
 
 /** The types that the class of an event-sourced state machine names, and codecs for them. */
 public final class JsonTypes<S, C, E, R> {
+    private final JsonMappers mappers;
     private final JavaType[] types;
 
     /**
      * @throws IllegalArgumentException when the class leaves one open; the message says what to do
      */
-    public JsonTypes(EventSourced<S, C, E, R> machine) {
+    public JsonTypes(EventSourced<S, C, E, R> machine, JsonMappers mappers) {
+        this.mappers = mappers;
         types =
                 TypeFactory.defaultInstance()
                         .constructType(machine.getClass())
@@ -30,7 +32,7 @@ public final class JsonTypes<S, C, E, R> {
     }
 
     private <T> JsonType<T> type(int position) {
-        return new JsonType<>(JsonForm.WITHOUT_EMPTY, types[position]);
+        return JsonType.of(mappers, JsonForm.WITHOUT_EMPTY, types[position]);
     }
 
     public SnapshotCodec<S> snapshots() {

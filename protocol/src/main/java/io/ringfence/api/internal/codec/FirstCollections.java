@@ -1,4 +1,4 @@
-package io.ringfence.api.internal;
+package io.ringfence.api.internal.codec;
 
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -23,11 +23,11 @@ import org.pcollections.PMap;
 import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
-/** Has Jackson read the collections of PCollections that a state is best made of. */
-final class PersistentCollections extends SimpleModule {
+/** The collections of PCollections that the first data format reads in commands. */
+final class FirstCollections extends SimpleModule {
     private static final long serialVersionUID = 1L;
 
-    PersistentCollections() {
+    FirstCollections() {
         super("ringfence-persistent-collections");
     }
 

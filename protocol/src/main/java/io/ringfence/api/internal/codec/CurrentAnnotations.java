@@ -1,0 +1,29 @@
+package io.ringfence.api.internal.codec;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+
+/** What the current data format assumes of types that have no annotations. */
+final class CurrentAnnotations extends SealedTypes {
+    private static final long serialVersionUID = 1L;
+
+    private static final JsonInclude.Value ALWAYS =
+            JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
+
+    /** {@link OmittedFields} decides on each field that has no annotation of its own. */
+    @Override
+    public JsonInclude.Value findPropertyInclusion(Annotated property) {
+        JsonInclude.Value annotated = super.findPropertyInclusion(property);
+        boolean decided = annotated.getValueInclusion() != JsonInclude.Include.USE_DEFAULTS;
+        return decided ? annotated : ALWAYS;
+    }
+
+    /** An enum whose constants have bodies is sealed. {@link EnumReader} reads its wrapper. */
+    @Override
+    boolean isNamed(MapperConfig<?> config, Annotated type) {
+        boolean readsEnum = config instanceof DeserializationConfig && type.getRawType().isEnum();
+        return !readsEnum && super.isNamed(config, type);
+    }
+}

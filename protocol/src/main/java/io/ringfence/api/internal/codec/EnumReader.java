@@ -1,0 +1,38 @@
+package io.ringfence.api.internal.codec;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import java.io.IOException;
+
+/**
+ * Reads a constant by its name. Once a constant has a body, its enum is sealed, and all constants
+ * are written as {@code {"Enum":"NAME"}}: both forms are read, so that a release may add bodies.
+ */
+final class EnumReader extends DelegatingDeserializer {
+    private static final long serialVersionUID = 1L;
+
+    EnumReader(JsonDeserializer<?> byName) {
+        super(byName);
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> byName) {
+        return new EnumReader(byName);
+    }
+
+    @Override
+    public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+        if (!in.isExpectedStartObjectToken()) return super.deserialize(in, context);
+        String name = in.nextFieldName();
+        if (name == null || !handledType().getName().endsWith(name)) {
+            return context.handleUnexpectedToken(handledType(), in);
+        }
+        in.nextToken();
+        Object constant = super.deserialize(in, context);
+        if (in.nextToken() == JsonToken.END_OBJECT) return constant;
+        return context.handleUnexpectedToken(handledType(), in);
+    }
+}

@@ -1,0 +1,111 @@
+package io.ringfence.api.internal.codec;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Leaves out the fields that are null, 0, false or empty, so that a release without such a field
+ * reads the value. A field is left out only if a missing field is read as that same value.
+ */
+final class OmittedFields {
+    private OmittedFields() {}
+
+    static List<BeanPropertyWriter> of(
+            BeanDescription type, List<BeanPropertyWriter> fields, JsonForm form) {
+        Set<String> parameters = new HashSet<>();
+        for (BeanPropertyDefinition property : type.findProperties()) {
+            if (property.hasConstructorParameter()) parameters.add(property.getName());
+        }
+        boolean blank = type.isRecordType() || (parameters.isEmpty() && Instances.isBlank(type));
+        Object initial = blank || !parameters.isEmpty() ? null : type.instantiateBean(true);
+        List<BeanPropertyWriter> writers = new ArrayList<>();
+        for (BeanPropertyWriter field : fields) {
+            if (isDecided(field)) {
+                writers.add(field);
+            } else if (blank || parameters.contains(field.getName())) {
+                writers.add(new Omitting(field, isBlank(field.getType(), form)));
+            } else {
+                writers.add(new Omitting(field, isInitial(field, initial, form)));
+            }
+        }
+        return writers;
+    }
+
+    private static boolean isDecided(BeanPropertyWriter field) {
+        JsonInclude annotation = field.getAnnotation(JsonInclude.class);
+        return field.getClass() != BeanPropertyWriter.class
+                || (annotation != null && annotation.value() != JsonInclude.Include.USE_DEFAULTS);
+    }
+
+    /** What a missing field is read as where no initializer gives it a value. */
+    private static Predicate<Object> isBlank(JavaType type, JsonForm form) {
+        Class<?> raw = type.getRawClass();
+        if (raw.isPrimitive()) return ClassUtil.defaultValue(raw)::equals;
+        if (Optionals.emptyOf(raw) != null) return Optionals.emptyOf(raw)::equals;
+        if (!form.readsMissingAsEmpty(raw)) return Objects::isNull;
+        boolean any = ContainerKind.admitsAnyCollection(type);
+        Object empty = ContainerKind.persistentEmpty(raw);
+        ContainerKind kind = empty == null ? ContainerKind.PLAIN : ContainerKind.of(empty, false);
+        return value -> isEmpty(value) && ContainerKind.of(value, any) == kind;
+    }
+
+    /**
+     * @param initial an instance from the constructor without parameters; null if there is none
+     */
+    private static Predicate<Object> isInitial(
+            BeanPropertyWriter field, Object initial, JsonForm form) {
+        field.getMember().fixAccess(true);
+        Object value = initial == null ? null : field.getMember().getValue(initial);
+        if (value == null) return Objects::isNull;
+        Predicate<Object> blank = isBlank(field.getType(), form);
+        return blank.test(value) ? blank : any -> false;
+    }
+
+    private static boolean isEmpty(Object container) {
+        return container instanceof Map<?, ?> map
+                ? map.isEmpty()
+                : container instanceof Collection<?> elements && elements.isEmpty();
+    }
+
+    private static final class Omitting extends BeanPropertyWriter {
+        private static final long serialVersionUID = 1L;
+
+        private final Predicate<Object> omitted;
+
+        Omitting(BeanPropertyWriter field, Predicate<Object> omitted) {
+            super(field);
+            this.omitted = omitted;
+        }
+
+        private Omitting(Omitting field, PropertyName name) {
+            super(field, name);
+            this.omitted = field.omitted;
+        }
+
+        @Override
+        protected BeanPropertyWriter _new(PropertyName name) {
+            return new Omitting(this, name);
+        }
+
+        @Override
+        public void serializeAsField(Object owner, JsonGenerator out, SerializerProvider provider)
+                throws Exception {
+            if (!omitted.test(get(owner))) super.serializeAsField(owner, out, provider);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.ringfence.api.internal.codec;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * What is written to a stream, as records that are made when they are asked for. Jackson cannot
+ * pause in the middle of a value, so a thread of its own writes, at most two records ahead. That
+ * thread ends with the last record, or when the iterator is garbage.
+ */
+final class RecordPipe implements Iterator<byte[]> {
+    static final int RECORD_BYTES = 1024 * 1024;
+
+    /** Enough for the 1,000 levels to which Jackson nests values, whatever -Xss says. */
+    private static final long STACK_BYTES = 8L * 1024 * 1024;
+
+    private static final long CHECK_INTERVAL_SECONDS = 1;
+
+    /** A record, a failure, or with neither the end. */
+    private record Item(byte[] record, Throwable failure) {}
+
+    private final BlockingQueue<Item> items = new ArrayBlockingQueue<>(1);
+
+    /** Null once it is started. */
+    private Consumer<OutputStream> writing;
+
+    private Item next;
+
+    RecordPipe(Consumer<OutputStream> writing) {
+        this.writing = writing;
+    }
+
+    @Override
+    public boolean hasNext() {
+        if (writing != null) start();
+        if (next == null) next = take();
+        if (next.failure() instanceof Error error) throw error;
+        if (next.failure() != null) throw (RuntimeException) next.failure();
+        return next.record() != null;
+    }
+
+    @Override
+    public byte[] next() {
+        if (!hasNext()) throw new NoSuchElementException("all records are read");
+        byte[] record = next.record();
+        next = null;
+        return record;
+    }
+
+    private void start() {
+        Output output = new Output(items, new WeakReference<>(this), writing);
+        writing = null;
+        Thread thread = new Thread(null, output, "ringfence-snapshot-json", STACK_BYTES, false);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private Item take() {
+        try {
+            return items.take();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while a snapshot was encoded", e);
+        } finally {
+            Reference.reachabilityFence(this);
+        }
+    }
+
+    private static final class Output extends OutputStream implements Runnable {
+        private final BlockingQueue<Item> items;
+        private final WeakReference<RecordPipe> reader;
+        private final Consumer<OutputStream> writing;
+        private final ByteArrayOutputStream record = new ByteArrayOutputStream();
+
+        Output(
+                BlockingQueue<Item> items,
+                WeakReference<RecordPipe> reader,
+                Consumer<OutputStream> writing) {
+            this.items = items;
+            this.reader = reader;
+            this.writing = writing;
+        }
+
+        @Override
+        public void run() {
+            try {
+                writing.accept(this);
+                if (record.size() > 0) hand(new Item(record.toByteArray(), null));
+                hand(new Item(null, null));
+            } catch (RuntimeException | Error e) {
+                hand(new Item(null, e));
+            }
+        }
+
+        @Override
+        public void write(int oneByte) throws IOException {
+            write(new byte[] {(byte) oneByte}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            for (int done = 0; done < length; ) {
+                int part = Math.min(length - done, RECORD_BYTES - record.size());
+                record.write(bytes, offset + done, part);
+                done += part;
+                if (record.size() < RECORD_BYTES) continue;
+                if (!hand(new Item(record.toByteArray(), null))) {
+                    throw new IOException("the snapshot was abandoned");
+                }
+                record.reset();
+            }
+        }
+
+        /** False when the records have no reader any more. Only the reader decides that. */
+        private boolean hand(Item item) {
+            while (!reader.refersTo(null)) {
+                try {
+                    if (items.offer(item, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS)) return true;
+                } catch (InterruptedException e) {
+                    // A reader may be waiting, and has to learn that no record follows.
+                    items.clear();
+                    items.add(new Item(null, new IllegalStateException("interrupted", e)));
+                    reader.clear();
+                }
+            }
+            return false;
+        }
+    }
+}

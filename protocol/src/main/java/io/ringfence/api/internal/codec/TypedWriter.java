@@ -1,0 +1,64 @@
+package io.ringfence.api.internal.codec;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonSerializable;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/**
+ * Writes values as their declared type. Jackson's own writer forgets the parameters of a generic
+ * sealed type, such as {@code Either<Shape, String>}, when a value of it is the root of the JSON.
+ */
+final class TypedWriter {
+    private final ObjectWriter writer;
+    private final JavaType type;
+    private final boolean generic;
+
+    TypedWriter(ObjectMapper mapper, JavaType type) {
+        this.type = type;
+        this.generic = type.hasGenericTypes() && type.getRawClass().isSealed();
+        this.writer = generic ? mapper.writer() : mapper.writerFor(type);
+    }
+
+    byte[] bytes(Object value) throws JsonProcessingException {
+        return writer.writeValueAsBytes(root(value));
+    }
+
+    String text(Object value) throws JsonProcessingException {
+        return writer.writeValueAsString(root(value));
+    }
+
+    /**
+     * @param observer may be null
+     */
+    void write(Object value, OutputStream out, ContainerWriter.Observer observer)
+            throws IOException {
+        writer.withAttribute(ContainerWriter.Observer.class, observer).writeValue(out, root(value));
+    }
+
+    private Object root(Object value) {
+        if (!generic || value == null) return value;
+        return new JsonSerializable.Base() {
+            @Override
+            public void serialize(JsonGenerator out, SerializerProvider provider)
+                    throws IOException {
+                provider.findValueSerializer(
+                                provider.constructSpecializedType(type, value.getClass()), null)
+                        .serializeWithType(value, out, provider, provider.findTypeSerializer(type));
+            }
+
+            @Override
+            public void serializeWithType(
+                    JsonGenerator out, SerializerProvider provider, TypeSerializer typed)
+                    throws IOException {
+                serialize(out, provider);
+            }
+        };
+    }
+}

@@ -1,0 +1,167 @@
+package io.ringfence.api.internal.codec;
+
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.Deserializers;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.std.CollectionDeserializer;
+import com.fasterxml.jackson.databind.deser.std.EnumDeserializer;
+import com.fasterxml.jackson.databind.deser.std.MapDeserializer;
+import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.Serializers;
+import com.fasterxml.jackson.databind.ser.std.AsArraySerializerBase;
+import com.fasterxml.jackson.databind.ser.std.MapSerializer;
+import com.fasterxml.jackson.databind.ser.std.StaticListSerializerBase;
+import com.fasterxml.jackson.databind.type.CollectionType;
+import com.fasterxml.jackson.databind.type.MapType;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Installs the writers and readers of this package in Jackson. */
+final class ValueModule extends SimpleModule {
+    private static final long serialVersionUID = 1L;
+
+    private final JsonForm form;
+    private final boolean firstFormat;
+
+    /**
+     * @param firstFormat whether the mapper reads what the first data format has written
+     */
+    ValueModule(JsonForm form, boolean firstFormat) {
+        super("ringfence-values");
+        this.form = form;
+        this.firstFormat = firstFormat;
+        // Replicas have applied the events of the first format with a HashSet.
+        if (!firstFormat) addAbstractTypeMapping(Set.class, LinkedHashSet.class);
+    }
+
+    @Override
+    public void setupModule(SetupContext context) {
+        super.setupModule(context);
+        context.addBeanSerializerModifier(new Writers());
+        context.addBeanDeserializerModifier(new Readers());
+        context.addDeserializers(new PersistentReaders());
+        context.addValueInstantiators((config, type, found) -> Instances.of(type, found, form));
+        context.addKeySerializers(
+                new Serializers.Base() {
+                    @Override
+                    public JsonSerializer<?> findSerializer(
+                            SerializationConfig config, JavaType type, BeanDescription about) {
+                        return ValueKeys.applies(type, about) ? new ValueKeys.Writer(type) : null;
+                    }
+                });
+        context.addKeyDeserializers(
+                (type, config, about) ->
+                        ValueKeys.applies(type, config.introspect(type))
+                                ? new ValueKeys.Reader(config, type, firstFormat)
+                                : null);
+    }
+
+    private final class Writers extends BeanSerializerModifier {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public List<BeanPropertyWriter> changeProperties(
+                SerializationConfig config, BeanDescription type, List<BeanPropertyWriter> fields) {
+            return OmittedFields.of(type, fields, form);
+        }
+
+        @Override
+        public JsonSerializer<?> modifyMapSerializer(
+                SerializationConfig config,
+                MapType type,
+                BeanDescription description,
+                JsonSerializer<?> found) {
+            return found instanceof MapSerializer
+                    ? new ContainerWriter(found, type.getKeyType(), false)
+                    : found;
+        }
+
+        @Override
+        public JsonSerializer<?> modifyCollectionSerializer(
+                SerializationConfig config,
+                CollectionType type,
+                BeanDescription description,
+                JsonSerializer<?> found) {
+            boolean standard =
+                    found instanceof AsArraySerializerBase
+                            || found instanceof StaticListSerializerBase;
+            return standard ? new ContainerWriter(found, type.getContentType(), false) : found;
+        }
+    }
+
+    private final class Readers extends BeanDeserializerModifier {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public JsonDeserializer<?> modifyMapDeserializer(
+                DeserializationConfig config,
+                MapType type,
+                BeanDescription description,
+                JsonDeserializer<?> found) {
+            return new ContainerReader(found, form, type.getRawClass());
+        }
+
+        @Override
+        public JsonDeserializer<?> modifyCollectionDeserializer(
+                DeserializationConfig config,
+                CollectionType type,
+                BeanDescription description,
+                JsonDeserializer<?> found) {
+            return new ContainerReader(found, form, type.getRawClass());
+        }
+
+        @Override
+        public JsonDeserializer<?> modifyEnumDeserializer(
+                DeserializationConfig config,
+                JavaType type,
+                BeanDescription description,
+                JsonDeserializer<?> found) {
+            boolean byName = found instanceof EnumDeserializer || type.getRawClass().isSealed();
+            return byName ? new EnumReader(found) : found;
+        }
+    }
+
+    /** Jackson's readers of elements for PCollections; {@link ContainerReader} adds the rest. */
+    private static final class PersistentReaders extends Deserializers.Base {
+        @Override
+        public JsonDeserializer<?> findMapDeserializer(
+                MapType type,
+                DeserializationConfig config,
+                BeanDescription description,
+                KeyDeserializer keys,
+                TypeDeserializer typed,
+                JsonDeserializer<?> values) {
+            if (ContainerKind.persistentEmpty(type.getRawClass()) == null) return null;
+            return new MapDeserializer(
+                    type, new ValueInstantiator.Base(type), keys, ofObjects(values), typed);
+        }
+
+        @Override
+        public JsonDeserializer<?> findCollectionDeserializer(
+                CollectionType type,
+                DeserializationConfig config,
+                BeanDescription description,
+                TypeDeserializer typed,
+                JsonDeserializer<?> elements) {
+            if (ContainerKind.persistentEmpty(type.getRawClass()) == null) return null;
+            return new CollectionDeserializer(
+                    type, ofObjects(elements), typed, new ValueInstantiator.Base(type));
+        }
+
+        @SuppressWarnings("unchecked") // as Jackson's own factory does
+        private static JsonDeserializer<Object> ofObjects(JsonDeserializer<?> reader) {
+            return (JsonDeserializer<Object>) reader;
+        }
+    }
+}
