@@ -56,7 +56,7 @@ public final class Difference {
      */
     static void require(Object written, Object read) {
         Optional<String> difference = between(written, read);
-        if (difference.isPresent()) throw new IllegalArgumentException(difference.get());
+        if (difference.isPresent()) throw new ReadBackFailure(difference.get(), null);
     }
 
     private Optional<String> describe(Object written, Object read) {

@@ -129,8 +129,7 @@ public final class JsonType<T> {
         try {
             read = read(bytes);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "its JSON cannot be read back: " + e.getMessage(), e);
+            throw new ReadBackFailure("its JSON cannot be read back: " + e.getMessage(), e);
         }
         Difference.require(value, read);
         return bytes;
