@@ -53,7 +53,7 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
 
         @Override
         public void accept(Object key, Object value) {
-            if (!expected.hasNext()) throw new IllegalArgumentException("more is read back");
+            if (!expected.hasNext()) throw miscounted("more");
             Object next = expected.next();
             if (container instanceof Map && next instanceof Map.Entry<?, ?> entry) {
                 Difference.require(entry.getKey(), key);
@@ -63,8 +63,13 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
             }
         }
 
+        private IllegalArgumentException miscounted(String how) {
+            return new IllegalArgumentException(
+                    ValueText.of(container) + " is read back with " + how + " elements");
+        }
+
         Object end() {
-            if (expected.hasNext()) throw new IllegalArgumentException("less is read back");
+            if (expected.hasNext()) throw miscounted("fewer");
             return container;
         }
     }

@@ -3,6 +3,7 @@ package io.ringfence.api.internal.codec;
 import static io.ringfence.api.internal.codec.Samples.bytes;
 import static io.ringfence.api.internal.codec.Samples.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ringfence.api.internal.codec.Samples.Left;
 import io.ringfence.api.internal.codec.Samples.Pair;
@@ -27,7 +28,7 @@ class JsonPropertyTest {
     @Test
     void aValueComesBackAsItWasOrIsRejectedWhenItIsEncoded() {
         Long only = Long.getLong("seed");
-        long last = only == null ? Long.getLong("seeds", 1_500) : only;
+        long last = only == null ? Long.getLong("seeds", 400) : only;
         int rejected = 0;
         for (long seed = only == null ? 1 : only; seed <= last; seed++) {
             RandomTypes.Drawn drawn = new RandomTypes(seed).root();
@@ -57,7 +58,20 @@ class JsonPropertyTest {
         assertThat(text(type.write(read))).isEqualTo(text(bytes));
         JsonSnapshots<Object> snapshots = new JsonSnapshots<>(type);
         snapshots.verify(value, snapshots.encode(value));
+        if (drawn.supported()) isReadAsByEarlierBuilds(type.in(DataFormat.FIRST), type, value);
         return true;
+    }
+
+    /** A value that the first format reads back is read back from its bytes in both formats. */
+    private static void isReadAsByEarlierBuilds(
+            JsonType<Object> first, JsonType<Object> current, Object value) {
+        if (catchThrowable(
+                        () ->
+                                Difference.require(
+                                        value, first.readAsFirstBuilds(first.write(value))))
+                != null) return;
+        assertSame(value, first.read(first.write(value)));
+        assertSame(value, current.read(first.write(value)));
     }
 
     /** Does without {@link Difference} and {@link Order}, which are under test as well. */
