@@ -50,7 +50,7 @@ public final class LeaderDecisions {
         boolean byState = machine instanceof EventSourcedMachine;
         return new LeaderDecisions(
                 machine.version(),
-                isBuiltIn(machine) ? 0 : 1,
+                isBuiltIn(machine) ? DataFormat.FIRST : DataFormat.CURRENT,
                 byState ? Optional.empty() : Optional.of(ReadCommands.of(machine.codec(), errors)),
                 errors);
     }
