@@ -3,6 +3,7 @@ package io.ringfence.internal.replica;
 import io.ringfence.api.Context;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.internal.context.ReplicaMetrics;
@@ -50,6 +51,11 @@ record EventDecider<S, C>(
         } finally {
             metrics.decided(command.id(), begun);
         }
+    }
+
+    @Override
+    public S upgraded(S state) {
+        return DataFormat.upgraded(machine, state);
     }
 
     private Decision<S> decision(S before, EventSourcedMachine.Decided<S> decided) {

@@ -43,6 +43,7 @@ import java.util.function.Supplier;
  */
 public final class Machine<S, C, R> {
     private static final String APPLYING = "applying a command";
+    private static final String UPGRADING = "converting the state to the new data format";
     private static final String CHANGING = "computing a change; watches have to start again";
 
     private final StateMachine<S, C, R> rules;
@@ -144,7 +145,7 @@ public final class Machine<S, C, R> {
     Optional<StateAhead> ahead(int bytesMax, ReplicaMetrics metrics) {
         if (!(rules instanceof EventSourcedMachine<S, C, ?, R> machine)) return Optional.empty();
         EventDecider<S, C> decider = new EventDecider<>(machine, bytesMax, metrics, errors());
-        return Optional.of(new DecidingState<>(decider, state, sessions));
+        return Optional.of(new DecidingState<>(decider, state, sessions, format));
     }
 
     /**
@@ -227,6 +228,7 @@ public final class Machine<S, C, R> {
         }
         if (entry.content() instanceof Content.VersionRaised c) {
             checkKnown(c.version(), c.format());
+            if (format == DataFormat.FIRST && c.format() > format) upgradeState();
             version = c.version();
             useFormat(c.format());
             return Optional.empty();
@@ -237,6 +239,15 @@ public final class Machine<S, C, R> {
                 command.session()
                         .map(session -> once(entry, command.payload(), session))
                         .orElseGet(() -> execute(entry, command.payload()).commit()));
+    }
+
+    private void upgradeState() {
+        try {
+            state = DataFormat.upgraded(rules, state);
+        } catch (Throwable e) {
+            errors().log(UPGRADING, e);
+            throw CannotApply.ofJvm(UPGRADING, e);
+        }
     }
 
     /** What a leader decided on: it was applied before if its session says so. */

@@ -14,9 +14,15 @@ import java.util.Optional;
  *
  * @param machine decides; the same for all states of a group
  * @param sessions after the entries up to here
+ * @param format the data format that is active here
  */
-public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions)
+public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions, int format)
         implements StateAhead {
+    /** In the first data format. */
+    public DecidingState(Decider<S> machine, S state, Sessions sessions) {
+        this(machine, state, sessions, 0);
+    }
+
     /**
      * Decides on a command in a state. May look at anything, because nobody decides on it again.
      */
@@ -26,6 +32,11 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions)
          * @param format the data format in which the events and the reply are encoded
          */
         Decision<S> decide(S state, Entry command, int version, int format);
+
+        /** The state with which the group leaves the first data format, as on every replica. */
+        default S upgraded(S state) {
+            return state;
+        }
     }
 
     /**
@@ -82,7 +93,7 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions)
     }
 
     private DecidingState<S> with(S state, Sessions sessions) {
-        return new DecidingState<>(machine, state, sessions);
+        return new DecidingState<>(machine, state, sessions, format);
     }
 
     @Override
@@ -95,6 +106,10 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions)
         }
         if (entry.content() instanceof Content.CloseSession c) {
             return with(state, sessions.close(c.session()));
+        }
+        if (entry.content() instanceof Content.VersionRaised c && c.format() > format) {
+            S upgraded = format == 0 ? machine.upgraded(state) : state;
+            return new DecidingState<>(machine, upgraded, sessions, c.format());
         }
         boolean decided = entry.content() instanceof Content.Decided;
         if (decided || entry.content() instanceof Content.Command) {

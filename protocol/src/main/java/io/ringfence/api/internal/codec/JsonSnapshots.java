@@ -85,7 +85,7 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
             if (!hasOrder(value)) return value;
             S restored = first.read(first.write(value));
             return Difference.ignoringOrder(value, restored).isEmpty() ? restored : value;
-        } catch (IllegalArgumentException e) {
+        } catch (RuntimeException e) {
             // No replica can have restored such a state from a snapshot, so they have one order.
             return value;
         }
