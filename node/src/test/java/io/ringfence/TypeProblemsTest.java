@@ -7,6 +7,9 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.replica.Event.GroupFounded;
@@ -35,6 +38,31 @@ class TypeProblemsTest {
     private final List<TestNode> nodes = new ArrayList<>();
 
     @TempDir Path root;
+
+    /** Its events are not sealed, so that JSON cannot read them. */
+    public static final class Unsealed
+            implements EventSourced<Long, Unsealed.Add, Unsealed.Event, Long> {
+        public record Add(long amount) {}
+
+        public interface Event {}
+
+        public record Added(long amount) implements Event {}
+
+        @Override
+        public Long empty() {
+            return 0L;
+        }
+
+        @Override
+        public Decision<Event, Long> decide(Long state, Context context, Add command) {
+            return Decision.persist(new Added(command.amount()), state);
+        }
+
+        @Override
+        public Long apply(Long state, Event event) {
+            return state + ((Added) event).amount();
+        }
+    }
 
     @AfterEach
     void stop() {
@@ -94,20 +122,20 @@ class TypeProblemsTest {
     @Test
     void aHostRejectsANewGroupUnlessAnotherOneHasData() throws Exception {
         var counter = Group.of("counter", new Counter()).withVoters("r1");
-        var faulty = Group.of("faulty", FAULTY).withVoters("r1");
+        var unsealed = Group.of("unsealed", new Unsealed()).withVoters("r1");
 
-        assertThatThrownBy(() -> setup(counter).withGroup(faulty).start().close())
+        assertThatThrownBy(() -> setup(counter).withGroup(unsealed).start().close())
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("the new group faulty does not start", "read back as -1");
+                .hasMessageContainingAll("the new group unsealed does not start", "Event");
         assertThat(ProcessHandle.allProcesses().map(p -> p.info().commandLine().orElse("")))
                 .noneMatch(line -> line.contains(root.toString()));
 
         try (var host = setup(counter).start()) {
             assertThat(add(host.group().toCompletableFuture().join())).isOne();
         }
-        try (var host = setup(counter).withGroup(faulty).start()) {
+        try (var host = setup(counter).withGroup(unsealed).start()) {
             assertThat(add(host.group().toCompletableFuture().join())).isEqualTo(2);
-            HostedGroup<String, Long> failed = host.group(faulty);
+            HostedGroup<Unsealed.Add, Long> failed = host.group(unsealed);
             TestProbe.create(host.system())
                     .awaitAssert(
                             WITHIN,
@@ -115,7 +143,7 @@ class TypeProblemsTest {
                                     assertThat(failed.serving())
                                             .isInstanceOf(ServingState.Poisoned.class));
             assertThat(failed.readiness().toCompletableFuture().join().toString())
-                    .contains("the new group faulty does not start");
+                    .contains("the new group unsealed does not start");
             assertThat(add(host.group().toCompletableFuture().join())).isEqualTo(3);
         }
     }

@@ -58,7 +58,7 @@ final class GroupCommands {
                 if (System.nanoTime() - begun > WRITING.toNanos()) {
                     throw new CommandFailure(
                             Exit.UNKNOWN,
-                            "the snapshot at index %d is not complete after %d minutes: see the status command"
+                            "the snapshot at index %d is incomplete after %d minutes: run status"
                                     .formatted(index, WRITING.toMinutes()));
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
