@@ -54,8 +54,25 @@ record EventDecider<S, C>(
     }
 
     @Override
-    public S upgraded(S state) {
-        return DataFormat.upgraded(machine, state);
+    public DecidingState<S> upgraded(DecidingState<S> ahead) {
+        try {
+            S upgraded = DataFormat.upgraded(machine, ahead.state());
+            return new DecidingState<>(this, upgraded, ahead.sessions(), ahead.format());
+        } catch (Throwable e) {
+            errors.log(Machine.UPGRADING, e);
+            // The replicas may succeed, and then have another state than this leader.
+            String why =
+                    "the leader failed while "
+                            + Machine.UPGRADING
+                            + " ("
+                            + FailureText.withClass(e)
+                            + "): move the leader, or restart its node";
+            return new DecidingState<>(
+                    (state, command, version, format) -> Decision.refused(why, state),
+                    ahead.state(),
+                    ahead.sessions(),
+                    ahead.format());
+        }
     }
 
     private Decision<S> decision(S before, EventSourcedMachine.Decided<S> decided) {

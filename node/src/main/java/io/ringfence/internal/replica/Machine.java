@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  */
 public final class Machine<S, C, R> {
     private static final String APPLYING = "applying a command";
-    private static final String UPGRADING = "converting the state to the new data format";
+    static final String UPGRADING = "converting the state to the new data format";
     private static final String CHANGING = "computing a change; watches have to start again";
 
     private final StateMachine<S, C, R> rules;

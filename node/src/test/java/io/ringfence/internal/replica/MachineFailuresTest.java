@@ -364,6 +364,7 @@ class MachineFailuresTest {
         log.start();
         logger.addAppender(log);
         logger.setLevel(Level.ERROR);
+        logger.setAdditive(false);
         try {
             faults.throwIn("decide", new IllegalStateException("sold out"));
             assertThat(events.submit("5"))
@@ -375,6 +376,7 @@ class MachineFailuresTest {
             }
         } finally {
             logger.setLevel(null);
+            logger.setAdditive(true);
             logger.detachAppender(log);
         }
         assertThat(log.list)

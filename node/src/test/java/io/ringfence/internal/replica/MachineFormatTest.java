@@ -5,6 +5,7 @@ import static io.ringfence.api.internal.codec.DataFormat.FIRST;
 import static io.ringfence.internal.replica.MachineDriver.replicated;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -32,9 +33,12 @@ class MachineFormatTest {
     record Seats(Map<String, Integer> seats) {}
 
     /** Each event has all seats, in the order of arrival. Only the first format sorts them. */
-    private record Line() implements EventSourced<Seats, String, Seats, Seats> {
+    private static final class Line implements EventSourced<Seats, String, Seats, Seats> {
+        private boolean overflows;
+
         @Override
         public Seats empty() {
+            if (overflows) throw new StackOverflowError();
             return new Seats(Map.of());
         }
 
@@ -131,5 +135,20 @@ class MachineFormatTest {
                 decided.after().after(version).decide(group.command("\"\""), 1, CURRENT).entry();
         assertThat(text(result(group.apply(read)))).matches(".*al.*zoe.*bo.*");
         assertThat(group.state().seats().keySet()).containsExactly("al", "zoe", "bo");
+    }
+
+    @Test
+    void anErrorWhileLeavingTheFirstFormatHaltsTheReplicaAndStopsTheLeadersDecisions() {
+        Line line = new Line();
+        var group = new MachineDriver<>(line, FIRST);
+        StateAhead leader =
+                group.machine().ahead(1_000, GroupMetrics.none().replica()).orElseThrow();
+        Entry format = group.next(new Content.VersionRaised(1, CURRENT));
+        line.overflows = true;
+
+        assertThatThrownBy(() -> group.machine().apply(format)).isInstanceOf(CannotApply.class);
+        Entry refused = leader.after(format).decide(group.command("\"bo\""), 1, CURRENT).entry();
+        assertThat(((Content.Decided) refused.content()).refusal().orElseThrow())
+                .contains("StackOverflowError");
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * The state ahead of a machine whose log has events, and the sessions of clients, which run ahead
  * as well: a command that is sent again before its first entry is committed is decided once.
  *
- * @param machine decides; the same for all states of a group
+ * @param machine decides on the commands
  * @param sessions after the entries up to here
  * @param format the data format that is active here
  */
@@ -34,8 +34,8 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions, i
         Decision<S> decide(S state, Entry command, int version, int format);
 
         /** The state with which the group leaves the first data format, as on every replica. */
-        default S upgraded(S state) {
-            return state;
+        default DecidingState<S> upgraded(DecidingState<S> ahead) {
+            return ahead;
         }
     }
 
@@ -108,8 +108,8 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions, i
             return with(state, sessions.close(c.session()));
         }
         if (entry.content() instanceof Content.VersionRaised c && c.format() > format) {
-            S upgraded = format == 0 ? machine.upgraded(state) : state;
-            return new DecidingState<>(machine, upgraded, sessions, c.format());
+            DecidingState<S> raised = new DecidingState<>(machine, state, sessions, c.format());
+            return format == 0 ? machine.upgraded(raised) : raised;
         }
         boolean decided = entry.content() instanceof Content.Decided;
         if (decided || entry.content() instanceof Content.Command) {
