@@ -86,7 +86,7 @@ final class MeasuredGroup<C, R> implements AutoCloseable {
                 group.withVoters(VOTERS), root.resolve(group.name() + VOTERS[number]), settings);
     }
 
-    private static List<Integer> ports() throws IOException {
+    static List<Integer> ports() throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
             for (int i = 0; i < VOTERS.length; i++) {
