@@ -1,6 +1,7 @@
 package io.ringfence.testkit;
 
 import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.internal.codec.JsonSnapshots;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -16,9 +17,11 @@ final class Digests {
     /** The records of a state's snapshot, in a group whose commands count by that version. */
     static <S> List<byte[]> records(SnapshotCodec<S> codec, S state, int version) {
         List<byte[]> records = new ArrayList<>();
-        for (Iterator<byte[]> each = codec.encode(state, version); each.hasNext(); ) {
-            records.add(each.next().clone());
-        }
+        Iterator<byte[]> encoded =
+                codec instanceof JsonSnapshots<S> json
+                        ? json.encodeSmall(state, version)
+                        : codec.encode(state, version);
+        while (encoded.hasNext()) records.add(encoded.next().clone());
         return records;
     }
 

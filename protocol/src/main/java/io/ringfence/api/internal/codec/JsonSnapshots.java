@@ -2,6 +2,7 @@ package io.ringfence.api.internal.codec;
 
 import com.fasterxml.jackson.databind.ObjectReader;
 import io.ringfence.api.SnapshotCodec;
+import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.util.Iterator;
 import java.util.List;
@@ -48,6 +49,19 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
         JsonType<S> type = state.by(version);
         if (type.isFirstFormat()) return List.of(type.write(value)).iterator();
         return new RecordPipe(out -> type.write(value, out, null));
+    }
+
+    /**
+     * The same records as {@link #encode}, without a thread if the state fits into one record. For
+     * the testkit, which encodes small states many thousand times.
+     */
+    public Iterator<byte[]> encodeSmall(S value, int version) {
+        JsonType<S> type = state.by(version);
+        if (type.isFirstFormat()) return encode(value, version);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        type.write(value, out, null);
+        if (out.size() > RecordPipe.RECORD_BYTES) return encode(value, version);
+        return List.of(out.toByteArray()).iterator();
     }
 
     @Override
