@@ -166,7 +166,9 @@ final class TypeWalk {
         report(
                 path,
                 type,
-                "permits both %s and %s, which have the same name in JSON, so one is read as the other. Rename one of them; in a group that has data, the one whose values are rejected"
+                ("permits both %s and %s, which have the same name in JSON, so one is read as the"
+                     + " other. Rename one of them; in a group that has data, the one whose values"
+                     + " are rejected")
                         .formatted(nested(one), nested(other)));
     }
 
