@@ -32,7 +32,8 @@ final class OmittedFields {
             if (property.hasConstructorParameter()) parameters.add(property.getName());
         }
         boolean blank = type.isRecordType() || (parameters.isEmpty() && Instances.isBlank(type));
-        Object initial = blank || !parameters.isEmpty() ? null : type.instantiateBean(true);
+        boolean constructed = !blank && parameters.isEmpty() && type.getType().isConcrete();
+        Object initial = constructed ? type.instantiateBean(true) : null;
         List<BeanPropertyWriter> writers = new ArrayList<>();
         for (BeanPropertyWriter field : fields) {
             if (isDecided(field)) {

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import io.ringfence.api.Codec;
+import io.ringfence.api.EventCodec;
 import io.ringfence.api.JsonCodec;
 import io.ringfence.api.JsonMapping;
 import io.ringfence.api.internal.codec.Samples.Account;
@@ -176,6 +177,26 @@ class JsonValuesTest {
         comesBack(new TypeReference<>() {}, new Guest(null, 0, List.of()));
         assertThat(back(new TypeReference<Box<Shape>>() {}, Closed.INSTANCE))
                 .isSameAs(Closed.INSTANCE);
+    }
+
+    abstract static sealed class Payment {
+        int fee = 1;
+    }
+
+    static final class Cash extends Payment {
+        private final long cents;
+
+        Cash(long cents) {
+            this.cents = cents;
+        }
+    }
+
+    @Test
+    void aSealedClassComesBackWithItsInheritedFields() {
+        EventCodec<Payment> events = JsonCodec.events(Payment.class);
+        assertThat(events.decode(events.encode(new Cash(5))))
+                .isInstanceOfSatisfying(Cash.class, cash -> assertThat(cash.cents).isEqualTo(5))
+                .returns(1, payment -> payment.fee);
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.ringfence.api.internal.codec.Samples.Guest;
 import io.ringfence.api.internal.codec.Samples.Operator;
 import io.ringfence.api.internal.codec.Samples.Pair;
 import io.ringfence.api.internal.codec.Samples.Shape;
+import io.ringfence.protocol.EntryId;
 import java.net.URI;
 import java.time.Clock;
 import java.util.AbstractMap;
@@ -30,6 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -81,6 +83,10 @@ class TypeCheckTest {
         int number;
     }
 
+    static final class Noise extends Random {
+        private static final long serialVersionUID = 1L;
+    }
+
     abstract static class Table extends AbstractMap<String, String> {}
 
     static Stream<Arguments> wrongTypes() {
@@ -96,6 +102,7 @@ class TypeCheckTest {
                 Arguments.of(new TypeReference<Box<Runnable>>() {}, "Runnable is abstract"),
                 Arguments.of(new TypeReference<Box<Clock>>() {}, "Box.value: Clock"),
                 Arguments.of(new TypeReference<Box<BitSet>>() {}, "Box.value: BitSet has no JSON"),
+                Arguments.of(new TypeReference<Box<Noise>>() {}, "Box.value: Noise cannot be"),
                 Arguments.of(new TypeReference<Box<Inner>>() {}, "Inner is an inner class"),
                 Arguments.of(new TypeReference<Box<Cached>>() {}, "Cached has fields that are not"),
                 Arguments.of(new TypeReference<Box<Table>>() {}, "Box.value: Table cannot be"),
@@ -115,6 +122,7 @@ class TypeCheckTest {
 
     record Rare(
             URI uri,
+            EntryId token,
             Locale locale,
             Currency currency,
             OptionalLong limit,
