@@ -4,7 +4,7 @@ import io.ringfence.api.StateMachine;
 import java.nio.file.Path;
 
 /** The checks of a machine whose log has commands. */
-final class CommandTrial<S, C, R> implements Trial {
+final class CommandTrial<S, C, R> implements Trial<C> {
     private final StateMachine<S, C, R> machine;
     private final ClientLog<C> commands;
     private final LogsCheck<S, C, R> logs;
@@ -15,6 +15,11 @@ final class CommandTrial<S, C, R> implements Trial {
         this.logs =
                 new LogsCheck<>(
                         new Subject<>(source, at -> clients.command(at.seed(), at.number())));
+    }
+
+    @Override
+    public StateMachine<S, C, R> machine() {
+        return machine;
     }
 
     @Override

@@ -76,7 +76,7 @@ final class Copy<S, C, R> {
     }
 
     /** Asks what stands beside an entry. */
-    Said query(LogEntry entry) {
+    private Said query(LogEntry entry) {
         try {
             C query = machine.codec().decodeCommand(entry.query().clone());
             return replied(machine.query(state, query), entry.context().version());
@@ -96,7 +96,7 @@ final class Copy<S, C, R> {
     }
 
     /** A reply, or what was thrown in its place. */
-    record Said(byte[] kind, byte[] bytes, Object text) {
+    private record Said(byte[] kind, byte[] bytes, Object text) {
         private static final Said NOTHING = new Said(new byte[0], new byte[0], "");
     }
 }

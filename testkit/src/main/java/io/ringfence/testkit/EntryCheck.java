@@ -4,7 +4,6 @@ import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /** The checks at one entry: of the state before it and of the state after it. */
 final class EntryCheck<S, C, R> {
@@ -27,7 +26,7 @@ final class EntryCheck<S, C, R> {
     Result check(Copy<S, C, R> copy, LogEntry entry) {
         S before = copy.state();
         C command = subject.originals().apply(entry);
-        survives(Property.COMMANDS_SURVIVE, entry, command, this::written);
+        RoundTrip.ofCommands(codec).require(entry, command);
         steady(before, entry);
         kept(before, entry);
         Result first = fresh(before).apply(entry);
@@ -39,7 +38,7 @@ final class EntryCheck<S, C, R> {
         Result applied = copy.apply(entry);
         how = "by a machine in use";
         require(first, applied, before, new Suspicion(Property.STATE_IS_ALL, entry, how));
-        survives(Property.SNAPSHOTS_RESTORE, entry, copy.state(), s -> copy.restored().state());
+        RoundTrip.ofStates(machine.snapshots(), machine.version()).require(entry, copy.state());
         boolean same = copy.restored().digest().equals(copy.digest());
         if (!same) requireSteady(copy.state(), entry);
         require(same, Property.SNAPSHOTS_RESTORE, entry, copy.state());
@@ -48,14 +47,6 @@ final class EntryCheck<S, C, R> {
 
     private Copy<S, C, R> fresh(S state) {
         return new Copy<>(subject.source().machine(), state);
-    }
-
-    private C written(C command) {
-        return codec.decodeCommand(codec.encodeCommand(command).clone());
-    }
-
-    private R told(R reply) {
-        return codec.decodeReply(codec.encodeReply(reply).clone());
     }
 
     /** Call it before another cause is blamed for a different digest. */
@@ -72,13 +63,14 @@ final class EntryCheck<S, C, R> {
     /** The state before the entry is the same after it: a replica may be writing it to disk. */
     private void kept(S state, LogEntry entry) {
         Given<S> given = given(state, entry);
-        Optional<R> reply = reply(state, entry);
+        Optional<Applied<S, R>> applied = applied(state, entry);
         requireKept(
                 given,
-                reply.isPresent() ? Property.STATE_IS_KEPT : Property.EXCEPTIONS_CHANGE_NOTHING);
-        reply.ifPresent(r -> survives(Property.REPLIES_SURVIVE, entry, r, this::told));
+                applied.isPresent() ? Property.STATE_IS_KEPT : Property.EXCEPTIONS_CHANGE_NOTHING);
+        applied.map(Applied::reply).ifPresent(r -> RoundTrip.ofReplies(codec).require(entry, r));
         if (entry.query().length == 0) return;
-        fresh(state).query(entry);
+        C query = codec.decodeCommand(entry.query().clone());
+        new Call(entry, query).result("query", () -> machine.query(state, query));
         requireKept(given, Property.QUERIES_CHANGE_NOTHING);
     }
 
@@ -97,14 +89,10 @@ final class EntryCheck<S, C, R> {
     }
 
     /** Empty when the command was refused by an exception, which is an answer too. */
-    private Optional<R> reply(S state, LogEntry entry) {
+    private Optional<Applied<S, R>> applied(S state, LogEntry entry) {
         C command = codec.decodeCommand(entry.command().clone());
-        try {
-            Applied<S, R> applied = machine.apply(state, entry.context(), command);
-            return Optional.of(applied.reply());
-        } catch (RuntimeException e) {
-            return Optional.empty();
-        }
+        return new Call(entry, command)
+                .applyCommand(() -> machine.apply(state, entry.context(), command));
     }
 
     /** The property that is violated if two results differ, unless there is a simpler reason. */
@@ -129,21 +117,6 @@ final class EntryCheck<S, C, R> {
             if (fresh(before).apply(entry).same(fresh(before).apply(entry))) return true;
         }
         return false;
-    }
-
-    /** Decoding must give an equal value, unless the type has no equality of its own. */
-    static <T> void survives(
-            Property property, LogEntry at, T original, UnaryOperator<T> bytesAndBack) {
-        T one;
-        T other;
-        try {
-            one = bytesAndBack.apply(original);
-            other = bytesAndBack.apply(original);
-        } catch (RuntimeException e) {
-            throw new Violation(property, at, e);
-        }
-        boolean comparable = one.equals(other);
-        require(!comparable || one.equals(original), property, at, original, one);
     }
 
     /**

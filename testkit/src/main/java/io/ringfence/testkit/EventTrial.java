@@ -1,13 +1,14 @@
 package io.ringfence.testkit;
 
 import io.ringfence.api.EventSourced;
+import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The checks of a machine whose log has events. */
-final class EventTrial<S, C, E, R> implements Trial {
+final class EventTrial<S, C, E, R> implements Trial<C> {
     private final EventSourced<S, C, E, R> rules;
     private final ClientLog<C> commands;
     private final Leaders<S, C, E, R> leaders;
@@ -18,6 +19,11 @@ final class EventTrial<S, C, E, R> implements Trial {
         this.commands = new ClientLog<>(clients, rules.codec(), rules.version());
         this.leaders = new Leaders<>(source, clients);
         this.logs = new LogsCheck<>(leaders.replicas());
+    }
+
+    @Override
+    public StateMachine<S, C, R> machine() {
+        return new EventSourcedMachine<>(rules);
     }
 
     @Override

@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The leaders of groups whose logs have events. They decide on each command once, in the state that
@@ -72,21 +71,21 @@ final class Leaders<S, C, E, R> {
 
     private S decide(S state, LogEntry said, List<LogEntry> log) {
         C original = clients.command(said.seed(), said.number());
-        EntryCheck.survives(Property.COMMANDS_SURVIVE, said, original, this::written);
+        C command = RoundTrip.ofCommands(codec).require(said, original);
         EntryCheck.Given<S> given = states.given(state, said);
         ask(given);
-        C command = codec.decodeCommand(said.command().clone());
+        Call call = new Call(said, command);
         Optional<Decision<E, R>> decision =
-                tried(() -> rules.decide(state, said.context(), command));
+                call.decide(() -> rules.decide(state, said.context(), command));
         states.requireKept(given, Property.DECIDING_CHANGES_NOTHING);
         if (decision.isEmpty()) return state;
-        EntryCheck.survives(Property.REPLIES_SURVIVE, said, decision.get().reply(), this::told);
-        List<E> events = decision.get().events();
-        Optional<S> after = tried(() -> fold(state, events));
+        RoundTrip.ofReplies(codec).require(said, decision.get().reply());
+        List<LogEntry> entries = decision.get().events().stream().map(e -> entry(said, e)).toList();
+        Optional<S> after = call.fold(rules, state, entries.stream().map(decided::get).toList());
         states.requireKept(
                 given,
                 after.isPresent() ? Property.STATE_IS_KEPT : Property.EXCEPTIONS_CHANGE_NOTHING);
-        if (after.isPresent()) events.forEach(event -> log.add(entry(said, event)));
+        if (after.isPresent()) log.addAll(entries);
         return after.orElse(state);
     }
 
@@ -95,45 +94,21 @@ final class Leaders<S, C, E, R> {
         LogEntry said = given.entry();
         if (said.query().length == 0) return;
         C query = codec.decodeCommand(said.query().clone());
-        Optional<R> answer = tried(() -> rules.query(given.state(), said.context(), query));
+        Optional<R> answer =
+                new Call(said, query)
+                        .result("query", () -> rules.query(given.state(), said.context(), query));
         states.requireKept(given, Property.QUERIES_CHANGE_NOTHING);
-        answer.ifPresent(
-                reply -> EntryCheck.survives(Property.REPLIES_SURVIVE, said, reply, this::told));
+        answer.ifPresent(reply -> RoundTrip.ofReplies(codec).require(said, reply));
     }
 
-    private S fold(S before, List<E> events) {
-        S state = before;
-        for (E event : events) state = rules.apply(state, event);
-        return state;
-    }
-
+    /** The leader applies the decoded event, as every other replica does. */
     private LogEntry entry(LogEntry said, E event) {
         // Who applies an event has no time.
         Context context = new Context(said.context().entryId(), 0, said.context().version());
-        try {
-            byte[] bytes = rules.events().encode(event);
-            LogEntry entry = new LogEntry(said.seed(), said.number(), context, bytes, NONE);
-            decided.put(entry, event);
-            return entry;
-        } catch (RuntimeException e) {
-            throw new Violation(Property.EVENTS_SURVIVE, said, e);
-        }
-    }
-
-    private C written(C command) {
-        return codec.decodeCommand(codec.encodeCommand(command).clone());
-    }
-
-    private R told(R reply) {
-        return codec.decodeReply(codec.encodeReply(reply).clone());
-    }
-
-    /** Empty when it was refused by an exception, which is an answer too. */
-    private static <T> Optional<T> tried(Supplier<T> call) {
-        try {
-            return Optional.of(call.get());
-        } catch (RuntimeException e) {
-            return Optional.empty();
-        }
+        RoundTrip<E, byte[]> events = RoundTrip.ofEvents(rules.events());
+        byte[] bytes = events.encode(said, event);
+        LogEntry entry = new LogEntry(said.seed(), said.number(), context, bytes, NONE);
+        decided.put(entry, events.decode(said, event, bytes.clone()));
+        return entry;
     }
 }

@@ -1,6 +1,8 @@
 package io.ringfence.testkit;
 
+import io.ringfence.api.internal.codec.TypeCheck;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -32,8 +34,27 @@ import java.util.random.RandomGenerator;
  * does on a leader, and may read a clock for that. All of the above is checked of what it makes of
  * the events.
  *
- * <p>States are compared by the digests of their snapshots, as replicas do it, and by {@code
- * equals} where it tells more than identity. Immutable.
+ * <p>The generator need not produce unusual values. The check first reports types that the JSON
+ * codecs cannot handle. It then varies the generated commands and queries field by field: long,
+ * empty and non-ASCII strings, lone surrogates, extreme numbers, NaN, nanoseconds, empty and
+ * reordered collections, keys with equal hash codes, null, each enum constant and each permitted
+ * subtype. It varies records, and classes with a constructor that takes all fields in order. A
+ * constructor, an encoder, {@code decide} or {@code apply} may reject such a value with an
+ * exception. The check fails when
+ *
+ * <ul>
+ *   <li>the bytes of a command, event or reply decode to another value, or not at all;
+ *   <li>an accepted state cannot be restored from a snapshot, or behaves differently afterwards;
+ *   <li>the state machine returns null, throws a {@link NullPointerException} or an {@link Error},
+ *       or uses 30 seconds of CPU time for one command.
+ * </ul>
+ *
+ * <p>A command with a null field may be rejected by a {@code NullPointerException}, and a codec may
+ * replace the null. Varied commands are never written to a {@link #history}.
+ *
+ * <p>Replicas are compared by the digests of their snapshots, as in a real group. A decoded value
+ * is compared with the original field by field, including the order of ordered collections.
+ * Immutable.
  *
  * @param <S> state
  * @param <C> commands and queries
@@ -48,13 +69,13 @@ public final class MachineCheck<S, C, R> {
 
     private static final int SEEDS_USUALLY = 10;
 
-    private final Function<Clients<C>, Trial> machine;
+    private final Function<Clients<C>, Trial<C>> machine;
     private final Clients<C> clients;
     private final int seeds;
     private final Optional<HistoryFolder> history;
 
     private MachineCheck(
-            Function<Clients<C>, Trial> machine,
+            Function<Clients<C>, Trial<C>> machine,
             Clients<C> clients,
             int seeds,
             Optional<HistoryFolder> history) {
@@ -88,7 +109,7 @@ public final class MachineCheck<S, C, R> {
         return draft(clients -> new EventTrial<>(only, clients));
     }
 
-    private static <S, C, R> Draft<S, C, R> draft(Function<Clients<C>, Trial> machine) {
+    private static <S, C, R> Draft<S, C, R> draft(Function<Clients<C>, Trial<C>> machine) {
         return commands ->
                 new MachineCheck<>(
                         machine,
@@ -153,9 +174,9 @@ public final class MachineCheck<S, C, R> {
     }
 
     /**
-     * Runs it. Takes some seconds, on the calling thread and in processes that have ended when it
-     * returns. {@code -Dringfence.seeds=1000} runs so many worlds, {@code -Dringfence.seed=7} that
-     * one.
+     * Runs it. Takes some seconds, on the calling thread, on one other thread, and in processes
+     * that have ended when it returns. {@code -Dringfence.seeds=1000} runs so many worlds, {@code
+     * -Dringfence.seed=7} that one.
      *
      * @throws AssertionError when a property does not hold: the message names it, the seed, the
      *     entry, what differed, and how to run that again
@@ -173,8 +194,14 @@ public final class MachineCheck<S, C, R> {
     private void check() {
         long only = Long.getLong(SEED, 0);
         long last = only > 0 ? only : Long.getLong(SEEDS, seeds);
-        Trial trial = machine.apply(clients);
-        for (long seed = only > 0 ? only : 1; seed <= last; seed++) trial.check(seed);
+        long first = only > 0 ? only : 1;
+        Trial<C> trial = machine.apply(clients);
+        List<String> problems = TypeCheck.problems(trial.machine());
+        if (!problems.isEmpty()) throw Violation.ofTypes(problems);
+        for (long seed = first; seed <= last; seed++) trial.check(seed);
+        for (long seed = first; seed <= last; seed++) {
+            Watchdog.DEFAULT.run(new VariedCheck<>(trial.machine(), clients, seed));
+        }
         trial.checkJvms();
         history.ifPresent(trial::checkHistory);
     }

@@ -2,8 +2,18 @@ package io.ringfence.testkit;
 
 /** A property of a state machine that may be replicated. A failed check names it. */
 enum Property {
-    COMMANDS_SURVIVE("a command survives its codec", "does the codec write and read every field?"),
-    REPLIES_SURVIVE("a reply survives its codec", "does the codec write and read every field?"),
+    TYPES_WORK("every type can be written and read back", ""),
+    COMMANDS_SURVIVE("a command survives its codec", Property.LOSSLESS),
+    REPLIES_SURVIVE("a reply survives its codec", Property.LOSSLESS),
+    NO_NULL_RESULT(
+            "a state machine never returns null",
+            "return a value, such as an empty record, or reject the command with an exception"),
+    NO_PROGRAMMING_ERROR(
+            "no command causes a programming error",
+            "fix the error, or reject such a command with an IllegalArgumentException"),
+    COMMANDS_FINISH(
+            "every command finishes",
+            "a slow command blocks its group: reject values that cause this much work"),
     SNAPSHOTS_ARE_STEADY(
             "a state gives the same snapshot each time",
             "are records made in the order of a HashMap, or of something random?"),
@@ -23,10 +33,15 @@ enum Property {
     STATE_IS_ALL(
             "a machine keeps nothing outside of its state",
             "does it have fields that change? They are in no snapshot"),
-    SNAPSHOTS_RESTORE("a snapshot restores an equal state", "does it write and read every field?"),
+    SNAPSHOTS_RESTORE(
+            "a snapshot restores an equal state",
+            "write and read every field, and restore the order and comparator of each collection."
+                    + " If a snapshot cannot hold this value, reject the command that stores it"),
     RESTORED_GOES_ON(
             "a restored state goes on as the original does",
-            "does the snapshot leave something out?"),
+            "does the snapshot leave out a field or a comparator? Does apply iterate over a"
+                + " HashMap, HashSet or HashTreePMap? A restore changes their order: use a sorted"
+                + " one"),
     REPLICAS_AGREE(
             "all replicas of a group come to the same",
             "does something outlive a restart, or come from elsewhere than from the log?"),
@@ -37,7 +52,7 @@ enum Property {
     DECIDING_CHANGES_NOTHING(
             "decide leaves the state that it was given as it was",
             "return events, and let apply make the new state"),
-    EVENTS_SURVIVE("an event survives its codec", "does the codec write and read every field?"),
+    EVENTS_SURVIVE("an event survives its codec", Property.LOSSLESS),
     EVENTS_REPEATABLE(
             "the same event on the same state comes to the same",
             "does apply read a clock, draw a random number, or depend on the order of a HashMap or"
@@ -45,6 +60,10 @@ enum Property {
     EVENTS_CLOCKLESS(
             "the same events come to the same later",
             "does apply read a clock? decide may, and puts the time into the event");
+
+    private static final String LOSSLESS =
+            "make the codec, with its Jackson annotations and modules, preserve this value, or"
+                    + " reject the value with an exception in the constructor or the encoder";
 
     private final String sentence;
     private final String advice;

@@ -1,7 +1,12 @@
 package io.ringfence.testkit;
 
+import io.ringfence.api.StateMachine;
+
 /** The checks of one state machine, of either kind. */
-interface Trial {
+interface Trial<C> {
+    /** The state machine as a node runs it. */
+    StateMachine<?, C, ?> machine();
+
     /** In that seed's world. */
     void check(long seed);
 

@@ -59,6 +59,9 @@ class Scores implements StateMachine<Scores.State, Scores.Score, Scores.Total> {
     }
 
     static byte[] bytes(String player, int points) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(player)) {
+            throw new IllegalArgumentException("the player's name is not Unicode text");
+        }
         return (points + " " + player).getBytes(StandardCharsets.UTF_8);
     }
 

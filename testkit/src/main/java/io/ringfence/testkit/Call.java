@@ -1,0 +1,82 @@
+package io.ringfence.testkit;
+
+import io.ringfence.api.Applied;
+import io.ringfence.api.Decision;
+import io.ringfence.api.EventSourced;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Calls a state machine for one command, and tells a rejection from a programming error. The
+ * methods return empty for a rejection.
+ *
+ * @param command a command with a null field may be rejected by a {@link NullPointerException}, and
+ *     may have a null reply: the node handles both, and few programs check each field for null
+ */
+record Call(LogEntry at, Object command) {
+    <E, R> Optional<Decision<E, R>> decide(Supplier<Decision<E, R>> decide) {
+        return result("decide", decide).filter(each -> hasReply("decide", each.reply()));
+    }
+
+    <S, R> Optional<Applied<S, R>> applyCommand(Supplier<Applied<S, R>> apply) {
+        Optional<Applied<S, R>> applied = result("apply", apply);
+        if (applied.isPresent() && applied.get().state() == null) {
+            throw violation(Property.NO_NULL_RESULT, "apply returned a null state");
+        }
+        // The state has changed even without a reply.
+        applied.ifPresent(each -> hasReply("apply", each.reply()));
+        return applied;
+    }
+
+    <S, E> Optional<S> fold(EventSourced<S, ?, E, ?> rules, S before, List<E> events) {
+        Optional<S> state = Optional.of(before);
+        for (E event : events) {
+            state = state.flatMap(current -> result("apply", () -> rules.apply(current, event)));
+        }
+        return state;
+    }
+
+    <T> Optional<T> result(String method, Supplier<T> call) {
+        T result;
+        try {
+            result = call.get();
+        } catch (NullPointerException e) {
+            if (Shape.containsNull(command)) return Optional.empty();
+            throw error(method, e);
+        } catch (Exception e) {
+            return Optional.empty();
+        } catch (Error e) {
+            // A null falls through a chain of instanceof. Only an error in apply stops a replica.
+            boolean harmless = e instanceof AssertionError && !method.equals("apply");
+            if (harmless && Shape.containsNull(command)) return Optional.empty();
+            throw error(method, e);
+        }
+        if (result != null || Shape.containsNull(command)) return Optional.ofNullable(result);
+        throw violation(Property.NO_NULL_RESULT, method + " returned null");
+    }
+
+    private boolean hasReply(String method, Object reply) {
+        if (reply != null || Shape.containsNull(command)) return reply != null;
+        throw violation(Property.NO_NULL_RESULT, method + " returned a null reply");
+    }
+
+    private Violation error(String method, Throwable e) {
+        String what = method + " threw " + Result.text(e) + origin(e);
+        Violation violation = violation(Property.NO_PROGRAMMING_ERROR, what);
+        violation.initCause(e);
+        return violation;
+    }
+
+    /** The first frame outside of the JDK. */
+    private static String origin(Throwable e) {
+        for (StackTraceElement frame : e.getStackTrace()) {
+            if (!frame.getClassName().startsWith("java.")) return "\n  at " + frame;
+        }
+        return "";
+    }
+
+    private Violation violation(Property property, String what) {
+        return new Violation(property, at, "command: " + Result.text(command), what);
+    }
+}
