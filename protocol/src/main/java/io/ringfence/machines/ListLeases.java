@@ -12,6 +12,7 @@ public record ListLeases(String prefix, String after, int limit) implements Suit
     public static final int LIMIT_MAX = 1_000;
 
     public ListLeases {
+        Names.checkBounds(prefix, after);
         if (limit < 1 || limit > LIMIT_MAX) {
             throw new IllegalArgumentException(
                     "a listing has a limit of 1 to " + LIMIT_MAX + ", but was " + limit);

@@ -12,15 +12,24 @@ final class Names {
      * @throws IllegalArgumentException with a sentence for people when the name is not valid
      */
     static void check(String what, String name, int bytesMax) {
-        int bytes;
-        try {
-            bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(name)).remaining();
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("the " + what + " is not Unicode text", e);
-        }
+        int bytes = utf8Bytes(what, name);
         if (bytes < 1 || bytes > bytesMax) {
             throw new IllegalArgumentException(
                     "a " + what + " has 1 to " + bytesMax + " bytes of UTF-8, but was " + bytes);
+        }
+    }
+
+    /** Rejects a lone surrogate in the bounds of a listing, which would arrive as a "?". */
+    static void checkBounds(String prefix, String after) {
+        utf8Bytes("prefix", prefix);
+        utf8Bytes("name to list after", after);
+    }
+
+    private static int utf8Bytes(String what, String text) {
+        try {
+            return StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text)).remaining();
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("the " + what + " is not Unicode text", e);
         }
     }
 }

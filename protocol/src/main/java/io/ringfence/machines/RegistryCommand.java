@@ -48,6 +48,7 @@ public sealed interface RegistryCommand extends SuiteCommand {
      */
     record ListKeys(String prefix, String after, int limit) implements RegistryCommand {
         public ListKeys {
+            Names.checkBounds(prefix, after);
             if (limit < 1 || limit > LISTING_MAX) {
                 throw new IllegalArgumentException(
                         "a listing has a limit of 1 to " + LISTING_MAX + ", but was " + limit);
