@@ -77,7 +77,7 @@ final class EdgeValues {
             parsed(
                     Double::valueOf,
                     "7 0.30000000000000004 0 -0 -1 2e23 4.9e-324 1.7976931348623157e308 NaN"
-                        + " Infinity -Infinity");
+                            + " Infinity -Infinity");
 
     private static final List<byte[]> BYTES =
             List.of(

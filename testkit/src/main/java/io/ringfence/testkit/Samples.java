@@ -47,7 +47,9 @@ final class Samples {
         if (!simple.isEmpty()) return Optional.of(simple.get(0));
         if (raw == Optional.class) return Optional.of(Optional.empty());
         if (type.isMapLikeType()) return Containers.of(raw, Map.of());
-        if (type.isContainerType()) return Containers.of(raw, List.of());
+        if (type.isContainerType()) {
+            return Containers.of(raw, of(type.getContentType()).stream().toList());
+        }
         return ofEachSubtype(type).stream().findFirst();
     }
 
