@@ -1,6 +1,7 @@
 package io.ringfence.testkit;
 
 import io.ringfence.api.Applied;
+import io.ringfence.api.Codec;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import java.util.List;
@@ -11,12 +12,12 @@ import java.util.function.Supplier;
  * Calls a state machine for one command, and tells a rejection from a programming error. The
  * methods return empty for a rejection.
  *
- * @param command a command with a null field may be rejected by a {@link NullPointerException}, and
- *     may have a null reply: the node handles both, and few programs check each field for null
+ * @param command one with a null field may be rejected by a {@link NullPointerException}, and may
+ *     have a null reply: the node handles both, and few programs check each field for null
  */
-record Call(LogEntry at, Object command) {
+record Call(Codec<?, ?> codec, LogEntry at, Object command) {
     <E, R> Optional<Decision<E, R>> decide(Supplier<Decision<E, R>> decide) {
-        return result("decide", decide).filter(each -> hasReply("decide", each.reply()));
+        return result("decide", decide).filter(each -> isValidReply("decide", each.reply()));
     }
 
     <S, R> Optional<Applied<S, R>> applyCommand(Supplier<Applied<S, R>> apply) {
@@ -25,8 +26,14 @@ record Call(LogEntry at, Object command) {
             throw violation(Property.NO_NULL_RESULT, "apply returned a null state");
         }
         // The state has changed even without a reply.
-        applied.ifPresent(each -> hasReply("apply", each.reply()));
+        applied.ifPresent(each -> isValidReply("apply", each.reply()));
         return applied;
+    }
+
+    <R> Optional<R> query(Supplier<R> query) {
+        return result("query", () -> Optional.ofNullable(query.get()))
+                .filter(reply -> isValidReply("query", reply.orElse(null)))
+                .flatMap(reply -> reply);
     }
 
     <S, E> Optional<S> fold(EventSourced<S, ?, E, ?> rules, S before, List<E> events) {
@@ -37,7 +44,7 @@ record Call(LogEntry at, Object command) {
         return state;
     }
 
-    <T> Optional<T> result(String method, Supplier<T> call) {
+    private <T> Optional<T> result(String method, Supplier<T> call) {
         T result;
         try {
             result = call.get();
@@ -52,13 +59,24 @@ record Call(LogEntry at, Object command) {
             if (harmless && Shape.containsNull(command)) return Optional.empty();
             throw error(method, e);
         }
-        if (result != null || Shape.containsNull(command)) return Optional.ofNullable(result);
+        if (result != null) return Optional.of(result);
         throw violation(Property.NO_NULL_RESULT, method + " returned null");
     }
 
-    private boolean hasReply(String method, Object reply) {
-        if (reply != null || Shape.containsNull(command)) return reply != null;
-        throw violation(Property.NO_NULL_RESULT, method + " returned a null reply");
+    private boolean isValidReply(String method, Object reply) {
+        if (reply != null || supportsNullReplies()) return true;
+        if (Shape.containsNull(command)) return false;
+        throw violation(
+                Property.NO_NULL_RESULT,
+                method + " returned a null reply, which the codec does not support");
+    }
+
+    private boolean supportsNullReplies() {
+        try {
+            return codec.decodeReply(codec.encodeReply(null)) == null;
+        } catch (Exception | AssertionError e) {
+            return false;
+        }
     }
 
     private Violation error(String method, Throwable e) {

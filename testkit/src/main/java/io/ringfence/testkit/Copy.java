@@ -70,7 +70,7 @@ final class Copy<S, C, R> {
             Applied<S, R> applied = machine.apply(state, entry.context(), command.get());
             state = applied.state();
             return replied(applied.reply(), entry.context().version());
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             return thrown(e);
         }
     }
@@ -80,7 +80,7 @@ final class Copy<S, C, R> {
         try {
             C query = machine.codec().decodeCommand(entry.query().clone());
             return replied(machine.query(state, query), entry.context().version());
-        } catch (RuntimeException e) {
+        } catch (Exception | AssertionError e) {
             return thrown(e);
         }
     }
@@ -90,7 +90,7 @@ final class Copy<S, C, R> {
     }
 
     /** What replicas remember of the exception, and compare. */
-    private static Said thrown(RuntimeException e) {
+    private static Said thrown(Throwable e) {
         String message = ExceptionText.steadily(e);
         return new Said(THROWN, message.getBytes(StandardCharsets.UTF_8), "failed: " + message);
     }

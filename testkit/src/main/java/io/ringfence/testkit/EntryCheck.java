@@ -70,7 +70,7 @@ final class EntryCheck<S, C, R> {
         applied.map(Applied::reply).ifPresent(r -> RoundTrip.ofReplies(codec).require(entry, r));
         if (entry.query().length == 0) return;
         C query = codec.decodeCommand(entry.query().clone());
-        new Call(entry, query).result("query", () -> machine.query(state, query));
+        new Call(codec, entry, query).query(() -> machine.query(state, query));
         requireKept(given, Property.QUERIES_CHANGE_NOTHING);
     }
 
@@ -91,7 +91,7 @@ final class EntryCheck<S, C, R> {
     /** Empty when the command was refused by an exception, which is an answer too. */
     private Optional<Applied<S, R>> applied(S state, LogEntry entry) {
         C command = codec.decodeCommand(entry.command().clone());
-        return new Call(entry, command)
+        return new Call(codec, entry, command)
                 .applyCommand(() -> machine.apply(state, entry.context(), command));
     }
 

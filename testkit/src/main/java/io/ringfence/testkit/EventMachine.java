@@ -7,6 +7,7 @@ import io.ringfence.api.EventCodec;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.codec.DataFormat;
 
 /**
  * An event-sourced state machine as a replica has it that does not lead: events are all it sees.
@@ -36,6 +37,10 @@ record EventMachine<S, E>(EventSourced<S, ?, E, ?> rules) implements StateMachin
     @Override
     public Codec<E, String> codec() {
         return new Events<>(rules.events());
+    }
+
+    Codec<E, String> codec(int format) {
+        return new Events<>(DataFormat.in(format, rules.events()));
     }
 
     @Override

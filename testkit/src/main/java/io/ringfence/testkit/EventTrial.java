@@ -48,10 +48,9 @@ final class EventTrial<S, C, E, R> implements Trial<C> {
         List<LogEntry> events = new ArrayList<>();
         leaders.decide(rules.empty(), commands.history(), events);
         Path path = folder.file(type, "events");
-        new History<>(
-                        new EventMachine<>(rules),
-                        new HistoryFile(path, rules.version(), HistoryKind.EVENTS))
-                .check(events, folder.mayWrite());
+        EventMachine<S, E> replica = new EventMachine<>(rules);
+        HistoryFile file = new HistoryFile(path, rules.version(), HistoryKind.EVENTS);
+        new History<>(replica, file, replica::codec).check(events, folder.mayWrite());
     }
 
     private static void ofEvents(Runnable check) {

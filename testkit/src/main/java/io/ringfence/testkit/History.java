@@ -1,7 +1,9 @@
 package io.ringfence.testkit;
 
+import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.protocol.EntryId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,19 +12,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 
 /** Compares what entries come to with what they came to in the releases before. */
 final class History<S, C, R> {
     private static final byte[] NONE = {};
     private static final String MILLIS = "millis";
 
+    /** In the line of the empty state; missing in the first data format. */
+    private static final String FORMAT = "format";
+
     /** How much of a long text is shown before the first difference. */
     private static final int SAME_CHARS = 80;
 
     private final StateMachine<S, C, R> machine;
     private final HistoryFile file;
+    private final IntFunction<Codec<C, R>> readers;
 
     History(StateMachine<S, C, R> machine, HistoryFile file) {
+        this(machine, file, format -> DataFormat.in(format, machine.codec()));
+    }
+
+    /**
+     * @param readers the machine's codec in each data format
+     */
+    History(StateMachine<S, C, R> machine, HistoryFile file, IntFunction<Codec<C, R>> readers) {
+        this.readers = readers;
         this.machine = machine;
         this.file = file;
     }
@@ -53,9 +68,11 @@ final class History<S, C, R> {
     private void write(List<LogEntry> log) {
         List<String> lines = new ArrayList<>(file.lines());
         if (!lines.isEmpty()) lines.add("");
-        Stretch<S, C, R> stretch = new Stretch<>(machine, file.version());
+        Stretch<S, C, R> stretch = stretch(DataFormat.CURRENT);
         String state = stretch.begin().state();
-        lines.add(JsonText.object(stretch.begin().values()));
+        Map<String, String> first = stretch.begin().values();
+        first.put(FORMAT, String.valueOf(DataFormat.CURRENT));
+        lines.add(JsonText.object(first));
         for (LogEntry entry : log) {
             Map<String, String> line = new LinkedHashMap<>();
             long millis = entry.context().timeMillis();
@@ -74,18 +91,37 @@ final class History<S, C, R> {
     /** Returns what the entries of the file have in them, by names. */
     Set<String> replay() {
         Set<String> names = new TreeSet<>();
-        Stretch<S, C, R> stretch = new Stretch<>(machine, file.version());
+        Stretch<S, C, R> stretch = null;
         List<String> lines = file.lines();
         int entry = 0;
         for (int i = 0; i < lines.size(); i++) {
             if (lines.get(i).isBlank()) {
-                stretch = new Stretch<>(machine, file.version());
                 entry = 0;
             } else {
-                names.addAll(replay(stretch, new Line(i + 1, entry++, lines.get(i))));
+                Line line = new Line(i + 1, entry++, lines.get(i));
+                if (line.entry == 0) stretch = stretch(format(line));
+                names.addAll(replay(stretch, line));
             }
         }
         return names;
+    }
+
+    private Stretch<S, C, R> stretch(int format) {
+        return new Stretch<>(machine, file.version(), format, readers.apply(format));
+    }
+
+    private int format(Line line) {
+        try {
+            String format = JsonText.values(line.text).get(FORMAT);
+            return format == null ? DataFormat.FIRST : Integer.parseInt(format);
+        } catch (RuntimeException e) {
+            throw unreadable(line, e);
+        }
+    }
+
+    private AssertionError unreadable(Line line, RuntimeException e) {
+        String sentence = "the codec no longer reads " + name(line) + ": " + e.getMessage();
+        return new AssertionError(told(sentence, line), e);
     }
 
     /**
@@ -101,15 +137,14 @@ final class History<S, C, R> {
         Stretch.Came before;
         try {
             values = JsonText.values(line.text);
-            names = line.entry == 0 ? Set.of() : names(content(values));
+            names = line.entry == 0 ? Set.of() : InUse.names(stretch.command(content(values)));
             before = stretch.recorded(values);
         } catch (RuntimeException e) {
-            String sentence = "the codec no longer reads " + name(line) + ": " + e.getMessage();
-            throw new AssertionError(told(sentence, line), e);
+            throw unreadable(line, e);
         }
         Stretch.Came now =
                 line.entry == 0 ? stretch.begin() : stretch.apply(entry(line.entry, values));
-        if (now.equals(before)) return names;
+        if (stretch.same(before, now)) return names;
         throw new AssertionError(told(sentence(line, before, now), line, difference(before, now)));
     }
 

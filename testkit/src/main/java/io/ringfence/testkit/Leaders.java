@@ -74,12 +74,13 @@ final class Leaders<S, C, E, R> {
         C command = RoundTrip.ofCommands(codec).require(said, original);
         EntryCheck.Given<S> given = states.given(state, said);
         ask(given);
-        Call call = new Call(said, command);
+        Call call = new Call(codec, said, command);
         Optional<Decision<E, R>> decision =
                 call.decide(() -> rules.decide(state, said.context(), command));
         states.requireKept(given, Property.DECIDING_CHANGES_NOTHING);
         if (decision.isEmpty()) return state;
-        RoundTrip.ofReplies(codec).require(said, decision.get().reply());
+        R reply = decision.get().reply();
+        if (reply != null) RoundTrip.ofReplies(codec).require(said, reply);
         List<LogEntry> entries = decision.get().events().stream().map(e -> entry(said, e)).toList();
         Optional<S> after = call.fold(rules, state, entries.stream().map(decided::get).toList());
         states.requireKept(
@@ -95,8 +96,8 @@ final class Leaders<S, C, E, R> {
         if (said.query().length == 0) return;
         C query = codec.decodeCommand(said.query().clone());
         Optional<R> answer =
-                new Call(said, query)
-                        .result("query", () -> rules.query(given.state(), said.context(), query));
+                new Call(codec, said, query)
+                        .query(() -> rules.query(given.state(), said.context(), query));
         states.requireKept(given, Property.QUERIES_CHANGE_NOTHING);
         answer.ifPresent(reply -> RoundTrip.ofReplies(codec).require(said, reply));
     }

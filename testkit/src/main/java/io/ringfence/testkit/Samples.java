@@ -3,7 +3,6 @@ package io.ringfence.testkit;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +17,9 @@ import java.util.Set;
  * to be valid and to refer to something in the state.
  */
 final class Samples {
+    /** Bounds the size of a value of a recursive type. */
+    private static final int NESTING_MAX = 4;
+
     private final Map<String, Object> generated = new HashMap<>();
     private final Set<Class<?>> inProgress = new HashSet<>();
 
@@ -50,25 +52,39 @@ final class Samples {
         if (type.isContainerType()) {
             return Containers.of(raw, of(type.getContentType()).stream().toList());
         }
-        return ofEachSubtype(type).stream().findFirst();
+        for (JavaType subtype : subtypes(type)) {
+            List<Object> values = ofExactly(subtype);
+            if (!values.isEmpty()) return Optional.of(values.get(0));
+        }
+        return Optional.empty();
     }
 
     /** One value of each permitted subtype of a sealed type, or one value of any other class. */
     List<Object> ofEachSubtype(JavaType type) {
-        Class<?> raw = type.getRawClass();
-        if (raw.isEnum()) return List.copyOf(EdgeValues.of(raw));
         List<Object> values = new ArrayList<>();
-        if (!inProgress.add(raw)) return values;
-        if (!Modifier.isAbstract(raw.getModifiers())) {
-            Shape.of(raw).flatMap(shape -> create(type, shape)).ifPresent(values::add);
-        }
-        if (raw.isSealed()) {
-            for (Class<?> permitted : raw.getPermittedSubclasses()) {
-                values.addAll(ofEachSubtype(narrowed(type, permitted)));
+        for (JavaType subtype : subtypes(type)) values.addAll(ofExactly(subtype));
+        return values;
+    }
+
+    /** The type itself, and all types that it permits, directly or not. */
+    private static List<JavaType> subtypes(JavaType type) {
+        List<JavaType> subtypes = new ArrayList<>(List.of(type));
+        if (type.getRawClass().isSealed() && !type.isEnumType()) {
+            for (Class<?> permitted : type.getRawClass().getPermittedSubclasses()) {
+                subtypes.addAll(subtypes(narrowed(type, permitted)));
             }
         }
+        return subtypes;
+    }
+
+    /** The constants of an enum, or one instance of a class; none of a class inside itself. */
+    private List<Object> ofExactly(JavaType type) {
+        Class<?> raw = type.getRawClass();
+        if (raw.isEnum()) return List.copyOf(EdgeValues.of(raw));
+        if (inProgress.size() >= NESTING_MAX || !inProgress.add(raw)) return List.of();
+        Optional<Object> value = Shape.of(raw).flatMap(shape -> create(type, shape));
         inProgress.remove(raw);
-        return values;
+        return value.stream().toList();
     }
 
     private Optional<Object> create(JavaType type, Shape shape) {

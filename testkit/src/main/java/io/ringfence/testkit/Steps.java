@@ -49,7 +49,7 @@ final class Steps<S, C, R> {
 
     /** Returns the state after the command; a rejected command leaves it as it is. */
     Replicas<S> submit(Replicas<S> before, LogEntry at, C command) {
-        Call call = new Call(at, command);
+        Call call = new Call(machine.codec(), at, command);
         Optional<C> received = sent(call, commands, command);
         if (received.isEmpty()) return before;
         if (machine instanceof EventSourcedMachine<S, C, ?, R> sourced) {
@@ -64,9 +64,9 @@ final class Steps<S, C, R> {
     }
 
     void query(Replicas<S> state, LogEntry at, C query) {
-        Call call = new Call(at, query);
+        Call call = new Call(machine.codec(), at, query);
         sent(call, commands, query)
-                .flatMap(received -> call.result("query", () -> ask(state.live, at, received)))
+                .flatMap(received -> call.query(() -> ask(state.live, at, received)))
                 .ifPresent(reply -> sent(call, replies, reply));
         requireKept(state, call, Property.QUERIES_CHANGE_NOTHING);
     }
@@ -91,7 +91,8 @@ final class Steps<S, C, R> {
             events.add(decoded.get());
         }
         R reply = decision.get().reply();
-        if (sent(call, replies, reply).isEmpty() || events.isEmpty()) return before;
+        if (reply != null && sent(call, replies, reply).isEmpty()) return before;
+        if (events.isEmpty()) return before;
         try {
             return replicate(
                     before,

@@ -2,8 +2,12 @@ package io.ringfence.testkit;
 
 import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
+import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.Difference;
 import io.ringfence.internal.context.ExceptionText;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +20,9 @@ final class Stretch<S, C, R> {
 
     private final StateMachine<S, C, R> machine;
     private final Codec<C, R> codec;
+    private final Codec<C, R> reader;
     private final int version;
+    private final int format;
     private S state;
 
     /** What a release before had. */
@@ -24,11 +30,15 @@ final class Stretch<S, C, R> {
 
     /**
      * @param version of the rules by which the entries count
+     * @param format the data format of the lines that are read
+     * @param reader the codec in that format
      */
-    Stretch(StateMachine<S, C, R> machine, int version) {
+    Stretch(StateMachine<S, C, R> machine, int version, int format, Codec<C, R> reader) {
         this.machine = machine;
         this.codec = machine.codec();
+        this.reader = reader;
         this.version = version;
+        this.format = format;
         this.state = machine.empty();
     }
 
@@ -51,13 +61,17 @@ final class Stretch<S, C, R> {
         return new Came(Map.of(), text(state));
     }
 
+    C command(byte[] bytes) {
+        return reader.decodeCommand(bytes.clone());
+    }
+
     Came apply(LogEntry entry) {
-        C command = codec.decodeCommand(entry.command().clone());
+        C command = command(entry.command());
         try {
             Applied<S, R> applied = machine.apply(state, entry.context(), command);
             state = applied.state();
             return new Came(answer(applied.reply()), text(state));
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             String why = JsonText.quoted(ExceptionText.steadily(e));
             return new Came(Map.of(FAILED, why), text(state));
         }
@@ -81,15 +95,31 @@ final class Stretch<S, C, R> {
      */
     Came recorded(Map<String, String> line) {
         if (line.containsKey(STATE)) {
-            List<String> records = List.copyOf(JsonText.values(line.get(STATE)).values());
-            recorded =
-                    text(
-                            machine.snapshots()
-                                    .decode(records.stream().map(JsonText::bytes).iterator()));
+            recorded = text(state(DataFormat.in(format, machine.snapshots()), line.get(STATE)));
         }
         if (line.containsKey(FAILED)) return new Came(Map.of(FAILED, line.get(FAILED)), recorded);
         if (!line.containsKey(REPLY)) return new Came(Map.of(), recorded);
-        R reply = codec.decodeReply(JsonText.bytes(line.get(REPLY)));
+        R reply = reader.decodeReply(JsonText.bytes(line.get(REPLY)));
         return new Came(answer(reply), recorded);
+    }
+
+    /** The first data format sorted all maps, so its lines say nothing about their order. */
+    boolean same(Came before, Came now) {
+        if (before.equals(now)) return true;
+        if (format != DataFormat.FIRST) return false;
+        return Difference.ignoringOrder(decoded(before), decoded(now)).isEmpty();
+    }
+
+    private List<Object> decoded(Came came) {
+        String reply = came.answer().get(REPLY);
+        return Arrays.asList(
+                came.answer().get(FAILED),
+                reply == null ? null : codec.decodeReply(JsonText.bytes(reply)),
+                state(machine.snapshots(), came.state()));
+    }
+
+    private S state(SnapshotCodec<S> snapshots, String text) {
+        return snapshots.decode(
+                JsonText.values(text).values().stream().map(JsonText::bytes).iterator());
     }
 }

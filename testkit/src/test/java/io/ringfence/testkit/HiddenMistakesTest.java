@@ -249,6 +249,44 @@ class HiddenMistakesTest {
                 .contains("Remove[item=tea]", "null reply");
     }
 
+    static final class SupportsNullReplies extends Shop {
+        @Override
+        public Decision<Counted, Integer> decide(State state, Context context, Command command) {
+            return Decision.persistAll(super.decide(state, context, command).events(), null);
+        }
+
+        @Override
+        public Codec<Command, Integer> codec() {
+            Codec<Command, Integer> json = super.codec();
+            return new Codec<>() {
+                @Override
+                public byte[] encodeCommand(Command command) {
+                    return json.encodeCommand(command);
+                }
+
+                @Override
+                public Command decodeCommand(byte[] bytes) {
+                    return json.decodeCommand(bytes);
+                }
+
+                @Override
+                public byte[] encodeReply(Integer reply) {
+                    return new byte[0];
+                }
+
+                @Override
+                public Integer decodeReply(byte[] bytes) {
+                    return null;
+                }
+            };
+        }
+    }
+
+    @Test
+    void aNullReplyPassesIfTheCodecSupportsIt() {
+        check(SupportsNullReplies::new);
+    }
+
     static final class AppliesNull extends Shop {
         @Override
         public State apply(State state, Counted event) {
