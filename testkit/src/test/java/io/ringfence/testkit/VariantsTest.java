@@ -39,7 +39,7 @@ class VariantsTest {
                         "Nested.pages[key] = \"\"",
                         "Nested.pages[value].content = " + Long.MIN_VALUE,
                         "Nested.weights[0] = NaN",
-                        "Nested.names = [zoe, al]",
+                        "Nested.names = [zoe, al, ]",
                         "Nested.note = \"\"");
     }
 
