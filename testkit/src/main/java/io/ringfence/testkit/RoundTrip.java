@@ -4,6 +4,7 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.EventCodec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.internal.codec.Difference;
+import io.ringfence.api.internal.codec.ReadBackFailure;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -64,6 +65,8 @@ record RoundTrip<T, B>(Property property, Function<T, B> encoder, Function<B, T>
         B encoded;
         try {
             encoded = encoder.apply(value);
+        } catch (ReadBackFailure e) {
+            throw violation(at, value, "does not come back", e);
         } catch (Exception e) {
             return Optional.empty();
         } catch (Error e) {
@@ -103,12 +106,9 @@ record RoundTrip<T, B>(Property property, Function<T, B> encoder, Function<B, T>
     }
 
     private Violation violation(LogEntry at, T value, String what, Throwable cause) {
+        String why = cause instanceof ReadBackFailure ? cause.getMessage() : Result.text(cause);
         Violation violation =
-                new Violation(
-                        property,
-                        at,
-                        "written: " + Result.text(value),
-                        what + ": " + Result.text(cause));
+                new Violation(property, at, "written: " + Result.text(value), what + ": " + why);
         violation.initCause(cause);
         return violation;
     }
