@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
@@ -114,7 +114,7 @@ class HiddenMistakesTest {
                 .contains("Cancelled");
     }
 
-    record Order(String item, @JsonIgnore boolean urgent) {}
+    record Order(@JsonInclude(JsonInclude.Include.NON_EMPTY) String item) {}
 
     /** A state machine whose log has commands. */
     static class Orders implements StateMachine<Integer, Order, Integer> {
@@ -140,10 +140,10 @@ class HiddenMistakesTest {
     }
 
     @Test
-    void aJacksonAnnotationThatLosesAFieldIsFound() {
-        var check = MachineCheck.of(Orders::new).commands(random -> new Order("tea", false));
+    void aJacksonAnnotationThatLosesAValueIsFound() {
+        var check = MachineCheck.of(Orders::new).commands(random -> new Order("tea"));
         assertThat(failure(Property.COMMANDS_SURVIVE, () -> check.seeds(1).run()))
-                .contains("Order.urgent = true", "false");
+                .contains("Order.item is written as \"\" and read back as null");
     }
 
     static final class SplitsAtCommas extends Shop {
@@ -350,7 +350,7 @@ class HiddenMistakesTest {
 
     @Test
     void aStateMachineThatReturnsNullIsFound() {
-        var check = MachineCheck.of(ReturnsNull::new).commands(random -> new Order("tea", false));
+        var check = MachineCheck.of(ReturnsNull::new).commands(random -> new Order("tea"));
         assertThat(failure(Property.NO_NULL_RESULT, () -> check.seeds(1).run()))
                 .contains("apply returned null");
     }
