@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.api.EventSourced;
 import io.ringfence.testkit.Depot.Part;
 import java.io.Serializable;
 import java.lang.reflect.RecordComponent;
@@ -131,6 +134,28 @@ class LossyCodecTest {
     @Test
     void anEventEncoderMayRejectAValue() {
         check(Part.EVENTS, "name", (Loss<String>) LossyCodecTest::latinOnly);
+    }
+
+    record JsonDepot() implements EventSourced<List<Parcel>, Parcel, Parcel, Parcel> {
+        @Override
+        public List<Parcel> empty() {
+            return List.of();
+        }
+
+        @Override
+        public Decision<Parcel, Parcel> decide(List<Parcel> state, Context context, Parcel parcel) {
+            return Decision.persist(parcel, parcel);
+        }
+
+        @Override
+        public List<Parcel> apply(List<Parcel> state, Parcel event) {
+            return List.of(event);
+        }
+    }
+
+    @Test
+    void theDefaultJsonLosesNoVariedValue() {
+        MachineCheck.of(JsonDepot::new).commands(Parcel::tame).seeds(1).run();
     }
 
     @Test
