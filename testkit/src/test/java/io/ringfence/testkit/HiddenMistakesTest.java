@@ -355,14 +355,22 @@ class HiddenMistakesTest {
                 .contains("apply returned null");
     }
 
-    static final class KeepsNullItems extends Shop {
+    /** Like the tutorial's state machine, it does not check an item for null. */
+    static class KeepsNullItems extends Shop {
         @Override
         public State apply(State state, Counted event) {
             Map<String, Integer> pieces = new HashMap<>(state.pieces);
             pieces.put(event.item, event.pieces);
             return new State(pieces, "");
         }
+    }
 
+    @Test
+    void aNullKeyIsNotReportedWithTheDefaultJson() {
+        check(KeepsNullItems::new);
+    }
+
+    static final class SortsNullItems extends KeepsNullItems {
         @Override
         public SnapshotCodec<State> snapshots() {
             return sorted(super.snapshots());
@@ -371,7 +379,7 @@ class HiddenMistakesTest {
 
     @Test
     void aNullFieldThatPreventsSnapshotsIsFound() {
-        assertThat(failure(Property.SNAPSHOTS_RESTORE, () -> check(KeepsNullItems::new)))
+        assertThat(failure(Property.SNAPSHOTS_RESTORE, () -> check(SortsNullItems::new)))
                 .contains(".item = null");
     }
 
