@@ -34,10 +34,6 @@ class FailedSnapshotsTest {
                     ringfence.profile = default
                     ringfence.snapshots { every-entries = 100000, tail-entries = 0, tail-size = 0 }
                     """);
-    private static final UnaryOperator<Long> UNREADABLE =
-            state -> {
-                throw new IllegalArgumentException("too many digits");
-            };
 
     private final List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
     private final List<TestNode> nodes = new ArrayList<>();
@@ -59,6 +55,10 @@ class FailedSnapshotsTest {
         Ringfence.get(nodes.get(0).system()).metrics(metrics);
         nodes.forEach(node -> node.join(nodes.get(0)));
         nodes.forEach(node -> node.awaitMembersUp(VOTERS.length));
+    }
+
+    private static Long unreadable(Long state) {
+        throw new IllegalArgumentException("too many digits in " + state);
     }
 
     private TestNode start(int i) {
@@ -164,7 +164,7 @@ class FailedSnapshotsTest {
 
     @Test
     void aSnapshotThatCannotBeReadLosesNothing() {
-        assertLosesNothing(UNREADABLE, "too many digits");
+        assertLosesNothing(FailedSnapshotsTest::unreadable, "too many digits");
     }
 
     @Test
@@ -174,7 +174,7 @@ class FailedSnapshotsTest {
 
     @Test
     void aBackupThatCannotBeReadIsRejectedWithTheCause() {
-        faults.put("r1", UNREADABLE);
+        faults.put("r1", FailedSnapshotsTest::unreadable);
         add();
 
         Outcome<GroupBackup> outcome = group().backup(WITHIN).toCompletableFuture().join();
@@ -190,7 +190,7 @@ class FailedSnapshotsTest {
         nodes.get(0).lead();
         nodes.get(2).leave();
         nodes.get(0).awaitMembersUp(2);
-        faults.put("r3", UNREADABLE);
+        faults.put("r3", FailedSnapshotsTest::unreadable);
         long sum = add();
         EntryId later = snapshot();
         for (TestNode node : nodes.subList(0, 2)) {
