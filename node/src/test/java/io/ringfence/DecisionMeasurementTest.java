@@ -72,7 +72,7 @@ class DecisionMeasurementTest {
         }
     }
 
-    private static final class ByEvents implements EventSourced<Values, Put, Put, Long> {
+    static final class ByEvents implements EventSourced<Values, Put, Put, Long> {
         @Override
         public Values empty() {
             return new Values(HashTreePMap.empty());
