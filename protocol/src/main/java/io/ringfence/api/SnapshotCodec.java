@@ -2,6 +2,7 @@ package io.ringfence.api;
 
 import io.ringfence.api.internal.codec.Difference;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -44,7 +45,8 @@ public interface SnapshotCodec<S> {
 
     /**
      * Checks that the stored records of a state decode to that state. Called for each snapshot,
-     * before the log is compacted behind it, and for the empty state when a group starts.
+     * before the log is compacted behind it, and for the empty state when a group starts. By
+     * default the order of maps and sets does not count.
      *
      * <p>By default it decodes all records, which needs heap for a second state. When the heap has
      * no room for that, the node calls {@link #decode} instead with slices of the records, each
@@ -55,8 +57,12 @@ public interface SnapshotCodec<S> {
      * @throws IllegalArgumentException when they do not; the message shows the difference
      */
     default void verify(S state, Iterator<byte[]> records) {
-        Optional<String> difference = Difference.between(state, decode(records));
-        if (difference.isPresent()) throw new IllegalArgumentException(difference.get());
+        S read = decode(records);
+        // A codec may sort a map, or leave out a cache, so that equal states give equal records.
+        Optional<String> difference = Difference.ignoringOrder(state, read);
+        if (difference.isPresent() && !Objects.equals(state, read)) {
+            throw new IllegalArgumentException(difference.get());
+        }
         if (records.hasNext()) throw new IllegalArgumentException("decode left records unread");
     }
 }

@@ -95,7 +95,7 @@ final class ContainerReader extends DelegatingDeserializer {
     public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
         if (!filling) return super.deserialize(in, context);
         LargeContainers checking = (LargeContainers) context.getAttribute(LargeContainers.class);
-        LargeContainers.Written written = checking == null ? null : checking.at(in);
+        LargeContainers.Comparison written = checking == null ? null : checking.at(in);
         if (!in.hasToken(map ? JsonToken.START_ARRAY : JsonToken.START_OBJECT)) {
             return read(in, context, persistentEmpty, written);
         }
@@ -116,13 +116,12 @@ final class ContainerReader extends DelegatingDeserializer {
             JsonParser in,
             DeserializationContext context,
             Object empty,
-            LargeContainers.Written written)
+            LargeContainers.Comparison written)
             throws IOException {
         if (written != null
                 && written.canStandFor(empty == null ? getEmptyValue(context) : empty)) {
-            LargeContainers.Comparison comparison = written.compare();
-            readInto(in, context, comparison);
-            return comparison.end();
+            readInto(in, context, written);
+            return written.end();
         }
         if (empty == null) return super.deserialize(in, context);
         if (empty instanceof PStack) {

@@ -177,10 +177,10 @@ public final class Difference {
     }
 
     /** Whether a container that is read back behaves as the one written, whatever they hold. */
-    static boolean behaveAlike(Object written, Object read) {
+    static boolean behaveAlike(Object written, Object read, boolean ordered) {
         return sameKind(written, read)
                 && sameComparator(written, read)
-                && (!Order.isDefined(written) || Order.isDefined(read));
+                && (!ordered || !Order.isDefined(written) || Order.isDefined(read));
     }
 
     private static boolean sameKind(Object a, Object b) {

@@ -7,7 +7,6 @@ import java.io.OutputStream;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -81,15 +80,10 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
 
     @Override
     public void verify(S value, Iterator<byte[]> records) {
-        if (state.isFirstFormat()) {
-            Optional<String> lost = Difference.ignoringOrder(value, decode(records));
-            if (lost.isPresent()) throw new IllegalArgumentException(lost.get());
-            return;
-        }
-        LargeContainers large = new LargeContainers();
-        state.write(value, large, large);
+        LargeContainers large = new LargeContainers(!state.isFirstFormat());
+        state.in(DataFormat.CURRENT).write(value, large, large);
         ObjectReader comparing = state.reader().withAttribute(LargeContainers.class, large);
-        Difference.require(value, read(comparing, records));
+        large.requireSame(value, read(comparing, records));
     }
 
     /** See {@link DataFormat#upgraded}. */

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -20,57 +21,75 @@ import java.util.function.BiConsumer;
 final class LargeContainers extends OutputStream implements ContainerWriter.Observer {
     private static final int LARGE_BYTES = 64 * 1024;
 
-    private final Map<String, Written> large = new HashMap<>();
+    private final boolean keepsOrder;
+    private final Map<String, Comparison> large = new HashMap<>();
     private int depthMax = -1;
     private long bytes;
 
     /**
-     * @param inOrder the same contents in the order of the JSON
+     * @param keepsOrder false for a snapshot of the first data format, which sorts all maps
      */
-    record Written(Object container, Object inOrder) {
-        /** Whether reading would give a container like this one, were the elements kept. */
-        boolean canStandFor(Object empty) {
-            return empty != null && Difference.behaveAlike(container, empty);
-        }
-
-        Comparison compare() {
-            return new Comparison(this);
-        }
+    LargeContainers(boolean keepsOrder) {
+        this.keepsOrder = keepsOrder;
     }
 
-    /** Takes the decoded elements of one container, in the order of the JSON. */
-    static final class Comparison implements BiConsumer<Object, Object> {
+    /**
+     * @throws IllegalArgumentException with the difference, if there is one
+     */
+    void requireSame(Object written, Object read) {
+        Optional<String> difference =
+                keepsOrder
+                        ? Difference.between(written, read)
+                        : Difference.ignoringOrder(written, read);
+        if (difference.isPresent()) throw new IllegalArgumentException(difference.get());
+    }
+
+    /** Takes the decoded elements of one container; for a collection the keys are null. */
+    final class Comparison implements BiConsumer<Object, Object> {
         private final Object container;
         private final Iterator<?> expected;
 
-        private Comparison(Written written) {
-            container = written.container();
-            expected =
-                    written.inOrder() instanceof Map<?, ?> map
+        /**
+         * @param inOrder the same contents in the order of the JSON
+         */
+        private Comparison(Object container, Object inOrder) {
+            this.container = container;
+            this.expected =
+                    inOrder instanceof Map<?, ?> map
                             ? map.entrySet().iterator()
-                            : ((Collection<?>) written.inOrder()).iterator();
+                            : ((Collection<?>) inOrder).iterator();
+        }
+
+        /** Whether reading into that container would give one like the state's own. */
+        boolean canStandFor(Object empty) {
+            return empty != null && Difference.behaveAlike(container, empty, keepsOrder);
         }
 
         @Override
         public void accept(Object key, Object value) {
-            if (!expected.hasNext()) throw miscounted("more");
+            if (!expected.hasNext()) throw differs("more elements");
             Object next = expected.next();
-            if (container instanceof Map && next instanceof Map.Entry<?, ?> entry) {
-                Difference.require(entry.getKey(), key);
-                Difference.require(entry.getValue(), value);
+            if (!(container instanceof Map<?, ?> map)) {
+                requireSame(next, value);
+            } else if (keepsOrder) {
+                requireSame(((Map.Entry<?, ?>) next).getKey(), key);
+                requireSame(((Map.Entry<?, ?>) next).getValue(), value);
+            } else if (map.containsKey(key)) {
+                requireSame(map.get(key), value);
             } else {
-                Difference.require(next, value);
+                throw differs("the key " + ValueText.of(key));
             }
         }
 
-        private IllegalArgumentException miscounted(String how) {
-            return new IllegalArgumentException(
-                    ValueText.of(container) + " is read back with " + how + " elements");
+        /** The state's own container. */
+        Object end() {
+            if (expected.hasNext()) throw differs("fewer elements");
+            return container;
         }
 
-        Object end() {
-            if (expected.hasNext()) throw miscounted("fewer");
-            return container;
+        private IllegalArgumentException differs(String how) {
+            return new IllegalArgumentException(
+                    ValueText.of(container) + " is read back with " + how);
         }
     }
 
@@ -81,12 +100,14 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
             if (bytes + out.getOutputBuffered() - from < LARGE_BYTES) return;
             JsonStreamContext place = out.getOutputContext();
             depthMax = Math.max(depthMax, place.getNestingDepth());
-            large.put(place.pathAsPointer().toString(), new Written(container, inOrder));
+            large.put(
+                    place.pathAsPointer().toString(),
+                    new Comparison(container, keepsOrder ? inOrder : container));
         };
     }
 
     /** The large container that starts at the parser's token; null for any other. */
-    Written at(JsonParser in) {
+    Comparison at(JsonParser in) {
         JsonStreamContext place = in.getParsingContext().getParent();
         if (place == null || place.getNestingDepth() > depthMax) return null;
         return large.remove(place.pathAsPointer().toString());

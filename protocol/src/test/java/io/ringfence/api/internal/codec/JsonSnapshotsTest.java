@@ -2,6 +2,7 @@ package io.ringfence.api.internal.codec;
 
 import static io.ringfence.api.internal.codec.Samples.bytes;
 import static io.ringfence.api.internal.codec.Samples.json;
+import static io.ringfence.api.internal.codec.Samples.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +14,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -87,12 +91,61 @@ class JsonSnapshotsTest {
     }
 
     @Test
+    void theFirstFormatIsVerifiedWithoutACopyAndWithoutItsOrder() {
+        var codec = new JsonSnapshots<>(json(new TypeReference<Seen>() {})).in(DataFormat.FIRST);
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        texts(10_000).forEach(text -> counts.put(text, 1));
+        Seen state = new Seen(counts);
+        Seen.last = null;
+        codec.verify(state, codec.encode(state));
+        assertThat(Seen.last == counts)
+                .as("the state's own map stands for the decoded one")
+                .isTrue();
+        Map<String, Integer> changed = new HashMap<>(counts);
+        changed.put(texts(1).get(0), 2);
+        assertThatThrownBy(() -> codec.verify(state, codec.encode(new Seen(changed))))
+                .hasMessageContaining("written as 1 and read back as 2");
+    }
+
+    record Seen(Map<String, Integer> counts) {
+        static volatile Map<String, Integer> last;
+
+        Seen {
+            last = counts;
+        }
+    }
+
+    @Test
     void theComparatorOfALargeCollectionIsChecked() {
         var codec = new JsonSnapshots<>(json(new TypeReference<Box<SortedSet<String>>>() {}));
         SortedSet<String> names = new TreeSet<>(Comparator.comparing(String::strip));
         names.addAll(texts(10_000));
         assertThatThrownBy(() -> codec.verify(new Box<>(names), codec.encode(new Box<>(names))))
                 .hasMessageContaining("comparator");
+    }
+
+    /** Such a codec sorts the keys, so that equal states have equal records. */
+    @Test
+    void aCodecOfTheUsersOwnMayLoseTheOrderButNoValue() {
+        SnapshotCodec<Set<String>> sorting =
+                new SnapshotCodec<>() {
+                    @Override
+                    public Iterator<byte[]> encode(Set<String> state) {
+                        return state.stream().sorted().map(Samples::bytes).iterator();
+                    }
+
+                    @Override
+                    public Set<String> decode(Iterator<byte[]> records) {
+                        Set<String> state = new LinkedHashSet<>();
+                        records.forEachRemaining(record -> state.add(text(record)));
+                        return state;
+                    }
+                };
+        Set<String> ordered = new LinkedHashSet<>(List.of("zoe", "al"));
+        sorting.verify(ordered, sorting.encode(ordered));
+        Set<String> odd = Set.of("tea\uD83C");
+        assertThatThrownBy(() -> sorting.verify(odd, sorting.encode(odd)))
+                .hasMessageContaining("read back as [\"tea?\"]");
     }
 
     @Test
