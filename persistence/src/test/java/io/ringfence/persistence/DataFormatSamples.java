@@ -34,7 +34,7 @@ final class DataFormatSamples {
     private DataFormatSamples() {}
 
     static void addEvents(Map<String, Event> all) {
-        Content raised = new Content.VersionRaised(2, 1);
+        Content raised = new Content.VersionRaised(2, 1, true);
         List<Entry> entries = List.of(Entry.of(EntryId.of(7, 42), 1_700_000_000_000L, raised));
         all.put(
                 "EntriesAppended-format",

@@ -65,6 +65,7 @@ final class AppliedDigest {
             // Entries that earlier builds know keep their digest.
             if (raised.format() > 0) {
                 sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.format()).flip());
+                sha256.update((byte) (raised.reorders() ? 1 : 0));
             }
         }
         value = sha256.digest();

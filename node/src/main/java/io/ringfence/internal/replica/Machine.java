@@ -228,7 +228,7 @@ public final class Machine<S, C, R> {
         }
         if (entry.content() instanceof Content.VersionRaised c) {
             checkKnown(c.version(), c.format());
-            if (format == DataFormat.FIRST && c.format() > format) upgradeState();
+            if (c.reorders()) upgradeState();
             version = c.version();
             useFormat(c.format());
             return Optional.empty();

@@ -112,6 +112,21 @@ class MachineFormatTest {
 
     /** A replica that restored a snapshot of the first format has the sorted order. */
     @Test
+    void aGroupWithoutASnapshotKeepsItsOrderWhenItLeavesTheFirstFormat() {
+        var group = new MachineDriver<>(new Line(), FIRST);
+        group.submit("\"zoe\"");
+        group.submit("\"al\"");
+        StateAhead leader =
+                group.machine().ahead(1_000, GroupMetrics.none().replica()).orElseThrow();
+
+        Entry raised = group.next(new Content.VersionRaised(1, CURRENT, false));
+        group.machine().apply(raised);
+        Entry decided = leader.after(raised).decide(group.command("\"bo\""), 1, CURRENT).entry();
+        assertThat(text(result(group.apply(replicated(decided))))).matches(".*zoe.*al.*bo.*");
+        assertThat(group.state().seats().keySet()).containsExactly("zoe", "al", "bo");
+    }
+
+    @Test
     void leaderAndReplicasLeaveTheFirstFormatWithTheOrderOfItsSnapshots() {
         var group = new MachineDriver<>(new Line(), FIRST);
         group.submit("\"zoe\"");
@@ -120,7 +135,7 @@ class MachineFormatTest {
         StateAhead leader =
                 group.machine().ahead(1_000, GroupMetrics.none().replica()).orElseThrow();
 
-        Entry format = group.next(new Content.VersionRaised(1, CURRENT));
+        Entry format = group.next(new Content.VersionRaised(1, CURRENT, true));
         group.machine().apply(format);
         StateAhead.Decided decided =
                 leader.after(format).decide(group.command("\"bo\""), 1, CURRENT);
@@ -143,7 +158,7 @@ class MachineFormatTest {
         var group = new MachineDriver<>(line, FIRST);
         StateAhead leader =
                 group.machine().ahead(1_000, GroupMetrics.none().replica()).orElseThrow();
-        Entry format = group.next(new Content.VersionRaised(1, CURRENT));
+        Entry format = group.next(new Content.VersionRaised(1, CURRENT, true));
         line.overflows = true;
 
         assertThatThrownBy(() -> group.machine().apply(format)).isInstanceOf(CannotApply.class);

@@ -122,7 +122,8 @@ public final class EntryCodec {
             return record.setFormatRaised(
                     Proto.FormatRaised.newBuilder()
                             .setVersion(rules(c.version()))
-                            .setFormat(dataFormat(c.format())));
+                            .setFormat(dataFormat(c.format()))
+                            .setReorders(c.reorders()));
         }
         throw new AssertionError("no codec for " + content);
     }
@@ -201,7 +202,9 @@ public final class EntryCodec {
             case FORMAT_RAISED -> {
                 Proto.FormatRaised f = p.getFormatRaised();
                 return new Content.VersionRaised(
-                        rules(true, f.getVersion()), dataFormat(true, f.getFormat()));
+                        rules(true, f.getVersion()),
+                        dataFormat(true, f.getFormat()),
+                        f.getReorders());
             }
             case CONTENT_NOT_SET -> {}
         }

@@ -103,7 +103,7 @@ final class LeaderReplication {
 
     /** Activates the version and the data format that all members know by now. */
     private void raiseVersion(LeaderStep step) {
-        Optional<Content.VersionRaised> raised = LeaderVersions.next(step);
+        Optional<Content.VersionRaised> raised = LeaderVersions.next(step, snapshots);
         if (raised.isEmpty()) return;
         Log before = step.replication().log();
         boolean first = before.version() == 0 && before.lastId().index().isAfter(Index.of(1));

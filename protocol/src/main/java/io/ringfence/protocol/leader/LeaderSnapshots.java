@@ -4,6 +4,7 @@ import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPositions;
 import io.ringfence.protocol.message.Message.InstallSnapshot;
@@ -30,6 +31,14 @@ final class LeaderSnapshots {
     LeaderSnapshots(SafetyRules rules, SnapshotSettings settings) {
         this.rules = rules;
         this.settings = settings;
+    }
+
+    /** Whether a replica may have taken a snapshot, or will take one of the log as it is now. */
+    boolean mayExist(LeaderStep step) {
+        Log log = step.replication().log();
+        if (log.base().index().isAfter(Index.ZERO)) return true;
+        Index newest = SnapshotPositions.newest(settings, log, Index.ZERO, log.lastId().index());
+        return newest.isAfter(Index.ZERO) || !step.replication().history().held().isEmpty();
     }
 
     /** The replica needs what is cut: it is offered a snapshot instead of entries. */

@@ -21,14 +21,15 @@ final class LeaderVersions {
     private LeaderVersions() {}
 
     /** The entry to append; empty unless all members reported a higher version or data format. */
-    static Optional<Content.VersionRaised> next(LeaderStep step) {
+    static Optional<Content.VersionRaised> next(LeaderStep step, LeaderSnapshots snapshots) {
         Log log = step.replication().log();
         int version = Math.max(log.version(), common(step, p -> p.program().version()));
         int format = Math.max(log.format(), common(step, LeaderVersions::knownFormat));
         boolean higher = version > log.version() || format > log.format();
-        return higher && version > 0
-                ? Optional.of(new Content.VersionRaised(version, format))
-                : Optional.empty();
+        if (!higher || version == 0) return Optional.empty();
+        // Without a snapshot all replicas have replayed the whole log, and have the original order.
+        boolean reorders = log.format() == 0 && format > 0 && snapshots.mayExist(step);
+        return Optional.of(new Content.VersionRaised(version, format, reorders));
     }
 
     /** A member whose stream was closed may be on its way back to the earlier build. */

@@ -72,11 +72,23 @@ public sealed interface Content {
      * From this entry on, commands count by that version of the state machine's rules, and data is
      * written in that format (ADR 0049). At least one of the two is higher than before. Every
      * member had reported that it knows what is raised.
+     *
+     * @param reorders whether each replica puts the maps and sets of its state into the order of a
+     *     snapshot in data format 0. Such snapshots lose the order, so replicas that restored
+     *     different ones would have different digests in a later format
      */
-    record VersionRaised(int version, int format) implements Content {
+    record VersionRaised(int version, int format, boolean reorders) implements Content {
         public VersionRaised {
             if (version < 1) throw new IllegalArgumentException("no version: " + version);
             if (format < 0) throw new IllegalArgumentException("invalid data format: " + format);
+            if (reorders && format == 0) {
+                throw new IllegalArgumentException("only a new data format reorders the state");
+            }
+        }
+
+        /** Leaves the state as it is. */
+        public VersionRaised(int version, int format) {
+            this(version, format, false);
         }
 
         /** In the first data format. */

@@ -19,7 +19,8 @@ public final class LogLines {
         if (content instanceof Content.Command c) return command(c.payload(), c.session());
         if (content instanceof Content.Decided c) return decided(c);
         if (content instanceof Content.VersionRaised c) {
-            return "version:" + c.version() + (c.format() > 0 ? ":format:" + c.format() : "");
+            String format = c.format() > 0 ? ":format:" + c.format() : "";
+            return "version:" + c.version() + format + (c.reorders() ? ":reorders" : "");
         }
         if (content instanceof Content.OpenSession) return "session";
         if (content instanceof Content.CloseSession c) return "close:" + c.session();

@@ -109,7 +109,7 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions, i
         }
         if (entry.content() instanceof Content.VersionRaised c && c.format() > format) {
             DecidingState<S> raised = new DecidingState<>(machine, state, sessions, c.format());
-            return format == 0 ? machine.upgraded(raised) : raised;
+            return c.reorders() ? machine.upgraded(raised) : raised;
         }
         boolean decided = entry.content() instanceof Content.Decided;
         if (decided || entry.content() instanceof Content.Command) {

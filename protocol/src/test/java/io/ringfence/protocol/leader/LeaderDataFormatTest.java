@@ -7,10 +7,12 @@ import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.MachineMessage;
@@ -51,8 +53,24 @@ class LeaderDataFormatTest {
         assertThat(scene.phase()).isEqualTo(LeaderPhase.SERVING);
         assertThat(scene.replication().log().format()).isZero();
         restart(scene, R3, LATER);
-        assertThat(last(scene)).isEqualTo(new Content.VersionRaised(1, 1));
+        assertThat(last(scene)).isEqualTo(new Content.VersionRaised(1, 1, true));
         assertThat(scene.after(5).lastIndex()).as("only once").isEqualTo(5);
+    }
+
+    @Test
+    void theStateIsReorderedOnlyIfASnapshotMayExist() {
+        SnapshotSettings everyFour = new SnapshotSettings(4, 0, 2, 0, 10_000, 100_000, 2, 300);
+        LeaderScene young = opened(LeaderScene.fencing("1/1", everyFour), LATER, LATER, LATER);
+        assertThat(young.replication().log().entry(Index.of(3)).content())
+                .isEqualTo(new Content.VersionRaised(1, 1, false));
+        LeaderScene old = LeaderScene.fencing("1/1 1/2 1/3", everyFour);
+        assertThat(
+                        opened(old, LATER, LATER, LATER)
+                                .replication()
+                                .log()
+                                .entry(Index.of(5))
+                                .content())
+                .isEqualTo(new Content.VersionRaised(1, 1, true));
     }
 
     @Test
