@@ -36,7 +36,8 @@ final class Seating {
     }
 
     static Seat any(RandomGenerator random) {
-        return new Seat(GUESTS.get(random.nextInt(GUESTS.size())), random.nextInt(1, 3) * 1e23);
+        String guest = GUESTS.get(random.nextInt(GUESTS.size()));
+        return new Seat(guest, Double.parseDouble(random.nextInt(1, 3) + "e23"));
     }
 
     record ByEvents() implements EventSourced<Hall, Seat, Seat, Double> {
