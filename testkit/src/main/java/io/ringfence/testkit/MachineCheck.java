@@ -50,8 +50,7 @@ import java.util.random.RandomGenerator;
  * </ul>
  *
  * <p>A command with a null field may be rejected by a {@code NullPointerException}, and a codec may
- * replace the null. A null map key, which the default JSON cannot write, is not reported. Varied
- * commands are never written to a {@link #history}.
+ * replace the null. Varied commands are never written to a {@link #history}.
  *
  * <p>Replicas are compared by the digests of their snapshots, as in a real group. A decoded value
  * is compared with the original field by field, including the order of ordered collections.

@@ -1,7 +1,6 @@
 package io.ringfence.testkit;
 
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
@@ -109,31 +108,12 @@ final class VariedCheck<S, C, R> {
     private void checkVariant(Replicas<S> start, Variant variant, List<C> kinds, List<C> queries) {
         begin("varied command: " + variant.description());
         C command = cast(variant.value());
-        Replicas<S> state;
-        try {
-            state = steps.submit(start, next(), command);
-        } catch (Violation e) {
-            if (Shape.containsNull(command) && isNullKeyInJson(e)) return;
-            throw e;
-        }
+        Replicas<S> state = steps.submit(start, next(), command);
         if (state.digest().equals(start.digest())) return;
         // A null in the state may cause a NullPointerException for any command that follows.
         if (Shape.containsNull(command)) return;
         state = submitAll(state, List.of(command, kinds.get(random.nextInt(kinds.size()))));
         for (C query : queries) steps.query(state, next(), query);
-    }
-
-    /**
-     * The default JSON cannot write a null key. That is not reported, because it would fail every
-     * state machine that uses a field as a key without checking the field for null.
-     */
-    private static boolean isNullKeyInJson(Throwable failure) {
-        for (Throwable e = failure; e != null; e = e.getCause()) {
-            if (e instanceof JsonMappingException json) {
-                return json.getOriginalMessage().startsWith("Null key for a Map");
-            }
-        }
-        return false;
     }
 
     /** Fills one hash bucket in both orders, of which a snapshot restores at most one. */

@@ -366,7 +366,7 @@ class HiddenMistakesTest {
     }
 
     @Test
-    void aNullKeyIsNotReportedWithTheDefaultJson() {
+    void aNullKeyIsNoMistakeWithTheDefaultJson() {
         check(KeepsNullItems::new);
     }
 

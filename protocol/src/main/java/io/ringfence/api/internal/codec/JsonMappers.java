@@ -76,6 +76,7 @@ public final class JsonMappers {
     private static JsonMapper.Builder current(Key key) {
         JsonMapper mapper = new JsonMapper(unlimited());
         mapper.setSerializerProvider(new DeclaredContents());
+        mapper.getSerializerProvider().setNullKeySerializer(new NullKeys.Writer());
         return new JsonMapper.Builder(mapper)
                 .annotationIntrospector(new CurrentAnnotations())
                 .addModule(new JdkValues())

@@ -121,7 +121,10 @@ final class TypeWalk {
     private void visitKey(JavaType type, Path path) {
         KeyDeserializer reader;
         try {
-            reader = JsonMappers.contextOf(mapper).findKeyDeserializer(type, null);
+            reader =
+                    ((NullKeys.Reader)
+                                    JsonMappers.contextOf(mapper).findKeyDeserializer(type, null))
+                            .keys();
         } catch (JsonMappingException e) {
             report(
                     path,

@@ -86,7 +86,7 @@ final class ValueKeys {
 
         private boolean isReadBack(String text, Object key, ObjectMapper mapper)
                 throws IOException {
-            if (looksLikeJson(text)) return false;
+            if (looksLikeJson(text) || NullKeys.isReserved(text)) return false;
             try {
                 return key.equals(
                         tools.fromText().deserializeKey(text, JsonMappers.contextOf(mapper)));

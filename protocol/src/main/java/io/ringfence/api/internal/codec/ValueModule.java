@@ -43,6 +43,7 @@ final class ValueModule extends SimpleModule {
         this.firstFormat = firstFormat;
         // Replicas have applied the events of the first format with a HashSet.
         if (!firstFormat) addAbstractTypeMapping(Set.class, LinkedHashSet.class);
+        addKeySerializer(String.class, new NullKeys.Writer());
     }
 
     @Override
@@ -119,6 +120,12 @@ final class ValueModule extends SimpleModule {
                 BeanDescription description,
                 JsonDeserializer<?> found) {
             return new ContainerReader(found, form, type.getRawClass());
+        }
+
+        @Override
+        public KeyDeserializer modifyKeyDeserializer(
+                DeserializationConfig config, JavaType type, KeyDeserializer found) {
+            return firstFormat ? found : new NullKeys.Reader(found);
         }
 
         @Override

@@ -11,8 +11,8 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.internal.codec.Samples.Box;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -165,11 +165,11 @@ class JsonSnapshotsTest {
 
     @Test
     void aStateWithoutJsonFailsItsRecordsWithThePath() {
-        var codec = new JsonSnapshots<>(json(new TypeReference<Box<Map<String, Long>>>() {}));
-        Box<Map<String, Long>> state = new Box<>(Collections.singletonMap(null, 1L));
+        var codec = new JsonSnapshots<>(json(new TypeReference<Box<Clock>>() {}));
+        Box<Clock> state = new Box<>(Clock.systemUTC());
         assertThatThrownBy(() -> records(codec, state))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("Null key")
+                .hasMessageContaining("java.time.Clock")
                 .hasMessageContaining("(at \"value\"");
     }
 }

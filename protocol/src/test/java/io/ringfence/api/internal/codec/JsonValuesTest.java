@@ -25,6 +25,7 @@ import io.ringfence.api.internal.codec.Samples.Box;
 import io.ringfence.api.internal.codec.Samples.Cancellation;
 import io.ringfence.api.internal.codec.Samples.Circle;
 import io.ringfence.api.internal.codec.Samples.Closed;
+import io.ringfence.api.internal.codec.Samples.Color;
 import io.ringfence.api.internal.codec.Samples.Guest;
 import io.ringfence.api.internal.codec.Samples.GuestId;
 import io.ringfence.api.internal.codec.Samples.Hold;
@@ -85,7 +86,14 @@ class JsonValuesTest {
     }
 
     static Stream<String> oddKeys() {
-        return Stream.of("x".repeat(50_001), "tea🍵".substring(0, 4), "", "\0\"\\\uFFFD", "{a");
+        return Stream.of(
+                "x".repeat(50_001),
+                "tea🍵".substring(0, 4),
+                "",
+                "\0\"\\\uFFFD",
+                "{a",
+                "\0null",
+                "\0\0null");
     }
 
     @ParameterizedTest(name = "key {index}")
@@ -95,6 +103,16 @@ class JsonValuesTest {
                 new TypeReference<Box<PMap<String, String>>>() {},
                 HashTreePMap.singleton(key, key));
         comesBack(new TypeReference<Box<Map<GuestId, Integer>>>() {}, Map.of(new GuestId(key), 1));
+    }
+
+    @Test
+    void nullIsAKey() {
+        PMap<String, Integer> pieces =
+                HashTreePMap.<String, Integer>singleton(null, 1).plus("\0null", 2).plus("null", 3);
+        comesBack(new TypeReference<Box<PMap<String, Integer>>>() {}, pieces);
+        comesBack(
+                new TypeReference<Box<Map<Seat, Long>>>() {}, Collections.singletonMap(null, null));
+        comesBack(new TypeReference<Box<PMap<Color, Long>>>() {}, HashTreePMap.singleton(null, 1L));
     }
 
     @Test
