@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.Callbacks;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
 import java.time.Duration;
@@ -38,6 +39,7 @@ public final class HostedGroup<C, R> {
 
     private final Group<?, C, R> group;
     private final BooleanSupplier closes;
+    private final Callbacks callbacks;
     private final List<Consumer<ServingState>> followers = new CopyOnWriteArrayList<>();
     private Optional<GroupSession<C, R>> session = Optional.empty();
     private GroupHandle<C, R> sessionOf;
@@ -53,6 +55,7 @@ public final class HostedGroup<C, R> {
     HostedGroup(Group<?, C, R> group, BooleanSupplier closes) {
         this.group = group;
         this.closes = closes;
+        this.callbacks = new Callbacks(group.name());
     }
 
     public String name() {
@@ -159,11 +162,14 @@ public final class HostedGroup<C, R> {
         if (here.serving() instanceof ServingState.Poisoned failed) {
             return CompletableFuture.completedFuture(Readiness.not(failed.cause()));
         }
-        return here.status()
-                .thenApply(status -> Readiness.of(here.serving(), status))
-                .toCompletableFuture()
-                .orTimeout(STATUS_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
-                .exceptionally(failure -> Readiness.not("the replica tells no status: " + failure));
+        return callbacks.deliver(
+                here.status()
+                        .thenApply(status -> Readiness.of(here.serving(), status))
+                        .toCompletableFuture()
+                        .orTimeout(STATUS_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+                        .exceptionally(
+                                failure ->
+                                        Readiness.not("the replica tells no status: " + failure)));
     }
 
     /**
@@ -210,7 +216,7 @@ public final class HostedGroup<C, R> {
      * there is another one after the cluster downed this node.
      */
     public CompletionStage<GroupHandle<C, R>> handle() {
-        return handle.copy();
+        return callbacks.deliver(handle);
     }
 
     /** What an actor system has certainly not applied when it ends goes to the next one. */
@@ -244,17 +250,22 @@ public final class HostedGroup<C, R> {
             long end,
             BiFunction<GroupHandle<C, R>, Duration, CompletionStage<Outcome<R>>> ask) {
         Outcome<R> silent = new Outcome.Unknown<>("this node left its cluster meanwhile");
-        return used.thenApply(Optional::of)
-                .completeOnTimeout(Optional.empty(), end - System.nanoTime(), TimeUnit.NANOSECONDS)
+        return callbacks
+                .deliver(
+                        used.thenApply(Optional::of)
+                                .completeOnTimeout(
+                                        Optional.empty(),
+                                        end - System.nanoTime(),
+                                        TimeUnit.NANOSECONDS))
                 .thenCompose(
                         here -> {
                             if (here.isEmpty()) return rejectedWhileAway();
                             Duration left = Duration.ofNanos(Math.max(1, end - System.nanoTime()));
                             long limit = left.plus(ANSWER_LIMIT).toNanos();
-                            return ask.apply(here.get(), left)
-                                    .toCompletableFuture()
-                                    .copy()
-                                    .completeOnTimeout(silent, limit, TimeUnit.NANOSECONDS);
+                            return callbacks.completeOnTimeout(
+                                    ask.apply(here.get(), left).toCompletableFuture().copy(),
+                                    silent,
+                                    limit);
                         });
     }
 

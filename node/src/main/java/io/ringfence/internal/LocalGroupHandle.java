@@ -3,6 +3,7 @@ package io.ringfence.internal;
 import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.stream.javadsl.Source;
@@ -18,6 +19,7 @@ import io.ringfence.api.GroupMessage;
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Callbacks;
 import io.ringfence.api.internal.ClientRequest;
 import io.ringfence.api.internal.GroupBehavior;
 import io.ringfence.api.internal.Requester;
@@ -43,6 +45,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** The {@link GroupHandle} of a node that hosts a replica of the group. */
@@ -67,9 +70,15 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
             GroupActorMessage.Refs refs) {
         this.system = system;
         this.shared = shared;
+        Executor dispatcher =
+                system.dispatchers().lookup(DispatcherSelector.fromConfig("ringfence.dispatcher"));
         this.requester =
                 new Requester<>(
-                        codec, shared.settings().leader().commandBytesMax(), system, refs::take);
+                        new Callbacks(shared.group(), dispatcher),
+                        codec,
+                        shared.settings().leader().commandBytesMax(),
+                        system,
+                        refs::take);
         this.watches = new Watches<>(requester, () -> shared.published().stopped().isPresent());
         this.refs = refs;
         this.end = system.getWhenTerminated().toCompletableFuture();
@@ -152,7 +161,11 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
             Rejection rejection = new Rejection.NotServing(stopped.get());
             return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
         }
-        return new Backups(system, shared, refs.replica()).from(from, within);
+        Callbacks callbacks = requester.callbacks();
+        return callbacks
+                .deliver(new Backups(system, shared, refs.replica()).from(from, within))
+                .thenApply(
+                        outcome -> outcome.map(backup -> new DeliveredBackup(backup, callbacks)));
     }
 
     @Override
@@ -230,7 +243,9 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
         CompletableFuture<A> answer =
                 AskPattern.<M, A>ask(of, question::apply, within, system.scheduler())
                         .toCompletableFuture();
-        return CompletableFuture.anyOf(answer, end)
+        return requester
+                .callbacks()
+                .deliver(CompletableFuture.anyOf(answer, end))
                 .thenApply(
                         any -> {
                             if (!answer.isDone()) throw new IllegalStateException(STOPS);
@@ -268,5 +283,23 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
                             Props.empty());
         }
         return ref;
+    }
+
+    /** A backup whose chunks reach the application on callback threads. */
+    private record DeliveredBackup(GroupBackup backup, Callbacks callbacks) implements GroupBackup {
+        @Override
+        public EntryId at() {
+            return backup.at();
+        }
+
+        @Override
+        public long bytes() {
+            return backup.bytes();
+        }
+
+        @Override
+        public CompletionStage<Optional<Payload>> next() {
+            return callbacks.deliver(backup.next().toCompletableFuture());
+        }
     }
 }

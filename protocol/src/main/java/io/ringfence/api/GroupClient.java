@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * A group, for any service in the same cluster: {@link RingfenceClient} gives it to one with or
  * without a replica, and a {@code GroupHandle} is one as well. Safe for use by any thread. Its
- * stages complete on a thread of the actor system's: what follows there must not block, or goes on
- * with {@code …Async}.
+ * callbacks run one at a time, outside the group's actors. A callback may {@code join} another
+ * stage; run other blocking work by {@code …Async} with an executor of your own.
  *
  * @param <C> commands and queries
  * @param <R> replies

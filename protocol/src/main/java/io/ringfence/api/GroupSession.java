@@ -9,9 +9,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * Commands of one client that are applied once, however often they have to be sent. Opened at its
  * first command; kept for as long as one has commands: each takes room on every replica. Safe for
- * use by any thread, and made to be shared by all threads and actors of a process. Stages complete
- * on a thread of the actor system's: what follows there must not block, or goes on with {@code
- * …Async}.
+ * use by any thread, and made to be shared by all threads and actors of a process. Callbacks run as
+ * those of a {@link GroupClient}.
  *
  * @param <C> commands
  * @param <R> replies

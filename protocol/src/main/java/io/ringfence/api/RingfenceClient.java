@@ -9,6 +9,7 @@ import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.Config;
+import io.ringfence.api.internal.Callbacks;
 import io.ringfence.api.internal.ClientActor;
 import io.ringfence.api.internal.ClientRequest;
 import io.ringfence.api.internal.GroupBehavior;
@@ -106,6 +107,7 @@ public final class RingfenceClient implements Extension {
                         Props.empty());
         Requester<C, R> requester =
                 new Requester<>(
+                        new Callbacks(name, system.executionContext()),
                         codec,
                         commandBytesMax,
                         system,

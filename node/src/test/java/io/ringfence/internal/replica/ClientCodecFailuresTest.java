@@ -6,6 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.TestNode;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Callbacks;
 import io.ringfence.api.internal.ClientRequest;
 import io.ringfence.api.internal.Requester;
 import io.ringfence.api.internal.Watches;
@@ -27,6 +28,7 @@ class ClientCodecFailuresTest {
     private final Faults faults = new Faults();
     private final Requester<String, Long> requester =
             new Requester<>(
+                    new Callbacks("test"),
                     faults.commands().codec(),
                     100,
                     KIT.system(),

@@ -8,6 +8,7 @@ import akka.actor.typed.Props;
 import com.typesafe.config.Config;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Callbacks;
 import io.ringfence.api.internal.ClientActor;
 import io.ringfence.api.internal.ClientRequest;
 import io.ringfence.api.internal.Requester;
@@ -72,6 +73,7 @@ final class LeaseGroups implements Extension {
         int bytesMax = Math.toIntExact(settings.getBytes("command-size"));
         Requester<C, R> requester =
                 new Requester<>(
+                        new Callbacks(group, system.executionContext()),
                         codec,
                         bytesMax,
                         system,

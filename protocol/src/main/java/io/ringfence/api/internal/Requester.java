@@ -12,7 +12,6 @@ import io.ringfence.protocol.Rejection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -32,6 +31,7 @@ public final class Requester<C, R> {
     private final Consumer<ClientRequest> taker;
     private final CompletableFuture<?> end;
     private final OpenSessions sessions;
+    private final Callbacks callbacks;
 
     /**
      * @param commandBytesMax the limit for an encoded command or query
@@ -39,6 +39,7 @@ public final class Requester<C, R> {
      * @param taker gives each request one outcome, unless its actor system ends
      */
     public Requester(
+            Callbacks callbacks,
             Codec<C, R> codec,
             int commandBytesMax,
             ActorSystem<?> system,
@@ -47,7 +48,13 @@ public final class Requester<C, R> {
         this.commandBytesMax = commandBytesMax;
         this.end = system.getWhenTerminated().toCompletableFuture();
         this.taker = taker;
+        this.callbacks = callbacks;
         this.sessions = new OpenSessions(system, this::closeSession);
+    }
+
+    /** Completes the stages that the application gets from this client. */
+    public Callbacks callbacks() {
+        return callbacks;
     }
 
     /** The sessions whose commands are numbered here. */
@@ -150,9 +157,9 @@ public final class Requester<C, R> {
     private CompletableFuture<Outcome<Payload>> ask(ClientRequest wanted) {
         if (end.isDone()) return CompletableFuture.completedFuture(notTaken());
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
-        taker.accept(wanted.to(outcome::complete));
-        long limit = wanted.within().plus(GRACE).toMillis();
-        return outcome.completeOnTimeout(late(wanted.changes()), limit, TimeUnit.MILLISECONDS);
+        taker.accept(wanted.to(told -> callbacks.complete(outcome, told)));
+        long limit = wanted.within().plus(GRACE).toNanos();
+        return callbacks.completeOnTimeout(outcome, late(wanted.changes()), limit);
     }
 
     /** The entry that is the result. */

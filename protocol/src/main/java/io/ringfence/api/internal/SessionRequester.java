@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 /** Numbers the commands of one session, and acknowledges those whose outcome is told. */
 public final class SessionRequester<C, R> implements GroupSession<C, R> {
@@ -38,9 +37,9 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
                 new Outcome.Rejected<>(
                         new Rejection.NotServing(
                                 "no session was opened within " + limit.toMillis() + " ms"));
-        return opening()
-                .copy()
-                .completeOnTimeout(late, limit.toMillis(), TimeUnit.MILLISECONDS)
+        return requester
+                .callbacks()
+                .completeOnTimeout(opening().copy(), late, limit.toNanos())
                 .thenCompose(
                         open ->
                                 open instanceof Outcome.Done<OpenedSession> o
@@ -58,8 +57,9 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
             begun = opening;
         }
         if (begun == null) return nothingToClose();
-        return begun.copy()
-                .completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS)
+        return requester
+                .callbacks()
+                .completeOnTimeout(begun.copy(), null, limit.toNanos())
                 .thenCompose(
                         open ->
                                 open instanceof Outcome.Done<OpenedSession> o
