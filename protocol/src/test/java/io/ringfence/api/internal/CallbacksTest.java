@@ -54,7 +54,7 @@ class CallbacksTest {
             run(
                     () -> {
                         entered.complete(null);
-                        while (busy.get()) Thread.yield();
+                        while (busy.get()) Thread.onSpinWait();
                         return "first";
                     });
             CompletableFuture<String> next = run(() -> Thread.currentThread().getName());
