@@ -53,11 +53,14 @@ record ReleasedBuild(Path root) {
         // The linter takes most of the time of a build, and changes no class.
         Path pom = directory.resolve("pom.xml");
         Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne.*", ""));
+        // The module that makes the jar of a node.
+        String module = Files.exists(directory.resolve("app")) ? "app" : "node";
         // What it needs the build of these tests has fetched already, or else Maven does.
         String maven =
-                "%s/bin/mvn -B -ntp package -pl node -am -Dmaven.test.skip -Dmaven.repo.local='%s'"
+                "%s/bin/mvn -B -ntp package -pl %s -am -Dmaven.test.skip -Dmaven.repo.local='%s'"
                         .formatted(
                                 System.getProperty("maven.home"),
+                                module,
                                 System.getProperty("localRepository"));
         check(run(BuildsAhead.WHEN_IDLE + maven, directory, "build", BUILD));
         Files.move(directory, built, StandardCopyOption.ATOMIC_MOVE);

@@ -23,7 +23,7 @@ final class ShopCluster implements AutoCloseable {
     private static final Path ROOT = Path.of("target", "multi-jvm").toAbsolutePath();
     private static final String SETTINGS =
             """
-            ringfence.profile = fast
+            %s
             akka.remote.artery.canonical.hostname = 127.0.0.1
             akka.cluster.seed-nodes = [%s]
             """;
@@ -43,11 +43,16 @@ final class ShopCluster implements AutoCloseable {
 
     /** Starts all in empty directories, the oldest first, and waits until they serve. */
     static ShopCluster start(String name, ShopRelease release) {
+        return start(name, release, "ringfence.profile = fast");
+    }
+
+    /** The same with these settings in place of the fast profile. */
+    static ShopCluster start(String name, ShopRelease release, String settings) {
         ShopCluster cluster = new ShopCluster(name);
         Runtime.getRuntime().addShutdownHook(cluster.lastLine);
         cluster.end();
         TestCluster.delete(cluster.directory);
-        cluster.writeSettings();
+        cluster.writeSettings(settings);
         try {
             cluster.nodes.forEach(node -> node.start(release, cluster.settings));
             cluster.awaitEqual();
@@ -58,14 +63,14 @@ final class ShopCluster implements AutoCloseable {
         }
     }
 
-    private void writeSettings() {
+    private void writeSettings(String more) {
         String seeds =
                 nodes.stream()
                         .map(node -> "\"akka://ringfence@" + node.place().address() + "\"")
                         .collect(Collectors.joining(", "));
         try {
             Files.createDirectories(directory);
-            Files.writeString(settings, SETTINGS.formatted(seeds));
+            Files.writeString(settings, SETTINGS.formatted(more, seeds));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -160,12 +165,15 @@ final class ShopCluster implements AutoCloseable {
         return replicas;
     }
 
-    /** Has all take a snapshot of the state at one entry, by which they compare it. */
+    /** Has all that run take a snapshot of the state at one entry, by which they compare it. */
     void snapshot(String replica) {
         long at = ask(replica, "/snapshot", "").done().asLong();
         await(
                 "all have a snapshot at " + at,
-                () -> nodes.stream().allMatch(n -> own(n).path("snapshotIndex").asLong() >= at));
+                () ->
+                        nodes.stream()
+                                .filter(n -> n.place().isRunning())
+                                .allMatch(n -> own(n).path("snapshotIndex").asLong() >= at));
     }
 
     /** Waits until all have applied the same, and have the same state. */

@@ -28,7 +28,9 @@ record ShopRelease(String name, String classPath) {
         EVENTS_ONE("one", "events"),
         EVENTS_TWO("two", "events"),
         COMMANDS_ONE("one", "commands"),
-        COMMANDS_TWO("two", "versions");
+        COMMANDS_TWO("two", "versions"),
+        EVENTS_VALUES("values", "events"),
+        COMMANDS_VALUES("values", "commands");
 
         private final List<String> parts;
 
