@@ -130,7 +130,7 @@ class ReadBackTest {
         Account account = new Account();
         account.quota = 0;
         Map<String, Double> line = new LinkedHashMap<>();
-        line.put("zoe", 2e23);
+        line.put("zoe", Double.parseDouble("2e23"));
         line.put("al", -0.0);
         TreeMap<String, Optional<Duration>> descending = new TreeMap<>(Comparator.reverseOrder());
         descending.put("al", Optional.empty());
@@ -284,7 +284,7 @@ class ReadBackTest {
                         .withOverrides(
                                 ConfigFactory.parseString(
                                         "akka.cluster.failure-detector.acceptable-heartbeat-pause ="
-                                            + " 1 minute"))
+                                                + " 1 minute"))
                         .withNode(VOTERS[number], "127.0.0.1:" + ports.get(number))
                         .withSeeds(
                                 ports.stream()

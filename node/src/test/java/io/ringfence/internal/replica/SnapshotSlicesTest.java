@@ -85,7 +85,7 @@ class SnapshotSlicesTest {
         List<byte[]> retained = new ArrayList<>();
         Consumer<Iterator<byte[]>> expanding =
                 records -> records.forEachRemaining(record -> retained.add(new byte[10_000]));
-        assertThat(FULL.fits(4 * STATE.size())).isTrue();
+        assertThat(FULL.fits(4L * STATE.size())).isTrue();
 
         assertThatThrownBy(() -> FULL.guarding(expanding).accept(codec.encode(STATE)))
                 .isInstanceOf(HeapRoom.Exhausted.class);

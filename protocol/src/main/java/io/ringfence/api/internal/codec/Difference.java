@@ -158,7 +158,8 @@ public final class Difference {
         int index = 0;
         for (Object element : a) {
             if (!same(element, others.next())) {
-                return set && b.contains(element) ? otherKeys(a, b) : at("[" + index + "]");
+                boolean moved = set && b.contains(element);
+                return moved ? otherKeys(a, b) : at("[" + index + "]");
             }
             index++;
         }

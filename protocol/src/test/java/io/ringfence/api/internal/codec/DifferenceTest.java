@@ -22,7 +22,7 @@ class DifferenceTest {
         assertThat(Difference.between(written, read))
                 .contains(
                         "Box.value is written with the keys [\"zoe\", \"al\"] and read back with"
-                            + " [\"al\", \"zoe\"]");
+                                + " [\"al\", \"zoe\"]");
         assertThat(Difference.ignoringOrder(written, read)).isEmpty();
         assertThat(Difference.between(new HashSet<>(written.value()), read.value())).isEmpty();
         assertThat(Difference.ignoringOrder(List.of(1, 2), List.of(2, 1))).isPresent();
@@ -49,7 +49,7 @@ class DifferenceTest {
                 .hasSizeLessThan(200);
     }
 
-    private static final class Link {
+    static final class Link {
         Link next = this;
         int number;
     }

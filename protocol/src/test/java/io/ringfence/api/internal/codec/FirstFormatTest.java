@@ -67,7 +67,7 @@ class FirstFormatTest {
         assertThatThrownBy(() -> codec.decodeCommand(bytes("{'count':[]}")))
                 .hasMessage(
                         "Cannot deserialize value of type `int` from Array value (token"
-                            + " `JsonToken.START_ARRAY`)");
+                                + " `JsonToken.START_ARRAY`)");
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -96,9 +97,9 @@ class JsonSnapshotsTest {
         Map<String, Integer> counts = new LinkedHashMap<>();
         texts(10_000).forEach(text -> counts.put(text, 1));
         Seen state = new Seen(counts);
-        Seen.last = null;
+        Seen.LAST.set(null);
         codec.verify(state, codec.encode(state));
-        assertThat(Seen.last == counts)
+        assertThat(Seen.LAST.get() == counts)
                 .as("the state's own map stands for the decoded one")
                 .isTrue();
         Map<String, Integer> changed = new HashMap<>(counts);
@@ -108,10 +109,10 @@ class JsonSnapshotsTest {
     }
 
     record Seen(Map<String, Integer> counts) {
-        static volatile Map<String, Integer> last;
+        static final AtomicReference<Map<String, Integer>> LAST = new AtomicReference<>();
 
         Seen {
-            last = counts;
+            LAST.set(counts);
         }
     }
 

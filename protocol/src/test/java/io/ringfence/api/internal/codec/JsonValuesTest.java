@@ -126,7 +126,8 @@ class JsonValuesTest {
     @Test
     void aDoubleHasTheSameBytesOnEveryJdk() {
         var type = json(new TypeReference<Map<Double, Double>>() {});
-        assertThat(text(type.write(Map.of(2e23, 2e23)))).isEqualTo("{'2.0E23':2.0E23}");
+        assertThat(text(type.write(Map.of(Samples.TWO_E23, Samples.TWO_E23))))
+                .isEqualTo("{'2.0E23':2.0E23}");
     }
 
     @Test

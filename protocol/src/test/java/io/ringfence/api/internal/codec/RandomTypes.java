@@ -220,7 +220,14 @@ final class RandomTypes {
 
     private double anyDouble() {
         if (random.nextBoolean()) return Double.longBitsToDouble(random.nextLong());
-        return pick(List.of(2e23, -0.0, 0.0, Double.NaN, Double.NEGATIVE_INFINITY, 4.9e-324));
+        return pick(
+                List.of(
+                        Samples.TWO_E23,
+                        -0.0,
+                        0.0,
+                        Double.NaN,
+                        Double.NEGATIVE_INFINITY,
+                        4.9e-324));
     }
 
     private Drawn pair(Drawn a, Drawn b) {

@@ -6,6 +6,9 @@ import java.util.List;
 
 /** Types as applications write them. */
 final class Samples {
+    /** JDK 17 prints it as 1.9999999999999998E23, and later ones as 2.0E23. */
+    static final double TWO_E23 = Double.parseDouble("2e23");
+
     private Samples() {}
 
     record GuestId(String name) implements Comparable<GuestId> {
