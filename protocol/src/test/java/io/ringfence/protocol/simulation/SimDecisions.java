@@ -34,6 +34,9 @@ final class SimDecisions {
     /** After each entry of the log. */
     private final List<EntryId> states = new ArrayList<>();
 
+    /** The data format after each entry of the log. */
+    private final List<Integer> formats = new ArrayList<>();
+
     private final SimSessions sessions;
     private final Map<SimNode, EntryId> wanted = new HashMap<>();
     private final Map<SimNode, Offered> offered = new HashMap<>();
@@ -59,11 +62,20 @@ final class SimDecisions {
 
     void cutAfter(int index) {
         states.subList(index, states.size()).clear();
+        formats.subList(index, formats.size()).clear();
     }
 
     void commit(Entry entry) {
         EntryId before = states.isEmpty() ? EntryId.ZERO : states.get(states.size() - 1);
         states.add(after(before, entry));
+        formats.add(
+                entry.content() instanceof Content.VersionRaised c
+                        ? c.format()
+                        : format(formats.size()));
+    }
+
+    private int format(long applied) {
+        return applied == 0 ? 0 : formats.get((int) applied - 1);
     }
 
     private EntryId after(EntryId before, Entry entry) {
@@ -80,7 +92,7 @@ final class SimDecisions {
     private StateAhead at(long applied) {
         EntryId state = applied == 0 ? EntryId.ZERO : states.get((int) applied - 1);
         Sessions open = sessions.after(applied);
-        return new DecidingState<>(SimDecisions::decide, state, open);
+        return new DecidingState<>(SimDecisions::decide, state, open, format(applied));
     }
 
     // What a node does.
