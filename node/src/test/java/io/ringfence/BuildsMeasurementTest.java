@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledIfSystemProperty(named = "builds.jar", matches = ".+")
 class BuildsMeasurementTest {
-    private static final int PAIRS = Integer.getInteger("builds.pairs", 10);
+    private static final int PAIRS = Integer.getInteger("builds.pairs", 9);
     private static final int WARM_PAIRS = Integer.getInteger("builds.warm", 15);
     private static final int KEYS = Integer.getInteger("builds.keys", 10_000);
 

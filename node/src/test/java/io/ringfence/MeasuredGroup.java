@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -24,6 +26,9 @@ final class MeasuredGroup<C, R> implements AutoCloseable {
 
     private final List<ReplicaHost<C, R>> hosts = new ArrayList<>();
     private final List<GroupHandle<C, R>> nodes = new ArrayList<>();
+
+    /** With two CPUs, the default executor would start a thread for each request. */
+    private final ExecutorService clients = Executors.newSingleThreadExecutor();
 
     /** Returns when each node takes requests. */
     static <S, C, R> MeasuredGroup<C, R> start(Group<S, C, R> group, Path root)
@@ -40,6 +45,7 @@ final class MeasuredGroup<C, R> implements AutoCloseable {
     @Override
     public void close() {
         hosts.forEach(ReplicaHost::close);
+        clients.shutdown();
     }
 
     /** Asks at each node in turn, with so many requests under way. */
@@ -61,7 +67,8 @@ final class MeasuredGroup<C, R> implements AutoCloseable {
                                 (outcome, failure) -> {
                                     if (outcome instanceof Outcome.Done) done.incrementAndGet();
                                     next();
-                                });
+                                },
+                                clients);
             }
         }
         for (int i = 0; i < outstanding; i++) new Client().next();
