@@ -80,7 +80,8 @@ class ChangingPageTest {
 
     private Node start(String replica, Map<String, DocumentedRelease> release) throws IOException {
         releases++;
-        Config journals = ConfigFactory.empty();
+        // Behind a snapshot an earlier release meets no event, and elections add entries by chance.
+        Config journals = ConfigFactory.parseString("ringfence.snapshots.every-entries = 1000");
         for (String group : release.keySet()) {
             String journal = "ringfence.journals.%s.%s.".formatted(group, replica);
             Map<String, String> settings =
@@ -202,7 +203,7 @@ class ChangingPageTest {
                             assertThat(halted(replica, group))
                                     .contains("this release knows up to version 1"));
         }
-        await(() -> assertThat(halted(replica, "counter-kind")).contains("the log has events"));
+        await(() -> assertThat(halted(replica, "counter-kind")).contains("it contains events"));
         assertThat(submit(replica, "event", "{'Read':{'item':'tea'}}")).isEqualTo("{'pieces':4}");
     }
 
