@@ -141,7 +141,8 @@ class DataFormatUpgradeIT {
 
     /** The snapshot makes the replicas compare the state and what the session remembers. */
     private void writeAndCompare(ShopLoad load) {
-        assertThat(submit(1).done().at("/reply/Receipt/order/price").asDouble()).isEqualTo(2e23);
+        assertThat(submit(1).done().at("/reply/Receipt/order/price").asDouble())
+                .isEqualTo(Double.parseDouble("2e23"));
         assertThat(submit(6).rejected().detail()).contains("at most 5");
         load.awaitMore(10);
         cluster.snapshot("r1");
