@@ -64,8 +64,11 @@ final class CanonicalOrder {
         Comparator<T> byText = Comparator.comparing(item -> text(key.apply(item), json.get()));
         if (natural) {
             // Values such as 1.0 and 1.00 compare as equal, and are different keys.
-            Comparator<T> byValue = (a, b) -> compare(key.apply(a), key.apply(b));
-            items.sort(byValue.thenComparing(byText));
+            items.sort(
+                    (a, b) -> {
+                        int order = compare(key.apply(a), key.apply(b));
+                        return order == 0 ? byText.compare(a, b) : order;
+                    });
             return;
         }
         record Ranked<V>(int hash, V item) {}

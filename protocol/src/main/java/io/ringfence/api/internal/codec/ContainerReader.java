@@ -94,7 +94,7 @@ final class ContainerReader extends DelegatingDeserializer {
     @Override
     public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
         if (!filling) return super.deserialize(in, context);
-        LargeContainers checking = (LargeContainers) context.getAttribute(LargeContainers.class);
+        LargeContainers checking = CallAttribute.of(context, LargeContainers.class);
         LargeContainers.Comparison written = checking == null ? null : checking.at(in);
         if (!in.hasToken(map ? JsonToken.START_ARRAY : JsonToken.START_OBJECT)) {
             return read(in, context, persistentEmpty, written);

@@ -56,7 +56,7 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
     public void serialize(Object value, JsonGenerator out, SerializerProvider provider)
             throws IOException {
         Object inOrder = inOrder(value, out);
-        Observer observer = (Observer) provider.getAttribute(Observer.class);
+        Observer observer = CallAttribute.of(provider, Observer.class);
         Runnable written = observer == null ? null : observer.writing(value, inOrder, out);
         ContainerKind kind = ContainerKind.of(value, anyCollection);
         if (kind == ContainerKind.PLAIN) {

@@ -107,6 +107,10 @@ public final class JsonMappers {
                 .createDummyInstance(mapper.getDeserializationConfig());
     }
 
+    boolean hasNoModules() {
+        return modules.isEmpty();
+    }
+
     /** The names of the modules' classes: each node, and each call, has instances of its own. */
     List<String> moduleNames() {
         return modules.stream().map(module -> module.getClass().getName()).toList();

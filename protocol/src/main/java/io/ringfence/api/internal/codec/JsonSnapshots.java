@@ -4,11 +4,14 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import io.ringfence.api.SnapshotCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
+import java.lang.ref.Reference;
+import java.lang.ref.SoftReference;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A state as one JSON text, cut into records of 1 MiB; in the first data format it is one record.
@@ -16,6 +19,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class JsonSnapshots<S> implements SnapshotCodec<S> {
     private final JsonType<S> state;
+
+    /** Of the state that was encoded last, so that verifying does not sort and write it again. */
+    private final AtomicReference<Reference<LargeContainers>> encoded = new AtomicReference<>();
 
     /** Negative until it is asked for. */
     private volatile int shape = -1;
@@ -47,7 +53,12 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
     public Iterator<byte[]> encode(S value, int version) {
         JsonType<S> type = state.by(version);
         if (type.isFirstFormat()) return List.of(type.write(value)).iterator();
-        return new RecordPipe(out -> type.write(value, out, null));
+        return new RecordPipe(
+                out -> {
+                    LargeContainers large = new LargeContainers(value, true, out);
+                    type.write(value, large, large);
+                    encoded.set(new SoftReference<>(large));
+                });
     }
 
     /**
@@ -80,10 +91,17 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
 
     @Override
     public void verify(S value, Iterator<byte[]> records) {
-        LargeContainers large = new LargeContainers(!state.isFirstFormat());
-        state.in(DataFormat.CURRENT).write(value, large, large);
-        ObjectReader comparing = state.reader().withAttribute(LargeContainers.class, large);
-        large.requireSame(value, read(comparing, records));
+        Reference<LargeContainers> last = encoded.getAndSet(null);
+        LargeContainers large = last == null ? null : last.get();
+        if (large == null || !large.areOf(value)) {
+            boolean keepsOrder = !state.isFirstFormat();
+            large = new LargeContainers(value, keepsOrder, OutputStream.nullOutputStream());
+            state.in(DataFormat.CURRENT).write(value, large, large);
+        }
+        try (CallAttribute<LargeContainers> attribute = new CallAttribute<>(large)) {
+            ObjectReader comparing = state.reader().withAttribute(LargeContainers.class, attribute);
+            large.requireSame(value, read(comparing, records));
+        }
     }
 
     /** See {@link DataFormat#upgraded}. */

@@ -17,6 +17,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Writes the values of a type as JSON in one data format, and reads them. Thread-safe. */
@@ -25,6 +26,9 @@ public final class JsonType<T> {
     private static final char REPLACEMENT = '\uFFFD';
 
     private static final int PATH_STEPS_MAX = 8;
+
+    private static final Set<Class<?>> EXACT =
+            Set.of(Long.class, Integer.class, Boolean.class, String.class);
 
     private final JsonMappers mappers;
     private final JsonForm form;
@@ -125,6 +129,7 @@ public final class JsonType<T> {
      */
     byte[] writeChecked(T value) {
         byte[] bytes = write(value);
+        if (value != null && isExact(value.getClass())) return bytes;
         T read;
         try {
             read = read(bytes);
@@ -149,6 +154,11 @@ public final class JsonType<T> {
     T read(ObjectReader by, InputStream bytes) {
         Reader text = new InputStreamReader(bytes, StandardCharsets.UTF_8.newDecoder());
         return parsed(() -> by.readValue(new RawSurrogates(text)));
+    }
+
+    /** Whether all values of that class are known to come back as this type. */
+    private boolean isExact(Class<?> type) {
+        return declared.hasRawClass(type) && EXACT.contains(type) && mappers.hasNoModules();
     }
 
     /** Reads, and fails, exactly as the builds do that know only the first data format. */

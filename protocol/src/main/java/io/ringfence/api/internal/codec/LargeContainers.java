@@ -3,6 +3,7 @@ package io.ringfence.api.internal.codec;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,11 +17,13 @@ import java.util.function.BiConsumer;
  * checked, each of their elements is decoded, compared with the state's, and dropped, and the
  * state's own container takes the place of the decoded one. So the check needs no second state.
  *
- * <p>For one thread, which first writes the state to this stream, and then reads the snapshot.
+ * <p>For one use: first the state is written to this stream, and then the snapshot is read.
  */
 final class LargeContainers extends OutputStream implements ContainerWriter.Observer {
     private static final int LARGE_BYTES = 64 * 1024;
 
+    private final Object state;
+    private final OutputStream out;
     private final boolean keepsOrder;
     private final Map<String, Comparison> large = new HashMap<>();
     private int depthMax = -1;
@@ -28,8 +31,11 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
 
     /**
      * @param keepsOrder false for a snapshot of the first data format, which sorts all maps
+     * @param out gets all that is written to this stream
      */
-    LargeContainers(boolean keepsOrder) {
+    LargeContainers(Object state, boolean keepsOrder, OutputStream out) {
+        this.state = state;
+        this.out = out;
         this.keepsOrder = keepsOrder;
     }
 
@@ -94,16 +100,21 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
     }
 
     @Override
-    public Runnable writing(Object container, Object inOrder, JsonGenerator out) {
-        long from = bytes + out.getOutputBuffered();
+    public Runnable writing(Object container, Object inOrder, JsonGenerator json) {
+        long from = bytes + json.getOutputBuffered();
         return () -> {
-            if (bytes + out.getOutputBuffered() - from < LARGE_BYTES) return;
-            JsonStreamContext place = out.getOutputContext();
+            if (bytes + json.getOutputBuffered() - from < LARGE_BYTES) return;
+            JsonStreamContext place = json.getOutputContext();
             depthMax = Math.max(depthMax, place.getNestingDepth());
             large.put(
                     place.pathAsPointer().toString(),
                     new Comparison(container, keepsOrder ? inOrder : container));
         };
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the containers are those of that very object
+    boolean areOf(Object value) {
+        return value == state;
     }
 
     /** The large container that starts at the parser's token; null for any other. */
@@ -114,12 +125,14 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
     }
 
     @Override
-    public void write(int oneByte) {
+    public void write(int oneByte) throws IOException {
+        out.write(oneByte);
         bytes++;
     }
 
     @Override
-    public void write(byte[] some, int offset, int length) {
+    public void write(byte[] some, int offset, int length) throws IOException {
+        out.write(some, offset, length);
         bytes += length;
     }
 }

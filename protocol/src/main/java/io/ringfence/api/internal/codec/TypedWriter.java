@@ -39,7 +39,10 @@ final class TypedWriter {
      */
     void write(Object value, OutputStream out, ContainerWriter.Observer observer)
             throws IOException {
-        writer.withAttribute(ContainerWriter.Observer.class, observer).writeValue(out, root(value));
+        try (CallAttribute<ContainerWriter.Observer> attribute = new CallAttribute<>(observer)) {
+            writer.withAttribute(ContainerWriter.Observer.class, attribute)
+                    .writeValue(out, root(value));
+        }
     }
 
     private Object root(Object value) {
