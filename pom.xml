@@ -30,6 +30,8 @@
     <properties>
         <!-- Tests are over before it pays to compile well. -->
         <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</tests.jvm>
+        <!-- Tags of the *Test classes to leave out: .ci/run adds the first, and .ci/release runs the second. -->
+        <tests.excluded>ci,release</tests.excluded>
         <maven.compiler.release>17</maven.compiler.release>
         <!-- A warning is an error, in main and test code alike. The profile later-jdk says where not. -->
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
@@ -271,6 +273,7 @@
                     <version>3.5.6</version>
                     <configuration>
                         <argLine>-Dfile.encoding=UTF-8 ${tests.jvm}</argLine>
+                        <excludedGroups>${tests.excluded}</excludedGroups>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -305,13 +308,8 @@
 
     <profiles>
         <profile>
-            <!-- What only checks, and changes no class. -Dquick builds without it, as ./ringfence does. -->
+            <!-- The linter, the formatter and the rules for dependencies. They change no class. -->
             <id>checks</id>
-            <activation>
-                <property>
-                    <name>!quick</name>
-                </property>
-            </activation>
             <build>
                 <pluginManagement>
                     <plugins>
