@@ -10,7 +10,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.RingfenceClient;
-import io.ringfence.multijvm.Ports;
+import io.ringfence.multijvm.harness.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,0 +1,133 @@
+package io.ringfence.multijvm.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.Registry.Written;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharedClasses;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.Ticket;
+import io.ringfence.multijvm.harness.load.Attempt;
+import io.ringfence.multijvm.harness.load.SessionLoad;
+import io.ringfence.multijvm.harness.load.Tally;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Replicas keep 50 entries behind a snapshot, which they take every 200. */
+@Tag("promise")
+@SharesCluster
+class SessionIT {
+    private static final int CLIENTS = 16;
+    private static final int KILLS_MAX = 30;
+    private static final int PAST_THE_LOG = 500;
+    private static final int GONE = 410;
+    private static final Duration WRITING = Duration.ofMinutes(3);
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(
+                    ClusterPlan.three("session")
+                            .withProfile("default")
+                            .withConfig("short-log.conf"));
+
+    @Test
+    @DisplayName(
+            "C1 C2 a leader is killed before it answers: sent again in the session, a write is"
+                    + " applied once, also later and after a snapshot was installed, until it"
+                    + " expires")
+    void whatIsSentAgainIsAppliedOnce(TestCluster cluster) {
+        Map<Ticket, Attempt> all;
+        Map.Entry<Ticket, Attempt> repeated;
+        try (SessionLoad load = SessionLoad.start(cluster, "c1", CLIENTS)) {
+            repeated = answeredBeforeAndAfterAKill(cluster, load);
+            load.awaitMore(PAST_THE_LOG, WRITING);
+            all = load.stop();
+        }
+        Tally tally = new Tally("c1", List.copyOf(all.values()));
+        Report.line("writes in sessions: %s", tally);
+        assertThat(tally.errors()).isEmpty();
+
+        cluster.killAndWipe("r3");
+        cluster.start("r3");
+        cluster.awaitLevel(TestCluster.FORMING);
+        startAgain(cluster, "-Dringfence.clock-offset=10 minutes");
+        cluster.awaitLeaderAt("r3");
+        assertThat(again(cluster, repeated).done()).isEqualTo(repeated.getValue().written());
+        tally.verify(cluster.node("r3").client());
+
+        startAgain(
+                cluster,
+                "-Dringfence.clock-offset=3 hours",
+                "-Dringfence.leader.clock-jump=4 hours");
+        assertThat(again(cluster, repeated).isRejected(GONE)).isTrue();
+        Ticket next = repeated.getKey().next();
+        Answer<Written> another = cluster.node("r1").client().put("c1/never", "x", next);
+        assertThat(another.isRejected(GONE)).as(another.toString()).isTrue();
+        tally.verify(cluster.node("r1").client());
+    }
+
+    /** A write in an entry of the killed leader, sent again when that leader was dead, and told. */
+    private static Map.Entry<Ticket, Attempt> answeredBeforeAndAfterAKill(
+            TestCluster cluster, SessionLoad load) {
+        for (int kills = 1; kills <= KILLS_MAX; kills++) {
+            load.awaitMore(100, WRITING);
+            ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
+            cluster.kill(leader.replica());
+            long killed = System.nanoTime();
+            ReplicaView next =
+                    cluster.awaitLeaderAbove(leader.servingEpoch(), TestCluster.FAILOVER);
+            load.awaitMore(CLIENTS, WRITING);
+            cluster.start(leader.replica());
+            Optional<Map.Entry<Ticket, Attempt>> found =
+                    load.done().entrySet().stream()
+                            .filter(e -> e.getValue().sentNanos() - killed > 0)
+                            .filter(e -> e.getValue().written().epoch() <= leader.servingEpoch())
+                            .findFirst();
+            Report.line("kill %d: told again what was done before: %s", kills, found);
+            if (found.isPresent()) return found.get();
+            awaitFollows(cluster, cluster.node(leader.replica()), next);
+        }
+        throw new AssertionError("no write was done and not told in " + KILLS_MAX + " kills");
+    }
+
+    /** Level it need not be: clients write all the time. */
+    private static void awaitFollows(TestCluster cluster, Node node, ReplicaView leader) {
+        cluster.await(
+                node.replica() + " follows " + leader.replica(),
+                TestCluster.FORMING,
+                () ->
+                        node.view()
+                                .filter(v -> v.servingEpoch() >= leader.servingEpoch())
+                                .filter(v -> v.lastIndex() >= leader.lastIndex())
+                                .isPresent());
+    }
+
+    private static Answer<Written> again(TestCluster cluster, Map.Entry<Ticket, Attempt> repeated) {
+        Attempt first = repeated.getValue();
+        Ticket ticket = repeated.getKey();
+        return cluster.node("r3").client().put(first.key(), first.value(), ticket);
+    }
+
+    private static void startAgain(TestCluster cluster, String... jvm) {
+        cluster.killAll();
+        for (Node node : cluster.nodes()) {
+            List<String> words = new ArrayList<>(SharedClasses.options());
+            words.addAll(List.of(jvm));
+            node.start(cluster.arguments(node), words);
+        }
+        cluster.awaitLevel(TestCluster.FORMING);
+    }
+}

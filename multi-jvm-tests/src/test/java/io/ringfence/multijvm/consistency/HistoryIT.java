@@ -1,0 +1,82 @@
+package io.ringfence.multijvm.consistency;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Door;
+import io.ringfence.multijvm.harness.load.HistoryLoad;
+import io.ringfence.multijvm.harness.load.HttpDoor;
+import io.ringfence.multijvm.harness.load.Judgement;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What concurrent clients are told through all faults can be explained. */
+@SharesCluster
+class HistoryIT {
+    private static final int CLIENTS = 8;
+    private static final int STUBBORN = 2;
+    private static final int ANSWERS_AFTER = 400;
+    private static final Duration PAUSE = Duration.ofSeconds(30);
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(ClusterPlan.three("network").withNetwork());
+
+    @Test
+    @Tag("promise")
+    @DisplayName(
+            "C5 F12 kills, pauses and partitions of the leader, two singletons at once among them:"
+                    + " the history is linearizable")
+    void theHistoryIsLinearizable(TestCluster cluster) {
+        List<Door> doors = HttpDoor.several(cluster, CLIENTS, STUBBORN);
+        try (HistoryLoad load = HistoryLoad.start(cluster, "c5", doors);
+                WriteLoad writes = WriteLoad.start(cluster, "c5-writes", 2, 20)) {
+            LeaderFaults faults = new LeaderFaults(cluster, load);
+            faults.kill();
+            faults.pause();
+            faults.cutOff();
+            Judgement.of(load.stop(), "HistoryIT");
+            verify(cluster, writes.stop());
+        }
+    }
+
+    private static void verify(TestCluster cluster, Tally tally) {
+        ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+        tally.verify(cluster.node(leader.replica()).client());
+        tally.verifyEpochsDoNotOverlap();
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName("L13 the leader is paused for 30 s: no stale append, and no stale read")
+    void aLongPauseLeavesNothingStale(TestCluster cluster) {
+        ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
+        List<Door> doors = HttpDoor.several(cluster, CLIENTS, STUBBORN);
+        try (HistoryLoad load = HistoryLoad.start(cluster, "l13", doors);
+                WriteLoad writes = WriteLoad.start(cluster, "l13-writes", 2, 20)) {
+            cluster.pause(old.replica());
+            long end = System.nanoTime() + PAUSE.toNanos();
+            cluster.awaitLeaderAbove(old.servingEpoch(), TestCluster.FAILOVER);
+            Answer<Long> snapshot = cluster.responsive().get(0).client().snapshot();
+            long at = snapshot.done();
+            cluster.await(
+                    "the pause is over", PAUSE.multipliedBy(2), () -> System.nanoTime() - end >= 0);
+            cluster.resume(old.replica());
+            load.awaitMore(ANSWERS_AFTER, TestCluster.FAILOVER);
+            Judgement.of(load.stop(), "HistoryIT-L13");
+            verify(cluster, writes.stop());
+            assertThat(cluster.views()).allMatch(view -> view.snapshotIndex() >= at);
+        }
+    }
+}

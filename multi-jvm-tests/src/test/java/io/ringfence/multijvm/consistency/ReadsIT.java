@@ -1,0 +1,139 @@
+package io.ringfence.multijvm.consistency;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.Registry.Value;
+import io.ringfence.multijvm.harness.Registry.Written;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Reads that a node's own replica answers. */
+@Isolated("beside other JVMs the profile fast downs nodes that are well")
+@SharesCluster
+class ReadsIT {
+    private static final int WRITES = 50;
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    /** What a question to the leader may take on a busy machine. */
+    private static final Duration SLOW = Duration.ofSeconds(10);
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+
+    /** A number that was written, and when that was known. */
+    private record Known(long number, long atNanos) {}
+
+    @Test
+    @DisplayName("C6 at a follower a read by at-least sees the entry that it names")
+    void aReadAtAFollowerSeesItsEntry(TestCluster cluster) {
+        ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
+        NodeClient home = cluster.node(leader.replica()).client();
+        NodeClient follower = cluster.others(leader.replica()).get(0).client();
+        for (int i = 0; i < WRITES; i++) {
+            Written written = home.put("c6", "value " + i).done();
+            Value read = follower.get("c6", "at-least&index=" + written.index()).done();
+            assertThat(read.text()).isEqualTo("value " + i);
+            assertThat(read.index()).isGreaterThanOrEqualTo(written.index());
+            assertThat(read.epoch()).isEqualTo(written.epoch());
+        }
+    }
+
+    @Test
+    @DisplayName("C6 an entry of another history is a clear error, at once")
+    void anEntryOfAnotherHistoryIsAnError(TestCluster cluster) {
+        ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
+        NodeClient follower = cluster.others(leader.replica()).get(0).client().within(PAUSE);
+        Written written = follower.put("c6", "here").done();
+        for (String wanted :
+                List.of("&index=1000000000", "&epoch=999999&index=" + written.index())) {
+            Answer<Value> answer = follower.get("c6", "at-least" + wanted);
+            assertThat(answer.isRejected(400)).as(answer.toString()).isTrue();
+            assertThat(answer.rejected().detail()).contains("of another history");
+        }
+    }
+
+    @Test
+    @DisplayName(
+            "C6 ages told with local reads are true, also of who was paused, and of who is alone")
+    void agesAreTrue(TestCluster cluster) {
+        ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
+        NodeClient home = cluster.node(leader.replica()).client();
+        List<Node> others = cluster.others(leader.replica());
+        Node asked = others.get(0);
+        List<Known> known = new ArrayList<>();
+        // From here on the key is there, however old the state is.
+        long first = write(home, known).index();
+        asked.client().get("age", "at-least&index=" + first).done();
+        for (int i = 0; i < WRITES; i++) {
+            write(home, known);
+            assertThat(trueAge(asked, known)).isPresent();
+        }
+        cluster.pause(asked.replica());
+        long resumeAt = System.nanoTime() + PAUSE.toNanos();
+        while (System.nanoTime() < resumeAt) write(home, known);
+        cluster.resume(asked.replica());
+        // It was taken for dead meanwhile, and may be on its way back into the cluster.
+        for (int i = 0; i < WRITES; i++) trueAge(asked, known);
+
+        // Who is left alone has no leader, and answers; its state only grows older.
+        cluster.awaitLevel(TestCluster.FORMING);
+        // After a start it knows no more than when its last entry was written, until it has asked.
+        cluster.await(
+                "it has asked the leader",
+                TestCluster.FAILOVER,
+                () -> trueAge(asked, known).filter(a -> a < PAUSE.toMillis()).isPresent());
+        cluster.kill(others.get(1).replica());
+        cluster.kill(leader.replica());
+        long alone = System.nanoTime();
+        cluster.await(
+                "a local read is as old as its node is alone",
+                TestCluster.FAILOVER,
+                () -> trueAge(asked, known).filter(a -> a > PAUSE.toMillis()).isPresent());
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - alone);
+        assertThat(trueAge(asked, known).orElseThrow()).isLessThan(millis + SLOW.toMillis());
+    }
+
+    private static Written write(NodeClient home, List<Known> known) {
+        long next = known.size() + 1L;
+        Written written = home.put("age", Long.toString(next)).done();
+        known.add(new Known(next, System.nanoTime()));
+        return written;
+    }
+
+    /**
+     * All that was known to be done longer ago than the age says is in the answer; empty when the
+     * node gives none now.
+     */
+    private static Optional<Long> trueAge(Node asked, List<Known> known) {
+        long began = System.nanoTime();
+        Answer<Value> answer = asked.client().get("age", "local");
+        if (answer.isRejected(503)) return Optional.empty();
+        Value read = answer.done();
+        long until = began - TimeUnit.MILLISECONDS.toNanos(read.ageMillis() + 1);
+        long least =
+                known.stream()
+                        .filter(k -> k.atNanos() - until <= 0)
+                        .mapToLong(Known::number)
+                        .max()
+                        .orElse(0);
+        assertThat(Long.parseLong(read.text()))
+                .as("the state, %d ms old", read.ageMillis())
+                .isGreaterThanOrEqualTo(least);
+        return Optional.of(read.ageMillis());
+    }
+}

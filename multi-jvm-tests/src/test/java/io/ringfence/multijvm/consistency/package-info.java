@@ -1,0 +1,2 @@
+/** Linearizability under faults, and the guarantees of each kind of read. */
+package io.ringfence.multijvm.consistency;

@@ -1,0 +1,90 @@
+package io.ringfence.multijvm.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.ClientAccess;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.Ports;
+import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.Terminal;
+import io.ringfence.multijvm.harness.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** {@code ./ringfence} with each JDK that is here. */
+@Tag("promise")
+class LauncherIT {
+    /** How long a command waits for its answer, with its {@code --timeout} of 100 ms. */
+    private static final Duration ANSWER = Duration.ofMillis(5_100);
+
+    /** Like a clone that was built. */
+    @TempDir Path clone;
+
+    private final int port = Ports.freeInARow(2);
+
+    @BeforeEach
+    void install() throws IOException {
+        Path target = Files.createDirectories(clone.resolve("node/target"));
+        Files.createSymbolicLink(target.resolve("ringfence.jar"), NodeProcess.jar());
+        Files.copy(Path.of("../ringfence"), clone.resolve("ringfence"));
+    }
+
+    @AfterEach
+    void endAll() throws IOException {
+        ProcessesOf.below(clone.toAbsolutePath()).end();
+        Files.delete(clone.resolve("node/target/ringfence.jar"));
+    }
+
+    private static List<Jdk> jdks() {
+        return Jdk.all();
+    }
+
+    private Terminal run(Jdk jdk, String name, String arguments) {
+        Map<String, String> java = Map.of("JAVA_HOME", jdk.home().toString());
+        return Terminal.run("bash ./ringfence " + arguments, java, clone, name);
+    }
+
+    @ParameterizedTest
+    @MethodSource("jdks")
+    @DisplayName("a node starts and is backed up, a watch goes on, and the JVM warns of nothing")
+    void aNodeAndItsCommandsWork(Jdk jdk) {
+        String at = "127.0.0.1:" + port;
+        String own = " --replica r1 --voters r1 --seeds " + at + " --port " + port;
+        String data = " --http-port " + (port + 1) + " --data-dir " + clone.resolve("data");
+        String url = " --timeout 100ms --url http://127.0.0.1:" + (port + 1);
+        Terminal node = run(jdk, "node", "node" + own + data);
+        NodeClient client = NodeClient.at(port + 1, ClientAccess.of(List.of()));
+        Await.until(
+                "a node with " + jdk + " takes a write",
+                TestCluster.FORMING,
+                () -> client.put("k", "v").isDone(),
+                node::said);
+
+        Terminal watch = run(jdk, "watch", "watch --from 1" + url);
+        assertThat(watch.answer()).endsWith("k  v");
+        Await.holds(ANSWER.plusSeconds(1), () -> false);
+        client.put("k", "w").done();
+        assertThat(watch.answer()).endsWith("k  w");
+        watch.end();
+
+        Terminal backup = run(jdk, "backup", "backup saved" + url.replace("100ms", "30s"));
+        assertThat(backup.exitCode()).as(backup.said()).isZero();
+        node.end();
+        assertThat(watch.said()).doesNotContain("going on");
+        assertThat(node.said() + watch.said() + backup.said())
+                .doesNotContainIgnoringCase("warning");
+    }
+}

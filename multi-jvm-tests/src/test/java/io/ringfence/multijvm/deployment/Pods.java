@@ -1,0 +1,156 @@
+package io.ringfence.multijvm.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.ClientAccess;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.Ports;
+import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.TestCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The pods of a manifest as processes here, each with addresses of this machine. */
+final class Pods implements AutoCloseable {
+    /** The exit code of a JVM that SIGTERM ended. */
+    static final int TERMINATED = 143;
+
+    private static final String TOKEN = "a.token";
+
+    private final Manifest manifest;
+    private final Path root;
+    private final Path token;
+    private final Map<String, String> addresses = new LinkedHashMap<>();
+    private final Map<String, Integer> http = new LinkedHashMap<>();
+    private final Map<String, NodeProcess> processes = new TreeMap<>();
+
+    /**
+     * @param pods that there may ever be
+     * @param root below which each has its volume
+     */
+    Pods(Manifest manifest, List<String> pods, Path root) {
+        this.manifest = manifest;
+        this.root = root;
+        try {
+            this.token = Files.writeString(root.resolve("token"), TOKEN + "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        for (String pod : pods) {
+            addresses.put(nameOf(pod), "127.0.0.1:" + Ports.free());
+            http.put(pod, Ports.free());
+        }
+    }
+
+    private String nameOf(String pod) {
+        return pod + "." + manifest.set().at("/spec/serviceName").asText() + ":25520";
+    }
+
+    /** Runs its container, on the volume that it had before, if any. */
+    void start(String pod) {
+        Map<String, String> variables = manifest.environment(pod);
+        variables.replaceAll((name, value) -> here(value));
+        String address = addresses.get(nameOf(pod));
+        variables.replace("RINGFENCE_HOST", "127.0.0.1");
+        variables.replace("RINGFENCE_PORT", address.substring(address.indexOf(':') + 1));
+        variables.replace("RINGFENCE_BIND", address);
+        variables.replace("RINGFENCE_HTTP_HOST", "127.0.0.1");
+        variables.replace("RINGFENCE_HTTP_PORT", http.get(pod).toString());
+        variables.replace("RINGFENCE_HTTP_TOKEN_FILE", token.toString());
+        variables.replace("RINGFENCE_DATA_DIR", dataDirectory(pod).toString());
+        List<String> words = Stream.of("-jar", NodeProcess.jar().toString(), argument()).toList();
+        processes.put(pod, NodeProcess.launch(words, variables, root.resolve("logs"), pod));
+    }
+
+    private String argument() {
+        return manifest.container().at("/args/0").asText();
+    }
+
+    private String here(String value) {
+        String text = value;
+        for (Map.Entry<String, String> each : addresses.entrySet()) {
+            text = text.replace(each.getKey(), each.getValue());
+        }
+        return text;
+    }
+
+    private Path dataDirectory(String pod) {
+        return root.resolve(pod).resolve("replica");
+    }
+
+    NodeProcess process(String pod) {
+        return processes.get(pod);
+    }
+
+    NodeClient client(String pod) {
+        List<String> options = List.of("--http-token-file", token.toString());
+        return NodeClient.at(http.get(pod), ClientAccess.of(options));
+    }
+
+    /** Until all of its probes succeed. */
+    void awaitReady(String pod) {
+        awaitAlive(pod);
+        await(pod, "readinessProbe");
+    }
+
+    /** Until it is not killed for being silent. */
+    void awaitAlive(String pod) {
+        await(pod, "startupProbe");
+        await(pod, "livenessProbe");
+    }
+
+    private void await(String pod, String probe) {
+        String path = manifest.container().at("/" + probe + "/httpGet/path").asText();
+        Await.until(
+                pod + " answers its " + probe,
+                TestCluster.FORMING,
+                () -> status(http.get(pod), path) == 200,
+                () -> process(pod).lastLines(30));
+    }
+
+    /** As a probe sees it, which shows no token. */
+    private static int status(int port, String path) {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                        .timeout(Duration.ofSeconds(3))
+                        .build();
+        try {
+            return ClientAccess.of(List.of())
+                    .http()
+                    .send(request, BodyHandlers.discarding())
+                    .statusCode();
+        } catch (IOException e) {
+            return 0;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        }
+    }
+
+    /** Asks them to end, all at once, and expects that within the time that they are given. */
+    void delete(List<String> pods) {
+        Duration grace =
+                Duration.ofSeconds(manifest.pod().path("terminationGracePeriodSeconds").asLong());
+        pods.forEach(pod -> process(pod).terminate());
+        pods.forEach(pod -> assertThat(process(pod).exitCode(grace)).isIn(0, TERMINATED));
+    }
+
+    @Override
+    public void close() {
+        processes.values().forEach(NodeProcess::kill);
+        for (String pod : processes.keySet()) ProcessesOf.database(dataDirectory(pod)).kill();
+    }
+}

@@ -1,0 +1,99 @@
+package io.ringfence.multijvm.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * {@code mvn verify -Psoak}: the leader is killed while another node is coming back, at any moment
+ * of that, on a machine that has other work. Two of three run and reach each other, so they serve.
+ */
+@Tag("soak")
+@SharesCluster
+class AnyMomentSoakIT {
+    private static final int KILLS = Integer.getInteger("kills", 10);
+    private static final long SEED = Long.getLong("seed", System.nanoTime());
+
+    /** From when both are there. */
+    private static final Duration SERVES = Duration.ofSeconds(5);
+
+    /** Of a start, until the node has long followed. */
+    private static final int MOMENTS_MILLIS = 15_000;
+
+    /** Writes that may be acknowledged after the kill, and were before it. */
+    private static final int UNDER_WAY = 2;
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("any-moment"));
+
+    private final Random random = new Random(SEED);
+
+    @Test
+    @DisplayName("two that run serve within 5 s, whenever the third was killed")
+    void twoThatRunServe(TestCluster cluster) {
+        List<Duration> silences = new ArrayList<>();
+        Thread hog = new Thread(AnyMomentSoakIT::spin, "hog");
+        hog.start();
+        try (WriteLoad load = WriteLoad.start(cluster, "moment", UNDER_WAY, 50)) {
+            for (int kill = 1; kill <= KILLS; kill++) {
+                Duration silence = killWhileAnotherComes(cluster, load);
+                Report.line("seed %d, kill %d of %d: %d ms", SEED, kill, KILLS, silence.toMillis());
+                silences.add(silence);
+            }
+            Tally tally = load.stop();
+            tally.verify(cluster.node(cluster.awaitLevel(TestCluster.FORMING).replica()).client());
+        } finally {
+            hog.interrupt();
+        }
+        assertThat(silences).allMatch(silence -> silence.compareTo(SERVES) <= 0);
+    }
+
+    /** How long nobody served though two were there. */
+    private Duration killWhileAnotherComes(TestCluster cluster, WriteLoad load) {
+        ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
+        List<Node> others = cluster.others(leader.replica());
+        others.forEach(other -> cluster.awaitBack(other.replica(), TestCluster.FORMING));
+        Node coming = others.get(random.nextInt(others.size()));
+        cluster.kill(coming.replica());
+        cluster.start(coming.replica());
+        int moment = random.nextInt(MOMENTS_MILLIS);
+        LockSupport.parkNanos(Duration.ofMillis(moment).toNanos());
+        long killedNanos = cluster.kill(leader.replica());
+        cluster.await(
+                coming.replica() + " answers",
+                TestCluster.FORMING,
+                () -> coming.view().isPresent());
+        long bothNanos = System.nanoTime();
+        load.awaitMore(UNDER_WAY + 1, TestCluster.FORMING);
+        long servedNanos = System.nanoTime();
+        Report.line(
+                "%s killed %d ms after %s was started; %d ms without a write",
+                leader.replica(),
+                moment,
+                coming.replica(),
+                Duration.ofNanos(servedNanos - killedNanos).toMillis());
+        cluster.start(leader.replica());
+        return Duration.ofNanos(servedNanos - bothNanos);
+    }
+
+    private static void spin() {
+        while (!Thread.currentThread().isInterrupted()) Thread.onSpinWait();
+    }
+}

@@ -1,0 +1,50 @@
+package io.ringfence.multijvm.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** What the profile promises that every node has unless told otherwise. */
+@Isolated("other JVMs would lengthen the pause")
+@SharesCluster
+class DefaultProfileIT {
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(ClusterPlan.three("default-profile").withProfile("default"));
+
+    @Test
+    @DisplayName("a leader whose process is paused for 2 s goes on leading")
+    void aPauseOfTwoSecondsChangesNoLeader(TestCluster cluster) {
+        ReplicaView before = cluster.awaitLeader(TestCluster.FAILOVER);
+        try (WriteLoad load = WriteLoad.startMoving(cluster, "pause", 2, 50, PAUSE.plus(PAUSE))) {
+            load.awaitMore(50, TestCluster.FAILOVER);
+            cluster.pause(before.replica());
+            long end = System.nanoTime() + PAUSE.toNanos();
+            while (System.nanoTime() < end) LockSupport.parkNanos(end - System.nanoTime());
+            cluster.resume(before.replica());
+            load.awaitMore(100, TestCluster.FAILOVER);
+            Tally tally = load.stop();
+            ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+            Report.line(
+                    "leader paused for %d ms, profile default: longest gap %d ms, %s",
+                    PAUSE.toMillis(), tally.longestGap().toMillis(), tally);
+            assertThat(after.servingEpoch()).isEqualTo(before.servingEpoch());
+            tally.verify(cluster.node(after.replica()).client());
+        }
+    }
+}

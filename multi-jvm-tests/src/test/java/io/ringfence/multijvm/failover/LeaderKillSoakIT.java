@@ -1,0 +1,45 @@
+package io.ringfence.multijvm.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.TestCluster;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code mvn verify -Psoak}: what a change of leader costs, measured often. */
+@Tag("soak")
+class LeaderKillSoakIT {
+    private static final int KILLS = Integer.getInteger("kills", 10);
+
+    /** Far above what is measured, and far below what heartbeats alone would take. */
+    private static final Duration MEDIAN_MAX = Duration.ofSeconds(1);
+
+    @ParameterizedTest(name = "profile {0}")
+    @ValueSource(strings = {"fast", "default"})
+    @DisplayName(
+            "a leader is killed under load, again and again: every acknowledged write is there,"
+                    + " once")
+    void nothingAcknowledgedIsLostWithTenLeaders(String profile) {
+        ClusterPlan plan = ClusterPlan.three("soak-" + profile).withProfile(profile);
+        try (TestCluster cluster = TestCluster.start(plan)) {
+            List<Kill> kills = kill(cluster, profile);
+            KillReport report = new KillReport(kills);
+            report.print("profile " + profile);
+            assertThat(kills).hasSize(KILLS);
+            assertThat(report.outage(50)).isLessThan(MEDIAN_MAX);
+        }
+    }
+
+    private static List<Kill> kill(TestCluster cluster, String profile) {
+        try {
+            return LeaderKills.run(cluster, "soak-" + profile, KILLS);
+        } catch (RuntimeException | AssertionError e) {
+            throw cluster.withLogs(e);
+        }
+    }
+}

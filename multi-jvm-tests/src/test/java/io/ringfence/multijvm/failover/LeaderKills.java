@@ -1,0 +1,113 @@
+package io.ringfence.multijvm.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Attempt;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Kills the leader's JVM again and again while clients write, and measures for how long nothing was
+ * acknowledged.
+ */
+final class LeaderKills {
+    /** Those whose write the dead leader had wait for its outcome; others go on. */
+    private static final int CLIENTS = 8;
+
+    private static final int WRITES_PER_SECOND = 50;
+    private static final int WRITES_BETWEEN = 50;
+
+    private final TestCluster cluster;
+    private final List<Kill> kills = new ArrayList<>();
+
+    private LeaderKills(TestCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** What each kill cost; afterwards every write has been accounted for. */
+    static List<Kill> run(TestCluster cluster, String prefix, int kills) {
+        return run(cluster, prefix, kills, () -> {});
+    }
+
+    /**
+     * @param stopOthers ends what else writes: only then do the replicas become level
+     */
+    static List<Kill> run(TestCluster cluster, String prefix, int kills, Runnable stopOthers) {
+        LeaderKills story = new LeaderKills(cluster);
+        try (WriteLoad load = WriteLoad.start(cluster, prefix, CLIENTS, WRITES_PER_SECOND)) {
+            for (int kill = 1; kill <= kills; kill++) {
+                Kill done = story.kill(load);
+                Report.line("kill %d of %d: %d ms", kill, kills, done.outage().toMillis());
+            }
+            stopOthers.run();
+            Tally tally = load.stop();
+            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            Report.line("%s: %s", prefix, tally);
+            assertThat(tally.acknowledged()).hasSizeGreaterThan(kills * WRITES_BETWEEN);
+            tally.verify(cluster.node(leader.replica()).client());
+            tally.verifyEpochsDoNotOverlap();
+        }
+        return story.kills;
+    }
+
+    private Kill kill(WriteLoad load) {
+        load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
+        ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
+        long killedNanos = cluster.kill(old.replica());
+        load.awaitAcknowledgedAbove(old.servingEpoch(), TestCluster.FAILOVER);
+        ReplicaView leader = cluster.awaitLeaderAbove(old.servingEpoch(), TestCluster.FAILOVER);
+        Node back = cluster.node(old.replica());
+        long welcomes = back.welcomes();
+        cluster.start(old.replica());
+        cluster.await(
+                old.replica() + " is back and follows",
+                TestCluster.FORMING,
+                () -> cluster.node(old.replica()).view().filter(this::follows).isPresent());
+        // It follows before it is a member. To Akka the next kill would be that of a majority.
+        cluster.await("it is a member", TestCluster.FORMING, () -> back.welcomes() > welcomes);
+        Kill kill = cost(load.tally(), old, leader, killedNanos);
+        kills.add(kill);
+        return kill;
+    }
+
+    private static Kill cost(Tally tally, ReplicaView old, ReplicaView leader, long killedNanos) {
+        Attempt next = tally.acknowledgedAbove(old.servingEpoch()).orElseThrow();
+        Duration outage = Duration.ofNanos(next.answeredNanos() - killedNanos);
+        return new Kill(
+                killedNanos,
+                outage,
+                tally.gapAfter(old.servingEpoch()),
+                tally.outcomesSince(killedNanos),
+                phases(leader.failover(), outage));
+    }
+
+    /** How long each took, and what is not in any: before the loss was seen, and the write. */
+    private static Map<String, Long> phases(Map<String, Long> ends, Duration outage) {
+        Map<String, Long> phases = new LinkedHashMap<>();
+        long before = 0;
+        for (Map.Entry<String, Long> end : ends.entrySet()) {
+            if (end.getKey().equals("detected")) continue;
+            phases.put(end.getKey(), end.getValue() - before);
+            before = end.getValue();
+        }
+        phases.put("the rest", outage.toMillis() - before);
+        return phases;
+    }
+
+    /** Under load nobody is ever quite level; but it has applied more than when it was killed. */
+    private boolean follows(ReplicaView view) {
+        return cluster.leader()
+                .filter(l -> l.servingEpoch() == view.servingEpoch())
+                .filter(l -> view.lastEpoch() == l.lastEpoch())
+                .isPresent();
+    }
+}

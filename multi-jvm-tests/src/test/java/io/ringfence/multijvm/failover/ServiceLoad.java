@@ -1,0 +1,90 @@
+package io.ringfence.multijvm.failover;
+
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.history.Call;
+import io.ringfence.multijvm.harness.history.Guard;
+import io.ringfence.multijvm.harness.load.ServiceDoor;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** A service without a replica that writes at a steady pace, and waits for no earlier outcome. */
+final class ServiceLoad implements AutoCloseable {
+    private static final Duration INTERVAL = Duration.ofMillis(20);
+    private static final Call WRITE = new Call.Put("value", Guard.none());
+
+    private record Write(long sentNanos, long answeredNanos, boolean done) {}
+
+    private final TestCluster cluster;
+    private final ServiceDoor door;
+    private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
+    private final ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor();
+    private final ExecutorService writers = Executors.newCachedThreadPool();
+
+    /**
+     * @param jvm options of the service's JVM
+     */
+    ServiceLoad(TestCluster cluster, String... jvm) {
+        this.cluster = cluster;
+        this.door = ServiceDoor.open(cluster, jvm);
+    }
+
+    /** Waits until the service has joined, and then begins. */
+    void begin() {
+        cluster.await("the service writes", TestCluster.FORMING, this::write);
+        pace.scheduleAtFixedRate(
+                () -> writers.execute(this::write), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private boolean write() {
+        long sent = System.nanoTime();
+        boolean done = door.send("of-the-service", WRITE).isDone();
+        writes.add(new Write(sent, System.nanoTime(), done));
+        return done;
+    }
+
+    /** From then until the first write that was sent later is acknowledged. Waits for it. */
+    Duration outageSince(long nanos) {
+        cluster.await(
+                "a write of the service is acknowledged",
+                TestCluster.FAILOVER,
+                () -> firstAcknowledgedSince(nanos).isPresent());
+        return Duration.ofNanos(firstAcknowledgedSince(nanos).orElseThrow() - nanos);
+    }
+
+    private Optional<Long> firstAcknowledgedSince(long nanos) {
+        return writes.stream()
+                .filter(write -> write.done() && write.sentNanos() - nanos > 0)
+                .map(Write::answeredNanos)
+                .min(Comparator.naturalOrder());
+    }
+
+    /** From then until each write that was sent in the time of that outage has an outcome. */
+    Duration outcomesSince(long nanos) {
+        long end = nanos + outageSince(nanos).toNanos();
+        return Duration.ofNanos(
+                writes.stream()
+                        .filter(write -> write.sentNanos() - end <= 0)
+                        .mapToLong(write -> write.answeredNanos() - nanos)
+                        .max()
+                        .orElseThrow());
+    }
+
+    /** No further write begins. */
+    void stop() {
+        pace.shutdownNow();
+    }
+
+    @Override
+    public void close() {
+        stop();
+        writers.shutdown();
+        door.close();
+    }
+}

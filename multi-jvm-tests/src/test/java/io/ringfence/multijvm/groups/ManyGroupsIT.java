@@ -1,0 +1,210 @@
+package io.ringfence.multijvm.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.groups.ManyGroupsNode.Seen;
+import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.Login;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.TestCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** A program of three nodes with many groups, each with a replica on every node. */
+@Isolated("it bounds the gaps between writes, which another story's JVMs would lengthen")
+class ManyGroupsIT {
+    private static final Path DIRECTORY =
+            Path.of("target", "multi-jvm", "many-groups").toAbsolutePath();
+
+    /** The JVMs and their databases start at once, on whatever processors there are. */
+    private static final Duration START = Duration.ofMinutes(2);
+
+    private static final Duration EVEN = Duration.ofSeconds(10);
+
+    /** The rest is for a machine that others use. */
+    private static final Duration MARGIN = Duration.ofSeconds(20);
+
+    /** It takes 25 s at most where nothing else runs. */
+    private static final Duration FIFTY = Duration.ofSeconds(60);
+
+    /** Writes of a group that lost nothing; another leader may start meanwhile on this machine. */
+    private static final long UNDISTURBED_MILLIS = 1_000;
+
+    /** Writes of each group, after which the JVMs are warm and the leaders have settled. */
+    private static final long WARM = 80;
+
+    /** So many writes show that a group goes on. */
+    private static final long FURTHER = 10;
+
+    private static final String FAST = "ringfence.profile=fast";
+
+    /** A JVM that starts many groups is silent for longer than that profile allows. */
+    private static final String PATIENT =
+            "akka.cluster.failure-detector.acceptable-heartbeat-pause=3s";
+
+    private static final String SESSIONS =
+            "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND pid <>"
+                    + " pg_backend_pid()";
+
+    private List<ManyGroupsNode> nodes = List.of();
+
+    @BeforeEach
+    void prepare() {
+        ProcessesOf.below(DIRECTORY).end();
+        TestCluster.delete(DIRECTORY);
+        List<Node> places = Stream.of("r1", "r2", "r3").map(r -> new Node(r, DIRECTORY)).toList();
+        nodes = places.stream().map(place -> new ManyGroupsNode(place, places)).toList();
+    }
+
+    @AfterEach
+    void end() {
+        ProcessesOf.below(DIRECTORY).end();
+        nodes.forEach(node -> TestCluster.delete(node.place().dataDirectory()));
+    }
+
+    private void start(int groups, long pauseMillis, String... settings) {
+        nodes.forEach(node -> node.start(groups, pauseMillis, settings));
+        await(
+                "all groups serve",
+                START,
+                () -> nodes.stream().allMatch(node -> serves(node, groups)));
+    }
+
+    private static boolean serves(ManyGroupsNode node, int groups) {
+        Map<String, Seen> seen = node.groups();
+        return seen.size() == groups && seen.values().stream().allMatch(g -> g.writes() > 0);
+    }
+
+    private void await(String what, Duration atMost, BooleanSupplier condition) {
+        Await.until(what, atMost, condition, this::describe);
+    }
+
+    private String describe() {
+        return nodes.stream()
+                .filter(node -> node.place().isRunning())
+                .map(node -> node.groups() + "\n" + node.place().process().lastLines(15))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** How many leaders each node has, as that one says. */
+    private static Map<String, Long> leaders(ManyGroupsNode node) {
+        return node.groups().values().stream()
+                .collect(Collectors.groupingBy(Seen::leader, TreeMap::new, Collectors.counting()));
+    }
+
+    private void awaitEven(ManyGroupsNode asked, long each) {
+        long begun = System.nanoTime();
+        Map<String, Long> even = Map.of("r1", each, "r2", each, "r3", each);
+        await(
+                "each node has as many leaders",
+                EVEN.plus(MARGIN),
+                () -> leaders(asked).equals(even));
+        Report.line("even after %d ms", (System.nanoTime() - begun) / 1_000_000);
+    }
+
+    @Test
+    @DisplayName("G6 12 groups: each node has 4 leaders, and a killed one stops only those")
+    void aKilledNodeStopsOnlyWhatItLed() {
+        start(12, 50, FAST, PATIENT);
+        ManyGroupsNode killed = nodes.get(2);
+        ManyGroupsNode witness = nodes.get(1);
+        awaitEven(witness, 4);
+        awaitWrites(witness, WARM);
+        Map<String, Seen> before = witness.groups();
+        killed.place().kill();
+        await("no group is led there", EVEN, () -> !leaders(witness).containsKey("r3"));
+        Map<String, Seen> after = witness.groups();
+        long longest =
+                before.entrySet().stream()
+                        .filter(group -> !group.getValue().leader().equals("r3"))
+                        .mapToLong(group -> after.get(group.getKey()).gapMillis())
+                        .max()
+                        .orElseThrow();
+        Report.line("longest gap of what others led: %d ms", longest);
+        assertThat(longest).isLessThan(UNDISTURBED_MILLIS);
+        killed.start(12, 50, FAST, PATIENT);
+        await("it serves again", START, () -> serves(killed, 12));
+        awaitEven(witness, 4);
+    }
+
+    @Test
+    @DisplayName("G8 the journal of one group is damaged: the others on that node go on")
+    void aDamagedJournalHarmsItsOwnGroupOnly() {
+        start(4, 50, FAST, PATIENT);
+        ManyGroupsNode damaged = nodes.get(1);
+        awaitWrites(damaged, WARM);
+        Login database = Login.to(damaged.place());
+        String its = "'ringfence|g02|r2'";
+        database.run("UPDATE event_journal SET event_payload = 'x' WHERE persistence_id = " + its);
+        // A replica reads its journal again after a write that failed.
+        database.run(
+                "ALTER TABLE event_journal ADD CHECK (persistence_id <> " + its + ") NOT VALID");
+        awaitDamageFound(damaged);
+        Map<String, Seen> others = new TreeMap<>(damaged.groups());
+        others.remove("g02");
+        assertThat(others).hasSize(3);
+        long longest = others.values().stream().mapToLong(Seen::gapMillis).max().orElseThrow();
+        Report.line("longest gap of the other groups: %d ms", longest);
+        assertThat(longest).isLessThan(UNDISTURBED_MILLIS);
+        awaitWrites(damaged, FURTHER);
+
+        damaged.place().kill();
+        damaged.start(4, 50, FAST, PATIENT);
+        await("all groups serve there", START, () -> serves(damaged, 4));
+        awaitWrites(damaged, FURTHER);
+        assertThat(damaged.groups().get("g02").leader()).isNotEqualTo("r2");
+        assertThat(damaged.place().joinings()).isZero();
+    }
+
+    private void awaitDamageFound(ManyGroupsNode node) {
+        await(
+                "the damage was found, and the node goes on",
+                START,
+                () ->
+                        node.place().process().output().stream()
+                                .anyMatch(
+                                        line -> line.contains("goes on without r2 of group g02")));
+    }
+
+    /** Until each group has done so many more by that node. */
+    private void awaitWrites(ManyGroupsNode node, long more) {
+        Map<String, Seen> before = node.groups();
+        assertThat(before).isNotEmpty();
+        await("each group takes writes", START, () -> wrote(more, before, node.groups()));
+    }
+
+    private static boolean wrote(long more, Map<String, Seen> before, Map<String, Seen> now) {
+        return now.keySet().equals(before.keySet())
+                && now.keySet().stream()
+                        .allMatch(g -> now.get(g).writes() >= before.get(g).writes() + more);
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName("G7 50 groups with default settings serve, with 8 connections a node")
+    void fiftyGroupsServe() {
+        long begun = System.nanoTime();
+        start(50, 1_000);
+        Duration took = Duration.ofNanos(System.nanoTime() - begun);
+        Report.line("50 groups serve after %d ms", took.toMillis());
+        assertThat(took).isLessThan(FIFTY);
+        for (ManyGroupsNode node : nodes) {
+            List<String> sessions = Login.to(node.place()).column(SESSIONS);
+            assertThat(sessions).hasSizeLessThanOrEqualTo(8);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.ringfence.multijvm.groups;
+
+import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.SharedClasses;
+import io.ringfence.sample.ManyGroups;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** A node of a program with many groups ({@link ManyGroups}), and what it says of them. */
+final class ManyGroupsNode {
+    private static final Duration ANSWER = Duration.ofSeconds(20);
+
+    private final Node place;
+    private final List<Node> seeds;
+    private int asked;
+
+    /**
+     * One group as that node sees it.
+     *
+     * @param leader the replica on its node; {@code -} without one
+     * @param writes done by this node since its start
+     * @param gapMillis the longest time without one since the last question
+     */
+    record Seen(String leader, long writes, long gapMillis) {}
+
+    ManyGroupsNode(Node place, List<Node> seeds) {
+        this.place = place;
+        this.seeds = seeds;
+    }
+
+    Node place() {
+        return place;
+    }
+
+    /**
+     * @param settings of Ringfence, as {@code -D} takes them
+     */
+    void start(int groups, long pauseMillis, String... settings) {
+        List<String> jvm = new ArrayList<>(SharedClasses.options());
+        jvm.add("-Dlogback.configurationFile=io/ringfence/app/logback.xml");
+        jvm.add("-Dringfence.replica=" + place.replica());
+        jvm.add("-Dakka.remote.artery.canonical.hostname=127.0.0.1");
+        jvm.add("-Dakka.remote.artery.canonical.port=" + place.port());
+        // All of them: an only seed that was downed would found a cluster, and never leave it.
+        for (int i = 0; i < seeds.size(); i++) {
+            String address = seeds.get(i).address();
+            jvm.add("-Dakka.cluster.seed-nodes." + i + "=akka://ringfence@" + address);
+        }
+        for (String setting : settings) jvm.add("-D" + setting);
+        String classes = Path.of("target", "test-classes").toAbsolutePath().toString();
+        jvm.addAll(List.of("-cp", NodeProcess.jar() + File.pathSeparator + classes));
+        place.start(
+                List.of(
+                        ManyGroups.class.getName(),
+                        place.dataDirectory().toString(),
+                        Integer.toString(groups),
+                        Long.toString(pauseMillis)),
+                jvm);
+    }
+
+    /** Empty while it starts. */
+    Map<String, Seen> groups() {
+        String question = "q" + ++asked;
+        try {
+            OutputStream in = place.process().input();
+            in.write((question + "\n").getBytes(StandardCharsets.UTF_8));
+            in.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(place.process().lastLines(20), e);
+        }
+        if (!Await.holds(ANSWER, () -> answer(question).isPresent())) return Map.of();
+        Map<String, Seen> groups = new TreeMap<>();
+        for (String word : answer(question).orElseThrow().split(" ")) {
+            String[] parts = word.split("[=:]");
+            if (parts.length < 4) continue;
+            groups.put(
+                    parts[0],
+                    new Seen(parts[1], Long.parseLong(parts[2]), Long.parseLong(parts[3])));
+        }
+        return groups;
+    }
+
+    private Optional<String> answer(String question) {
+        return place.process().output().stream()
+                .filter(line -> line.startsWith(question + " "))
+                .reduce((first, second) -> second);
+    }
+}

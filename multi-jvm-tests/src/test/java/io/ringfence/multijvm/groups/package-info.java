@@ -1,0 +1,2 @@
+/** Many groups in one application. */
+package io.ringfence.multijvm.groups;

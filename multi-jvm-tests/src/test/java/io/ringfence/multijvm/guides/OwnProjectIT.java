@@ -1,0 +1,146 @@
+package io.ringfence.multijvm.guides;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.Ports;
+import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.Terminal;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A project outside of ours embeds two groups, and its operators have for them what they have for
+ * ours. Where there is a Chromium, pictures of the status page are left in {@code
+ * target/status-page}.
+ */
+class OwnProjectIT {
+    private static final Path SOURCES = Path.of("src", "test", "project");
+    private static final Path PICTURES = Path.of("target", "status-page").toAbsolutePath();
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    @TempDir Path root;
+
+    private final Map<String, Integer> ports = new TreeMap<>();
+    private final Map<String, Integer> operators = new TreeMap<>();
+    private final Map<String, Terminal> nodes = new TreeMap<>();
+    private int asked;
+
+    @AfterEach
+    void end() {
+        nodes.values().forEach(Terminal::kill);
+        ProcessesOf.below(root.toAbsolutePath()).end();
+    }
+
+    private void build() throws IOException {
+        new TutorialProject(root).copy(SOURCES);
+        LocalRepository.makeOnce();
+        Terminal maven =
+                LocalRepository.run(
+                        "mvn -q compile dependency:copy-dependencies -DincludeScope=runtime",
+                        root,
+                        "build");
+        assertThat(maven.exitCode(PATIENCE)).as(maven::said).isZero();
+    }
+
+    private void start(String replica) {
+        String command =
+                "java -cp 'target/classes:target/dependency/*' workshop.Main %s %s 127.0.0.1:%d %d";
+        StringBuilder line = new StringBuilder();
+        line.append(
+                command.formatted(replica, replica, ports.get(replica), operators.get(replica)));
+        for (int port : ports.values()) line.append(" 127.0.0.1:").append(port);
+        nodes.put(replica, Terminal.run(line.toString(), root, replica));
+    }
+
+    /** What {@code ./ringfence} says of a group, asked at the node of a replica. */
+    private String ringfence(String replica, String group, String words) {
+        Terminal command = command(replica, group, words);
+        assertThat(command.exitCode())
+                .as(() -> command.said() + nodes.get(replica).said())
+                .isZero();
+        return command.said();
+    }
+
+    private Terminal command(String replica, String group, String words) {
+        String url = " --url http://127.0.0.1:" + operators.get(replica) + "/groups/" + group;
+        String line = "java -jar " + NodeProcess.jar() + " " + words + url;
+        return Terminal.run(line, root, "command-" + ++asked);
+    }
+
+    private void awaitHealthy(String replica, String group) {
+        Await.until(
+                group + " serves at " + replica,
+                PATIENCE,
+                () -> command(replica, group, "health").exitCode() == 0,
+                () -> nodes.get(replica).said());
+    }
+
+    /** The replica that leads a group, as a node knows it. */
+    private String leader(String replica, String group) {
+        return ringfence(replica, group, "status")
+                .lines()
+                .filter(line -> line.contains(" leader "))
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Looks at the page of a group, and leaves a picture. */
+    private void look(String replica, String group, String shown, String picture)
+            throws IOException {
+        Optional<Browser> browser = Browser.in(root);
+        if (browser.isEmpty()) return;
+        String page = "http://127.0.0.1:" + operators.get(replica) + "/groups/" + group + "/";
+        browser.get().paint(page, PICTURES.resolve(picture + ".png"));
+        assertThat(browser.get().elements(page)).contains(shown);
+    }
+
+    @Test
+    @DisplayName("a project of its own has pages, commands, backups and metrics for two groups")
+    void operatorsHaveForItWhatTheyHaveForOurs() throws IOException {
+        build();
+        for (String replica : List.of("r1", "r2", "r3")) {
+            ports.put(replica, Ports.free());
+            operators.put(replica, Ports.free());
+        }
+        ports.keySet().forEach(this::start);
+        for (String replica : ports.keySet()) {
+            awaitHealthy(replica, "orders");
+            awaitHealthy(replica, "tools");
+        }
+        assertThat(ringfence("r1", "tools", "put saw sharp")).contains("stored saw");
+        assertThat(ringfence("r2", "tools", "get saw")).contains("sharp");
+        assertThat(ringfence("r3", "orders", "backup orders.backup")).contains("group orders");
+        assertThat(ringfence("r1", "tools", "transfer --to r2")).contains("r2 leads");
+        look("r1", "tools", "Healthy: 3 of 3 replicas", "healthy");
+
+        String lost = leader("r1", "orders");
+        String other = lost.equals("r3") ? "r2" : "r3";
+        nodes.get(lost).kill();
+        look(other, "orders", "replicas", "failover");
+        awaitHealthy(other, "orders");
+        awaitHealthy(other, "tools");
+        assertThat(ringfence(other, "tools", "get saw")).contains("sharp");
+        look(other, "orders", "Degraded: 2 of 3 replicas", "degraded");
+
+        start(lost);
+        awaitHealthy(lost, "orders");
+        nodes.values().forEach(Terminal::end);
+        String restore =
+                "java -jar %s restore orders.backup --group orders --replica r1 --data-dir again"
+                        .formatted(NodeProcess.jar());
+        Terminal restored = Terminal.run(restore, root, "restore");
+        assertThat(restored.exitCode()).as(restored::said).isZero();
+    }
+}

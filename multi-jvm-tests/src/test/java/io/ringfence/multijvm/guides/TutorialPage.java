@@ -1,0 +1,123 @@
+package io.ringfence.multijvm.guides;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A page of {@code docs}, of which each block is handed out once. */
+final class TutorialPage {
+    private static final String CHANGE = "diff";
+    private static final Pattern FILE = Pattern.compile("`([\\w/.-]+)`:$");
+    private static final Set<String> NO_FILE = Set.of("", "sh", CHANGE);
+
+    /**
+     * @param heading that it is below
+     * @param before the last line of text before it
+     * @param language empty for what is said at terminals
+     */
+    private record Block(String heading, String before, String language, String text) {}
+
+    private final List<Block> blocks = new ArrayList<>();
+
+    private TutorialPage() {}
+
+    /**
+     * @param name of its file
+     * @param replaced what stands for something else here: ports, as on the page
+     */
+    static TutorialPage read(String name, Map<String, String> replaced) {
+        TutorialPage page = new TutorialPage();
+        try {
+            String text = Files.readString(Path.of("../docs/use", name));
+            for (Map.Entry<String, String> each : replaced.entrySet()) {
+                text = text.replace(each.getKey(), each.getValue());
+            }
+            page.parse(text.lines().toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return page;
+    }
+
+    private void parse(List<String> lines) {
+        String heading = "";
+        String before = "";
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i);
+            if (!line.startsWith("```")) {
+                if (line.startsWith("#")) heading = line;
+                if (!line.isBlank()) before = line;
+                continue;
+            }
+            int end = i + 1;
+            while (!lines.get(end).equals("```")) end++;
+            String text = String.join("\n", lines.subList(i + 1, end)) + "\n";
+            String language = line.substring(3);
+            for (String each : language.equals("sh") ? text.lines().toList() : List.of(text)) {
+                blocks.add(new Block(heading, before, language, each));
+            }
+            i = end;
+        }
+    }
+
+    /** Leaves out all blocks but those directly below that heading. */
+    void takeOnly(String heading) {
+        blocks.removeIf(block -> !block.heading.equals(heading));
+    }
+
+    /** What stands in files, by their names in the project. */
+    Map<String, String> takeFiles() {
+        Map<String, String> files = new TreeMap<>();
+        for (Block block : List.copyOf(blocks)) {
+            Matcher file = FILE.matcher(block.before);
+            if (NO_FILE.contains(block.language) || !file.find()) continue;
+            files.put(file.group(1), block.text);
+            blocks.remove(block);
+        }
+        return files;
+    }
+
+    /** The next changes of files, by the names of these. */
+    Map<String, String> takeChanges() {
+        Map<String, String> changes = new TreeMap<>();
+        while (!blocks.isEmpty() && blocks.get(0).language.equals(CHANGE)) {
+            Matcher file = FILE.matcher(blocks.get(0).before);
+            assertThat(file.find()).as("a file is named before %s", blocks.get(0)).isTrue();
+            changes.put(file.group(1), take(CHANGE));
+        }
+        return changes;
+    }
+
+    /** The next command of a shell. */
+    String takeCommand() {
+        return take("sh").strip();
+    }
+
+    /** What is typed and answered next, a line each. */
+    List<String> takeDialogue() {
+        return take("").lines().toList();
+    }
+
+    private String take(String language) {
+        if (blocks.isEmpty() || !blocks.get(0).language.equals(language)) {
+            throw new AssertionError(
+                    "the page has another order than its test; next on it is " + blocks);
+        }
+        return blocks.remove(0).text;
+    }
+
+    /** Whether all of it was used. */
+    boolean isDone() {
+        return blocks.isEmpty();
+    }
+}

@@ -1,0 +1,126 @@
+package io.ringfence.multijvm.guides;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Terminal;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The project that a page makes, built by Maven. */
+final class TutorialProject {
+    private static final Pattern VERSION =
+            Pattern.compile("<artifactId>([^<]+)</artifactId>\\s*<version>([^<]+)</version>");
+
+    /** It may have to fetch plugins that our own build does without. */
+    private static final Duration BUILD = Duration.ofMinutes(5);
+
+    private final Path root;
+
+    TutorialProject(Path root) {
+        this.root = root;
+    }
+
+    /**
+     * @param files by their names
+     */
+    void write(Map<String, String> files) {
+        files.forEach(
+                (name, text) -> {
+                    try {
+                        Files.createDirectories(root.resolve(name).getParent());
+                        Files.writeString(root.resolve(name), text);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+    }
+
+    /** With the files of a project that is in our checkout. */
+    void copy(Path sources) throws IOException {
+        try (Stream<Path> files = Files.walk(sources)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path name = sources.relativize(file);
+                // What somebody made who tried it in place.
+                if (name.getNameCount() > 1 && !name.startsWith("src")) continue;
+                write(Map.of(name.toString(), Files.readString(file)));
+            }
+        }
+    }
+
+    /**
+     * @param changes by the names of the files, each with lines as a diff has them
+     */
+    void change(Map<String, String> changes) throws IOException {
+        for (Map.Entry<String, String> change : changes.entrySet()) {
+            Path file = root.resolve(change.getKey());
+            String text = Files.readString(file);
+            for (String hunk : change.getValue().split("\n\n")) text = changed(text, hunk);
+            Files.writeString(file, text);
+        }
+    }
+
+    private static String changed(String text, String hunk) {
+        String before = lines(hunk, "+");
+        assertThat(text.split(Pattern.quote(before), -1)).as(before + " is there once").hasSize(2);
+        return text.replace(before, lines(hunk, "-"));
+    }
+
+    private static String lines(String hunk, String butFor) {
+        return hunk.lines()
+                .filter(line -> !line.startsWith(butFor))
+                .map(line -> line.substring(1) + "\n")
+                .collect(joining());
+    }
+
+    /** What its {@code pom.xml} names a version of, our own build has in the same. */
+    void checkVersions() throws IOException {
+        Map<String, String> named = versions(root.resolve("pom.xml"));
+        assertThat(named.values().remove("1")).as("its own version is 1").isTrue();
+        assertThat(named).containsKey("ringfence-bom");
+        // The project's own choice.
+        named.keySet().removeAll(Set.of("slf4j-simple", "junit-jupiter"));
+        assertThat(versions(Path.of("../pom.xml"))).containsAllEntriesOf(named);
+    }
+
+    private static Map<String, String> versions(Path pom) throws IOException {
+        Map<String, String> versions = new TreeMap<>();
+        Matcher each = VERSION.matcher(Files.readString(pom));
+        while (each.find()) versions.put(each.group(1), each.group(2));
+        return versions;
+    }
+
+    /**
+     * Has Maven do it. The project's own test runs with fewer seeds.
+     *
+     * @param command of Maven's
+     * @return what Maven said
+     */
+    String build(String command) {
+        return build(command, 0);
+    }
+
+    /** The same when Maven finds a mistake. */
+    String buildInVain(String command) {
+        return build(command, 1);
+    }
+
+    private String build(String command, int exitCode) {
+        Terminal maven = LocalRepository.run(command + " -Dringfence.seeds=3", root, "build");
+        try {
+            assertThat(maven.exitCode(BUILD)).as(maven::said).isEqualTo(exitCode);
+            return maven.said();
+        } finally {
+            maven.kill();
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.ringfence.multijvm.harness;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Waits until something is so, and at most so long. */
+public final class Await {
+    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Duration LONG_PAUSE = Duration.ofMillis(300);
+
+    /** A longer pause is at most this part of the time that was waited. */
+    private static final int PARTS = 10;
+
+    private Await() {}
+
+    public static void until(String what, Duration atMost, BooleanSupplier condition) {
+        until(what, atMost, condition, () -> "");
+    }
+
+    /**
+     * @param situation is told when the time is over
+     */
+    public static void until(
+            String what, Duration atMost, BooleanSupplier condition, Supplier<String> situation) {
+        if (!holds(atMost, condition)) throw inVain(what, atMost, situation);
+    }
+
+    /**
+     * The same for what stays so. The longer it takes, the more seldom it is looked at: JVMs that
+     * start need the processor time that answering takes.
+     */
+    static void untilLasting(
+            String what, Duration atMost, BooleanSupplier condition, Supplier<String> situation) {
+        if (!holds(atMost, condition, LONG_PAUSE)) throw inVain(what, atMost, situation);
+    }
+
+    private static AssertionError inVain(String what, Duration atMost, Supplier<String> situation) {
+        return new AssertionError(
+                "waited %.1f s in vain until %s%n%s"
+                        .formatted(atMost.toMillis() / 1e3, what, situation.get()));
+    }
+
+    /** Whether it became so in time. */
+    public static boolean holds(Duration atMost, BooleanSupplier condition) {
+        return holds(atMost, condition, PAUSE);
+    }
+
+    private static boolean holds(Duration atMost, BooleanSupplier condition, Duration pauseMax) {
+        long begun = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            long waited = Duration.ofNanos(System.nanoTime() - begun).toMillis();
+            if (waited > atMost.toMillis()) return false;
+            pause(Math.max(PAUSE.toMillis(), Math.min(waited / PARTS, pauseMax.toMillis())));
+        }
+        return true;
+    }
+
+    private static void pause(long millis) {
+        try {
+            Thread.sleep(millis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while waiting", e);
+        }
+    }
+}

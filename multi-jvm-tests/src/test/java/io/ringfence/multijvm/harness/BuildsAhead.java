@@ -1,0 +1,55 @@
+package io.ringfence.multijvm.harness;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestPlan;
+
+/**
+ * Runs the builds that stories need while other stories wait for timeouts. {@link ClusterOrder} has
+ * those with such a build come last.
+ */
+public final class BuildsAhead implements TestExecutionListener {
+    /** Begins a command that takes only the processor time that nobody else wants. */
+    public static final String WHEN_IDLE = "nice -n 19 ";
+
+    /** A static method that builds something once, however often and by whom it is called. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.METHOD)
+    public @interface Build {}
+
+    static List<Method> of(Class<?> story) {
+        return Stream.of(story.getDeclaredMethods())
+                .filter(method -> method.isAnnotationPresent(Build.class))
+                .toList();
+    }
+
+    @Override
+    public void testPlanExecutionStarted(TestPlan plan) {
+        List<Method> builds =
+                plan.getRoots().stream()
+                        .flatMap(engine -> plan.getChildren(engine).stream())
+                        .flatMap(story -> story.getSource().stream())
+                        .filter(ClassSource.class::isInstance)
+                        .flatMap(source -> of(((ClassSource) source).getJavaClass()).stream())
+                        .toList();
+        Thread builder = new Thread(() -> builds.forEach(BuildsAhead::run), "builds ahead");
+        builder.setDaemon(true);
+        builder.start();
+    }
+
+    private static void run(Method build) {
+        try {
+            build.setAccessible(true);
+            build.invoke(null);
+        } catch (ReflectiveOperationException e) {
+            Report.line("%s failed, and its story tries again: %s", build, e.getCause());
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.ringfence.multijvm.harness;
+
+import java.lang.reflect.Field;
+import java.util.Arrays;
+import java.util.Comparator;
+import org.junit.jupiter.api.ClassDescriptor;
+import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.ClassOrdererContext;
+
+/** Has classes follow one another that want the same cluster, by its name; then by their own. */
+final class ClusterOrder implements ClassOrderer {
+    @Override
+    public void orderClasses(ClassOrdererContext context) {
+        context.getClassDescriptors()
+                .sort(
+                        Comparator.comparing(ClusterOrder::needsBuild)
+                                .thenComparing(ClusterOrder::cluster)
+                                .thenComparing(c -> c.getTestClass().getName()));
+    }
+
+    private static boolean needsBuild(ClassDescriptor ofClass) {
+        return !BuildsAhead.of(ofClass.getTestClass()).isEmpty();
+    }
+
+    private static String cluster(ClassDescriptor ofClass) {
+        return Arrays.stream(ofClass.getTestClass().getDeclaredFields())
+                .filter(field -> field.getType() == ClusterExtension.class)
+                .map(ClusterOrder::nameOf)
+                .findFirst()
+                .orElse("");
+    }
+
+    private static String nameOf(Field field) {
+        try {
+            field.setAccessible(true);
+            return ((ClusterExtension) field.get(null)).plan().name();
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("cannot read " + field, e);
+        }
+    }
+}

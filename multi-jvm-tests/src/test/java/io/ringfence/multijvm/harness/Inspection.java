@@ -1,0 +1,54 @@
+package io.ringfence.multijvm.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What {@code journal inspect} tells of the replica of a node that does not run. */
+public record Inspection(JsonNode json) {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Of one in which nothing is missing or damaged. */
+    public static Inspection ofSound(Node node, Path logs) {
+        String directory = node.dataDirectory().toString();
+        List<String> words = List.of("journal", "inspect", "--json", "--data-dir", directory);
+        NodeProcess process = NodeProcess.start(words, logs, "inspect-" + System.nanoTime());
+        assertThat(process.exitCode(PATIENCE)).as(process.lastLines(30)).isZero();
+        assertThat(process.output()).hasSize(1);
+        try {
+            return new Inspection(JSON.readTree(process.output().get(0)));
+        } catch (JsonProcessingException e) {
+            throw new AssertionError("no JSON: " + process.lastLines(30), e);
+        }
+    }
+
+    public String remembers() {
+        return json.required("remembers").textValue();
+    }
+
+    /** The last events, but for votes: whoever asks a sound replica for one gets it. */
+    public List<String> lastButVotes() {
+        List<String> lines = new ArrayList<>();
+        json.required("last").forEach(line -> lines.add(line.textValue()));
+        lines.removeIf(line -> line.contains(" VoteGranted "));
+        return lines;
+    }
+
+    public int events() {
+        return json.required("events").intValue();
+    }
+
+    /** A line for each that is there, whole or not, or should be. */
+    public List<String> snapshots() {
+        List<String> lines = new ArrayList<>();
+        json.required("snapshots").forEach(line -> lines.add(line.textValue()));
+        return lines;
+    }
+}

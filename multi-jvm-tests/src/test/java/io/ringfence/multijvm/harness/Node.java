@@ -1,0 +1,155 @@
+package io.ringfence.multijvm.harness;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** A replica's place: its ports and its directory, and the process that runs there now, if any. */
+public final class Node {
+    private static final Duration STOP = Duration.ofSeconds(40);
+
+    private final String replica;
+    private final int port;
+    private final int httpPort;
+    private final Path directory;
+    private final ClientAccess access;
+    private NodeProcess process;
+    private boolean paused;
+
+    /**
+     * @param directory for its data and its logs
+     */
+    /** One whose clients need nothing to be let in. */
+    public Node(String replica, Path directory) {
+        this(replica, directory, ClientAccess.of(List.of()));
+    }
+
+    Node(String replica, Path directory, ClientAccess access) {
+        this.replica = replica;
+        this.access = access;
+        this.directory = directory;
+        this.port = Ports.free();
+        this.httpPort = Ports.free();
+    }
+
+    public String replica() {
+        return replica;
+    }
+
+    public String address() {
+        return "127.0.0.1:" + port;
+    }
+
+    public int port() {
+        return port;
+    }
+
+    public int httpPort() {
+        return httpPort;
+    }
+
+    public Path dataDirectory() {
+        return directory.resolve(replica);
+    }
+
+    public NodeClient client() {
+        return NodeClient.at(httpPort, access);
+    }
+
+    public ProcessesOf database() {
+        return ProcessesOf.database(dataDirectory());
+    }
+
+    public NodeProcess process() {
+        return process;
+    }
+
+    /** How often it has replaced its actor system, up to now. */
+    public long joinings() {
+        return linesWith("joining the cluster again");
+    }
+
+    /** How often a cluster has let it in, up to now. */
+    public long welcomes() {
+        return linesWith("Welcome from");
+    }
+
+    private long linesWith(String words) {
+        return process().output().stream().filter(line -> line.contains(words)).count();
+    }
+
+    public synchronized boolean isRunning() {
+        return process != null && process.isAlive();
+    }
+
+    /** It is there, and not paused. */
+    synchronized boolean isResponsive() {
+        return isRunning() && !paused;
+    }
+
+    public void start(List<String> arguments) {
+        start(arguments, SharedClasses.options());
+    }
+
+    public synchronized void start(List<String> arguments, List<String> jvm) {
+        if (isRunning()) throw new IllegalStateException(replica + " runs already");
+        process = NodeProcess.start(jvm, arguments, directory, replica);
+        paused = false;
+    }
+
+    /**
+     * SIGKILL, to the node alone: its database lives on, as it does when a JVM is killed.
+     *
+     * @return when it was sent, as {@link System#nanoTime} tells it
+     */
+    public synchronized long kill() {
+        paused = false;
+        return process.kill();
+    }
+
+    /** SIGTERM, and waits for the end. */
+    int stop() {
+        return stop(STOP);
+    }
+
+    /**
+     * @param atMost for a process that has more to do at its end than a node
+     */
+    public int stop(Duration atMost) {
+        process.terminate();
+        return process.exitCode(atMost);
+    }
+
+    public synchronized void pause() {
+        paused = true;
+        process.send(Signal.STOP);
+    }
+
+    public synchronized void resume() {
+        process.send(Signal.CONT);
+        paused = false;
+    }
+
+    /** Its own status; empty when it does not answer. */
+    public Optional<ReplicaView> view() {
+        if (!isResponsive()) return Optional.empty();
+        return client().status() instanceof Answer.Done<ReplicaView> done
+                ? Optional.of(done.value())
+                : Optional.empty();
+    }
+
+    public String describe() {
+        if (!isRunning()) return replica + " is not running" + theEnd();
+        if (!isResponsive()) return replica + " is paused";
+        Answer<ReplicaView> status = client().status();
+        return status.isDone() ? status.done().toString() : replica + " answers " + status;
+    }
+
+    private String theEnd() {
+        if (process == null) return "";
+        List<String> complaints = process.complaints();
+        String last = complaints.isEmpty() ? "" : ": " + complaints.get(complaints.size() - 1);
+        return ", it ended with " + process.exitCode(Duration.ZERO) + last;
+    }
+}

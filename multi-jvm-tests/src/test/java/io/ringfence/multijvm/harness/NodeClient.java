@@ -1,0 +1,250 @@
+package io.ringfence.multijvm.harness;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ringfence.multijvm.harness.Registry.Page;
+import io.ringfence.multijvm.harness.Registry.Value;
+import io.ringfence.multijvm.harness.Registry.Written;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/**
+ * A client of one node, which tries everything once. Safe for use by several threads.
+ *
+ * @param within how long the node is to wait for an outcome
+ * @param access by which it reaches the node, and is let in
+ */
+public record NodeClient(URI base, Duration within, ClientAccess access) {
+    /** What an answer may come late before the node counts as silent. */
+    private static final Duration GRACE = Duration.ofSeconds(3);
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    public static NodeClient at(int port, ClientAccess access) {
+        URI base = URI.create(access.scheme() + "://127.0.0.1:" + port);
+        return new NodeClient(base, Duration.ofSeconds(5), access);
+    }
+
+    public NodeClient within(Duration patience) {
+        return new NodeClient(base, patience, access);
+    }
+
+    public Answer<Written> put(String key, String value) {
+        return put(key, value, Condition.NONE);
+    }
+
+    public Answer<Written> put(String key, String value, Condition condition) {
+        HttpRequest.Builder request = request(keyPath(key));
+        condition.addTo(request);
+        return exchange(request.PUT(BodyPublishers.ofString(value)), NodeClient::written);
+    }
+
+    /** The same without waiting for the answer. */
+    public CompletableFuture<Answer<Written>> putLater(String key, String value) {
+        HttpRequest request = request(keyPath(key)).PUT(BodyPublishers.ofString(value)).build();
+        return access.http()
+                .sendAsync(request, BodyHandlers.ofByteArray())
+                .handle(
+                        (response, failure) ->
+                                failure == null
+                                        ? answer(response, NodeClient::written)
+                                        : notAnswered(failure));
+    }
+
+    private static <T> Answer<T> notAnswered(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof ConnectException
+                ? new Answer.Rejected<>(
+                        Answer.UNREACHED, "not connected: " + cause, JSON.nullNode())
+                : new Answer.Unknown<>(cause.toString());
+    }
+
+    /** A write of a session, which is applied once. */
+    public Answer<Written> put(String key, String value, Ticket ticket) {
+        HttpRequest.Builder request = request(keyPath(key));
+        ticket.addTo(request);
+        return exchange(request.PUT(BodyPublishers.ofString(value)), NodeClient::written);
+    }
+
+    /** Opens a session, and tells its id. */
+    public Answer<String> openSession() {
+        return exchange(
+                request("/v1/sessions").POST(BodyPublishers.noBody()),
+                r -> json(r).required("id").textValue());
+    }
+
+    /** Not done when there is no such key: rejected with 404. */
+    public Answer<Value> get(String key) {
+        return exchange(request(keyPath(key)).GET(), Value::of);
+    }
+
+    /**
+     * The same from a state that may be older, or has to hold a certain entry.
+     *
+     * @param consistency as the query says it, {@code at-least&index=7} say
+     */
+    public Answer<Value> get(String key, String consistency) {
+        return exchange(request(keyPath(key) + "?consistency=" + consistency).GET(), Value::of);
+    }
+
+    public Answer<Written> delete(String key, Condition condition) {
+        HttpRequest.Builder request = request(keyPath(key));
+        condition.addTo(request);
+        return exchange(request.DELETE(), NodeClient::written);
+    }
+
+    /** The first keys with that prefix. */
+    public Answer<Page> list(String prefix, int limit) {
+        return page(prefix, "", limit, "linearizable");
+    }
+
+    /** All keys with that prefix, page after page. */
+    public List<Registry.Item> listAll(String prefix) {
+        return listAll(prefix, "linearizable");
+    }
+
+    /**
+     * The same from a state that may be older.
+     *
+     * @param consistency as the query says it
+     */
+    public List<Registry.Item> listAll(String prefix, String consistency) {
+        List<Registry.Item> all = new ArrayList<>();
+        Page page;
+        do {
+            String after = all.isEmpty() ? "" : all.get(all.size() - 1).key();
+            page = page(prefix, after, 1_000, consistency).done();
+            all.addAll(page.items());
+        } while (page.more());
+        return all;
+    }
+
+    private Answer<Page> page(String prefix, String after, int limit, String consistency) {
+        String query =
+                "prefix=%s&after=%s&limit=%d&consistency=%s"
+                        .formatted(encode(prefix), encode(after), limit, consistency);
+        return exchange(request("/v1/registry?" + query).GET(), r -> Page.of(json(r)));
+    }
+
+    /** The node's own replica, as it sees itself. */
+    public Answer<ReplicaView> status() {
+        return exchange(request("/v1/status").GET(), r -> ReplicaView.of(json(r)));
+    }
+
+    /** Has every replica take a snapshot, and tells at which index. */
+    public Answer<Long> snapshot() {
+        return exchange(
+                request("/v1/snapshot").POST(BodyPublishers.noBody()),
+                r -> json(r).required("index").longValue());
+    }
+
+    /** Has the leader do something, or be another, and tells who leads then. */
+    public Answer<Leadership> lead(String action, String body) {
+        return exchange(
+                request("/v1/leader/" + action).POST(BodyPublishers.ofString(body)),
+                r -> Leadership.of(json(r)));
+    }
+
+    /** Every replica as this node knows it. */
+    public Answer<List<ReplicaView>> cluster() {
+        return exchange(request("/v1/cluster").GET(), NodeClient::replicas);
+    }
+
+    private static List<ReplicaView> replicas(HttpResponse<byte[]> response) {
+        List<ReplicaView> replicas = new ArrayList<>();
+        json(response).required("replicas").forEach(r -> replicas.add(ReplicaView.of(r)));
+        return replicas;
+    }
+
+    /** What it measures, as Prometheus reads it. */
+    public Answer<String> metrics() {
+        return exchange(request("/metrics").GET(), NodeClient::text);
+    }
+
+    /** A request that this client would not make. */
+    public Answer<JsonNode> raw(String method, String target, byte[] body, String... headers) {
+        HttpRequest.Builder request = request(target);
+        if (headers.length > 0) request.headers(headers);
+        BodyPublisher bytes =
+                body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body);
+        return exchange(request.method(method, bytes), NodeClient::json);
+    }
+
+    private static Written written(HttpResponse<byte[]> response) {
+        return Written.of(json(response));
+    }
+
+    private static String keyPath(String key) {
+        return "/v1/registry/" + encode(key).replace("+", "%20");
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    private HttpRequest.Builder request(String target) {
+        String wait = (target.contains("?") ? "&" : "?") + "timeout=" + within.toMillis() + "ms";
+        URI whole = URI.create(base + target + wait);
+        HttpRequest.Builder request = HttpRequest.newBuilder(whole).timeout(within.plus(GRACE));
+        access.token().ifPresent(t -> request.header("Authorization", "Bearer " + t));
+        return request;
+    }
+
+    private <T> Answer<T> exchange(
+            HttpRequest.Builder request, Function<HttpResponse<byte[]>, T> reading) {
+        try {
+            return answer(access.http().send(request.build(), BodyHandlers.ofByteArray()), reading);
+        } catch (ConnectException | HttpConnectTimeoutException e) {
+            return new Answer.Rejected<>(Answer.UNREACHED, "not connected: " + e, JSON.nullNode());
+        } catch (IOException e) {
+            return new Answer.Unknown<>(e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new Answer.Unknown<>("interrupted");
+        }
+    }
+
+    /** A failure that does not say its outcome breaks the promise of the interface. */
+    private static <T> Answer<T> answer(
+            HttpResponse<byte[]> response, Function<HttpResponse<byte[]>, T> reading) {
+        if (response.statusCode() / 100 == 2) return new Answer.Done<>(reading.apply(response));
+        JsonNode problem = json(response);
+        String detail = problem.path("detail").asText();
+        return switch (problem.path("outcome").asText()) {
+            case "rejected", "held", "fenced" ->
+                    new Answer.Rejected<>(response.statusCode(), detail, problem);
+            case "unknown" -> new Answer.Unknown<>(response.statusCode() + " " + detail);
+            default -> throw new AssertionError("no outcome in " + response + ": " + problem);
+        };
+    }
+
+    private static JsonNode json(HttpResponse<byte[]> response) {
+        try {
+            return JSON.readTree(response.body());
+        } catch (JsonProcessingException e) {
+            throw new AssertionError("no JSON in " + response + ": " + text(response), e);
+        } catch (IOException e) {
+            throw new AssertionError("no JSON in " + response, e);
+        }
+    }
+
+    private static String text(HttpResponse<byte[]> response) {
+        return new String(response.body(), StandardCharsets.UTF_8);
+    }
+}

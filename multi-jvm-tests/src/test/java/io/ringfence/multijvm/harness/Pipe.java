@@ -1,0 +1,97 @@
+package io.ringfence.multijvm.harness;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** One direction of a connection: what is read on one side is written on the other, as it may. */
+final class Pipe {
+    private static final int BYTES = 64 * 1024;
+
+    /** Far more than passes within the delay of any story. */
+    private static final int BYTES_IN_FLIGHT = 16 << 20;
+
+    /** The sender says nothing more. */
+    private static final Piece END = new Piece(new byte[0], 0, 0);
+
+    /** The connection broke on the sender's side. */
+    private static final Piece BREAK = new Piece(new byte[0], 0, 0);
+
+    private final Socket from;
+    private final Socket to;
+    private final Link link;
+    private final BlockingQueue<Piece> inFlight = new LinkedBlockingQueue<>();
+    private final Semaphore room = new Semaphore(BYTES_IN_FLIGHT);
+
+    private record Piece(byte[] bytes, long sentNanos, double chance) {
+        @SuppressWarnings("ReferenceEquality") // two marks, compared as such
+        boolean isLast() {
+            return this == END || this == BREAK;
+        }
+    }
+
+    Pipe(Socket from, Socket to, Link link) {
+        this.from = from;
+        this.to = to;
+        this.link = link;
+    }
+
+    /** Until the connection ends on either side. */
+    void run() throws IOException, InterruptedException {
+        Thread writer = new Thread(this::writeAll, "writes to " + to);
+        writer.setDaemon(true);
+        writer.start();
+        Piece last = BREAK;
+        try {
+            InputStream in = from.getInputStream();
+            byte[] bytes = new byte[BYTES];
+            for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
+                long sent = System.nanoTime();
+                room.acquire(count);
+                double chance = ThreadLocalRandom.current().nextDouble();
+                inFlight.put(new Piece(Arrays.copyOf(bytes, count), sent, chance));
+            }
+            last = END;
+        } finally {
+            inFlight.put(last);
+            writer.join();
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // as above
+    private void writeAll() {
+        try {
+            OutputStream out = to.getOutputStream();
+            Piece piece = inFlight.take();
+            for (; !piece.isLast(); piece = inFlight.take()) {
+                link.awaitPassage(piece.sentNanos(), piece.chance());
+                out.write(piece.bytes());
+                room.release(piece.bytes().length);
+            }
+            // An orderly end in place of a reset would be another fault.
+            if (piece == BREAK) Link.reset(to);
+            else to.shutdownOutput();
+        } catch (IOException e) {
+            Link.reset(from);
+            drain();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Nothing is to wait for room that nobody makes. */
+    private void drain() {
+        room.release(BYTES_IN_FLIGHT);
+        try {
+            while (!inFlight.take().isLast()) {}
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

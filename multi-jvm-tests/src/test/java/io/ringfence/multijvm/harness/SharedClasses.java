@@ -1,0 +1,55 @@
+package io.ringfence.multijvm.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.app.demo.ClassArchive;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The archive of a node's classes, made once: with it nodes start faster. It lies beside the jar,
+ * where {@code ./ringfence} looks for it too.
+ */
+public final class SharedClasses {
+    private static final Path DIRECTORY = Path.of("target", "multi-jvm").toAbsolutePath();
+    private static final Path ARCHIVE = NodeProcess.jar().resolveSibling("ringfence.jsa");
+
+    /** It takes 10 s, and several times that when others want the processors. */
+    private static final Duration RECORD = Duration.ofMinutes(4);
+
+    private SharedClasses() {}
+
+    /** What a JVM is told to use it. */
+    public static synchronized List<String> options() {
+        if (!isFresh()) record();
+        return List.of("-XX:SharedArchiveFile=" + ARCHIVE);
+    }
+
+    private static boolean isFresh() {
+        try {
+            return Files.exists(ARCHIVE)
+                    && Files.getLastModifiedTime(ARCHIVE)
+                                    .compareTo(Files.getLastModifiedTime(NodeProcess.jar()))
+                            > 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void record() {
+        long began = System.nanoTime();
+        String jar = NodeProcess.jar().toString();
+        List<String> words = List.of("-cp", jar, ClassArchive.class.getName(), ARCHIVE.toString());
+        NodeProcess recorder = NodeProcess.launch(words, DIRECTORY, "shared-classes");
+        try {
+            assertThat(recorder.exitCode(RECORD)).as(recorder.lastLines(20)).isZero();
+        } finally {
+            recorder.kill();
+        }
+        Report.line("classes recorded in %d ms", (System.nanoTime() - began) / 1_000_000);
+    }
+}

@@ -1,0 +1,138 @@
+package io.ringfence.multijvm.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** A shell's command that runs in a directory, and to which somebody types. */
+public final class Terminal {
+    private static final Duration ANSWER = Duration.ofSeconds(90);
+    private static final String JAVA = Path.of(System.getProperty("java.home"), "bin").toString();
+
+    private static final Set<String> NOT_AT_HOME =
+            Set.of("CI", "TF_BUILD", "JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS");
+
+    private final Process process;
+    private final Path out;
+    private final Path err;
+    private int read;
+
+    private Terminal(Process process, Path out, Path err) {
+        this.process = process;
+        this.out = out;
+        this.err = err;
+    }
+
+    /**
+     * @param name of the files with what it says, {@code NAME.out} and {@code NAME.err}
+     */
+    public static Terminal run(String command, Path directory, String name) {
+        // Small, for there are three of them, and quick to start rather than quick later.
+        String small = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+        String path = JAVA + ":" + System.getenv("PATH");
+        return run(command, Map.of("PATH", path, "JAVA_TOOL_OPTIONS", small), directory, name);
+    }
+
+    /**
+     * @param variables of the environment, beside ours
+     */
+    public static Terminal run(
+            String command, Map<String, String> variables, Path directory, String name) {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", "exec " + command);
+        builder.directory(directory.toFile());
+        // A newcomer's machine is no build server, where the project's test would write no history.
+        builder.environment().keySet().removeAll(NOT_AT_HOME);
+        builder.environment().putAll(variables);
+        Path out = directory.resolve(name + ".out");
+        Path err = directory.resolve(name + ".err");
+        builder.redirectOutput(out.toFile()).redirectError(err.toFile());
+        try {
+            return new Terminal(builder.start(), out, err);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot run " + command, e);
+        }
+    }
+
+    public void type(String line) {
+        try {
+            process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+            process.getOutputStream().flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(said(), e);
+        }
+    }
+
+    /** The next line that it says. Waits for it. */
+    public String answer() {
+        int next = read;
+        Await.until(
+                "line " + next + " is said",
+                ANSWER,
+                () -> lines().size() > next || !process.isAlive(),
+                this::said);
+        if (lines().size() <= next) throw new AssertionError("it ended: " + said());
+        read++;
+        return lines().get(next);
+    }
+
+    /** Only what ends with a line's end is said. */
+    private List<String> lines() {
+        String text = text(out);
+        return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
+    }
+
+    /** Waits for its end. */
+    public int exitCode() {
+        return exitCode(ANSWER);
+    }
+
+    public int exitCode(Duration atMost) {
+        Await.until("it ends", atMost, () -> !process.isAlive(), this::said);
+        return process.exitValue();
+    }
+
+    /** Waits for its end, which has to be a good one. Nothing of it runs on. */
+    public void succeeds(Duration atMost) {
+        try {
+            assertThat(exitCode(atMost)).as(this::said).isZero();
+        } finally {
+            kill();
+        }
+    }
+
+    /** Asks it to end. */
+    public void terminate() {
+        process.destroy();
+    }
+
+    /** Asks it to end, and waits until it did. */
+    public void end() {
+        terminate();
+        exitCode();
+    }
+
+    public void kill() {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly().onExit().join();
+    }
+
+    public String said() {
+        return text(out) + text(err);
+    }
+
+    private static String text(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.ringfence.multijvm.harness.history;
+
+import io.ringfence.multijvm.harness.history.Call.Delete;
+import io.ringfence.multijvm.harness.history.Call.Get;
+import io.ringfence.multijvm.harness.history.Call.Put;
+import io.ringfence.multijvm.harness.history.Register.Cell;
+import io.ringfence.multijvm.harness.history.Result.Deleted;
+import io.ringfence.multijvm.harness.history.Result.Found;
+import io.ringfence.multijvm.harness.history.Result.Missing;
+import io.ringfence.multijvm.harness.history.Result.Open;
+import io.ringfence.multijvm.harness.history.Result.Refused;
+import io.ringfence.multijvm.harness.history.Result.Stored;
+import java.util.List;
+
+/**
+ * A key of the registry. Each write that is done gives it a version above all that it had before,
+ * also across a deletion.
+ *
+ * <p>Of an open put the version is not known, but {@link Sightings} tell which ones it may have
+ * got. So every state has an exact version, and one version follows another: which keeps the search
+ * narrow.
+ */
+public final class Register implements Model<Cell> {
+    /**
+     * @param value null when there is no such key
+     * @param latest the version of the last put, deleted or not
+     * @param owed an open deletion made it absent, and nobody has seen that yet
+     */
+    public record Cell(String value, long latest, boolean owed) {
+        long version() {
+            return value == null ? Guard.ABSENT : latest;
+        }
+
+        Cell seen() {
+            return new Cell(value, latest, false);
+        }
+
+        @Override
+        public String toString() {
+            return value == null
+                    ? "absent, after version " + latest
+                    : "'" + value + "' of version " + latest;
+        }
+    }
+
+    private final Sightings sightings;
+
+    private Register(Sightings sightings) {
+        this.sightings = sightings;
+    }
+
+    /**
+     * @param operations all that happened to the key
+     */
+    public static Register of(List<Operation> operations) {
+        return new Register(Sightings.in(operations));
+    }
+
+    @Override
+    public Cell empty() {
+        return new Cell(null, Guard.ABSENT, false);
+    }
+
+    @Override
+    public List<Cell> after(Cell cell, Operation operation) {
+        if (operation.call() instanceof Get) return afterGet(cell, operation.result());
+        if (operation.call() instanceof Put put) return afterPut(cell, put, operation.result());
+        if (operation.call() instanceof Delete d) return afterDelete(cell, d, operation.result());
+        throw new IllegalArgumentException("not of a register: " + operation);
+    }
+
+    /** Values that nobody read are all alike. */
+    @Override
+    public Object likeness(Operation open) {
+        return open.call() instanceof Put put && !sightings.isRead(put.value())
+                ? put.guard()
+                : open.call();
+    }
+
+    /** No version ever comes back, nor can a put get one that is lower than another's. */
+    @Override
+    public boolean isSpent(Cell cell, Operation open) {
+        Guard guard = Sightings.guard(open.call());
+        if (guard.version() > Guard.ABSENT && guard.version() != cell.version()) {
+            return guard.version() <= cell.latest();
+        }
+        return open.call() instanceof Put put && sightings.highestOf(put.value()) <= cell.latest();
+    }
+
+    private static List<Cell> afterGet(Cell cell, Result result) {
+        boolean absent = cell.value() == null;
+        Result right = absent ? new Missing() : new Found(cell.value(), cell.latest());
+        return result.equals(right) ? List.of(cell.seen()) : List.of();
+    }
+
+    private List<Cell> afterPut(Cell cell, Put put, Result result) {
+        if (!put.guard().holds(cell.version())) return refused(cell, result);
+        // What is overwritten unseen need not have been deleted: that way was tried without it.
+        if (cell.owed() && put.guard().equals(Guard.none())) return List.of();
+        return versions(put, result).stream()
+                .filter(version -> sightings.mayFollow(cell.latest(), version))
+                .map(version -> new Cell(put.value(), version, false))
+                .toList();
+    }
+
+    private List<Long> versions(Put put, Result result) {
+        if (result instanceof Stored stored) return List.of(stored.version());
+        return result instanceof Open ? sightings.versionsOf(put.value()) : List.of();
+    }
+
+    private static List<Cell> afterDelete(Cell cell, Delete delete, Result result) {
+        if (!delete.guard().holds(cell.version())) return refused(cell, result);
+        if (cell.value() == null) {
+            return result.equals(new Missing()) ? List.of(cell.seen()) : List.of();
+        }
+        if (result.equals(new Deleted(cell.latest()))) {
+            return List.of(new Cell(null, cell.latest(), false));
+        }
+        return result instanceof Open ? List.of(new Cell(null, cell.latest(), true)) : List.of();
+    }
+
+    private static List<Cell> refused(Cell cell, Result result) {
+        return result.equals(new Refused(cell.version())) ? List.of(cell.seen()) : List.of();
+    }
+}

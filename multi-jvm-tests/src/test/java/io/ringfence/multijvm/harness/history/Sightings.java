@@ -1,0 +1,98 @@
+package io.ringfence.multijvm.harness.history;
+
+import io.ringfence.multijvm.harness.history.Result.Deleted;
+import io.ringfence.multijvm.harness.history.Result.Found;
+import io.ringfence.multijvm.harness.history.Result.Refused;
+import io.ringfence.multijvm.harness.history.Result.Stored;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** What all answers together tell of a key's versions. */
+final class Sightings {
+    private static final TreeSet<Long> NONE = new TreeSet<>();
+
+    /** Each of these was certainly made, once. */
+    private final TreeSet<Long> made = new TreeSet<>();
+
+    private final Map<String, TreeSet<Long>> read = new HashMap<>();
+
+    /** Those of which it is not known which put made them. */
+    private final TreeSet<Long> valueless = new TreeSet<>();
+
+    private Sightings() {}
+
+    static Sightings in(List<Operation> operations) {
+        Sightings all = new Sightings();
+        operations.forEach(all::see);
+        all.read.values().forEach(all.valueless::removeAll);
+        for (Operation o : operations) {
+            if (o.result() instanceof Stored stored) all.acknowledge(stored.version());
+        }
+        return all;
+    }
+
+    /**
+     * What a put of that value may have become whose answer is not known. If it became something
+     * that nobody has seen, nobody can tell it from one that never took effect.
+     */
+    List<Long> versionsOf(String value) {
+        List<Long> versions = new ArrayList<>(read.getOrDefault(value, NONE));
+        versions.addAll(valueless);
+        return versions;
+    }
+
+    /** {@code ABSENT} when there is none of {@link #versionsOf}. */
+    long highestOf(String value) {
+        return Math.max(highest(read.getOrDefault(value, NONE)), highest(valueless));
+    }
+
+    private static long highest(SortedSet<Long> versions) {
+        return versions.isEmpty() ? Guard.ABSENT : versions.last();
+    }
+
+    boolean isRead(String value) {
+        return read.containsKey(value);
+    }
+
+    /** Versions only grow: whatever was made above the one has to be made before the other. */
+    boolean mayFollow(long latest, long version) {
+        return version > latest && made.subSet(latest, false, version, false).isEmpty();
+    }
+
+    private void see(Operation operation) {
+        Result result = operation.result();
+        if (result instanceof Found found) {
+            made.add(found.version());
+            read.computeIfAbsent(found.value(), v -> new TreeSet<>()).add(found.version());
+        }
+        if (result instanceof Deleted deleted) seeMade(deleted.version());
+        if (result instanceof Refused refused) seeMade(refused.current());
+        if (result instanceof Stored || result instanceof Deleted) {
+            seeMade(guard(operation.call()).version());
+        }
+        // Whether its condition ever held is as open as whether it took effect.
+        if (operation.isOpen()) valueless.add(guard(operation.call()).version());
+    }
+
+    private void seeMade(long version) {
+        if (version <= Guard.ABSENT) return;
+        made.add(version);
+        valueless.add(version);
+    }
+
+    private void acknowledge(long version) {
+        made.add(version);
+        valueless.remove(version);
+        read.values().forEach(versions -> versions.remove(version));
+    }
+
+    static Guard guard(Call call) {
+        if (call instanceof Call.Put put) return put.guard();
+        if (call instanceof Call.Delete delete) return delete.guard();
+        return Guard.none();
+    }
+}

@@ -1,0 +1,103 @@
+package io.ringfence.multijvm.harness.load;
+
+import com.fasterxml.jackson.databind.node.NullNode;
+import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.history.Call;
+import io.ringfence.multijvm.harness.history.Guard;
+import io.ringfence.multijvm.harness.history.Result;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+
+/**
+ * One client, which does one thing at a time and never tries again, and whose values are all new.
+ */
+final class HistoryClient {
+    /** Behind a key's name, the same key as a counter: its history is one of its own. */
+    private static final String COUNTED = " as a counter";
+
+    private final String name;
+    private final Recorder recorder;
+    private final Random random;
+    private final Map<String, Long> seen = new HashMap<>();
+    private int values;
+
+    HistoryClient(String name, Recorder recorder, Random random) {
+        this.name = name;
+        this.recorder = recorder;
+        this.random = random;
+    }
+
+    /** Something that one does to a register. */
+    void ask(String key, Door door) {
+        Call call = call(key);
+        Answer<Result> answer = recorded(key, door, call);
+        if (answer.isDone()) remember(key, answer.done());
+    }
+
+    private Call call(String key) {
+        int choice = random.nextInt(20);
+        if (choice < 8) return new Call.Get();
+        if (choice < 10) return new Call.Delete(choice == 8 ? Guard.none() : lastSeen(key));
+        if (choice == 10) return new Call.Put(value(), Guard.absent());
+        return new Call.Put(value(), choice < 16 ? lastSeen(key) : Guard.none());
+    }
+
+    private String value() {
+        return name + "-" + values++;
+    }
+
+    private Guard lastSeen(String key) {
+        long version = seen.getOrDefault(key, Guard.ABSENT);
+        return version == Guard.ABSENT ? Guard.none() : Guard.version(version);
+    }
+
+    private void remember(String key, Result result) {
+        if (result instanceof Result.Stored r) seen.put(key, r.version());
+        else if (result instanceof Result.Found r) seen.put(key, r.version());
+        else if (result instanceof Result.Refused r) seen.put(key, r.current());
+        else seen.remove(key);
+    }
+
+    /** Adds one, or reads; what that takes of the registry is recorded as well. */
+    void count(String key, Door door) {
+        boolean adds = random.nextInt(3) > 0;
+        Call call = adds ? new Call.Add(1) : new Call.Read();
+        recorder.keep(name, key + COUNTED, call, () -> adds ? add(key, door) : total(key, door));
+    }
+
+    private Answer<Result> total(String key, Door door) {
+        return recorded(key, door, new Call.Get()).map(r -> new Result.Total(number(r)));
+    }
+
+    /** Until nobody comes between reading and writing; a write is open, and so is the addition. */
+    private Answer<Result> add(String key, Door door) {
+        while (true) {
+            Answer<Result> read = recorded(key, door, new Call.Get());
+            // Whatever became of the reading, nothing was written.
+            if (!read.isDone()) return notRead();
+            long total = number(read.done()) + 1;
+            Call put = new Call.Put(Long.toString(total), unchanged(read.done()));
+            Answer<Result> written = recorded(key, door, put);
+            boolean refused = written.isDone() && written.done() instanceof Result.Refused;
+            if (!refused) return written.map(w -> new Result.Total(total));
+        }
+    }
+
+    private static Answer<Result> notRead() {
+        return new Answer.Rejected<>(Answer.UNREACHED, "not read", NullNode.getInstance());
+    }
+
+    private Answer<Result> recorded(String key, Door door, Call call) {
+        return recorder.keep(name, key, call, () -> door.send(key, call));
+    }
+
+    /** What is not there counts as nothing. */
+    private static long number(Result read) {
+        return read instanceof Result.Found found ? Long.parseLong(found.value()) : 0;
+    }
+
+    private static Guard unchanged(Result read) {
+        return read instanceof Result.Found found ? Guard.version(found.version()) : Guard.absent();
+    }
+}

@@ -1,0 +1,110 @@
+package io.ringfence.multijvm.harness.load;
+
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.history.History;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
+
+/** Clients that ask for a few keys, all at once and by several doors, and record it. */
+public final class HistoryLoad implements AutoCloseable {
+    private static final List<String> KEYS = List.of("/1", "/2", "/3", HttpDoor.PAIR);
+    private static final String COUNTER = "/counter";
+
+    /** Of the clients the last ones. */
+    private static final int COUNTING = 2;
+
+    private static final Duration INTERVAL = Duration.ofMillis(30);
+    private static final Duration STOP = Duration.ofSeconds(20);
+
+    private final TestCluster cluster;
+    private final Recorder recorder = new Recorder();
+    private final List<Thread> threads = new ArrayList<>();
+    private volatile boolean stopped;
+    private volatile Throwable failure;
+
+    private HistoryLoad(TestCluster cluster, String prefix, List<Door> doors) {
+        this.cluster = cluster;
+        for (int i = 0; i < doors.size(); i++) {
+            Door door = doors.get(i);
+            Random random = new Random(i);
+            HistoryClient client = new HistoryClient("c" + i, recorder, random);
+            boolean counting = i >= doors.size() - COUNTING;
+            Runnable turn =
+                    counting
+                            ? () -> client.count(prefix + COUNTER, door)
+                            : () -> client.ask(prefix + key(random, door), door);
+            threads.add(new Thread(() -> run(turn), "client-" + i));
+        }
+    }
+
+    /**
+     * Starts them, and waits for the first answers.
+     *
+     * @param prefix of the keys, which the cluster does not have yet
+     * @param doors one for each client
+     */
+    public static HistoryLoad start(TestCluster cluster, String prefix, List<Door> doors) {
+        HistoryLoad load = new HistoryLoad(cluster, prefix, doors);
+        load.threads.forEach(Thread::start);
+        load.awaitMore(KEYS.size(), TestCluster.FAILOVER);
+        return load;
+    }
+
+    /** Waits until so many more requests have an answer. */
+    public void awaitMore(int count, Duration atMost) {
+        int wanted = recorder.answered() + count;
+        cluster.await(
+                count + " more requests are answered",
+                atMost,
+                () -> failure != null || recorder.answered() >= wanted);
+        checkClients();
+    }
+
+    /** Ends it. */
+    public History stop() {
+        close();
+        checkClients();
+        History history = recorder.history();
+        Report.line("%s; beside them %d rejected", history.summary(), recorder.rejected());
+        return history;
+    }
+
+    @Override
+    public void close() {
+        stopped = true;
+        for (Thread thread : threads) {
+            try {
+                thread.join(STOP.toMillis());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void checkClients() {
+        if (failure != null) throw new AssertionError("a client failed", failure);
+        boolean late = stopped && threads.stream().anyMatch(Thread::isAlive);
+        if (late) throw new AssertionError("a client does not end");
+    }
+
+    private void run(Runnable turn) {
+        try {
+            while (!stopped) {
+                long next = System.nanoTime() + INTERVAL.toNanos();
+                turn.run();
+                LockSupport.parkNanos(next - System.nanoTime());
+            }
+        } catch (RuntimeException | AssertionError e) {
+            failure = e;
+        }
+    }
+
+    private static String key(Random random, Door door) {
+        String key = KEYS.get(random.nextInt(KEYS.size()));
+        return key.equals(HttpDoor.PAIR) && !door.takesPairs() ? KEYS.get(0) : key;
+    }
+}

@@ -1,0 +1,88 @@
+package io.ringfence.multijvm.harness.load;
+
+import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Condition;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.history.Call;
+import io.ringfence.multijvm.harness.history.Guard;
+import io.ringfence.multijvm.harness.history.Result;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * The way over HTTP, to one of the nodes by chance; for one client.
+ *
+ * @param stubborn asks any node, also one that is paused, and waits there
+ * @param consistency of its reads
+ */
+public record HttpDoor(TestCluster cluster, Random random, boolean stubborn, String consistency)
+        implements Door {
+    /** The end of a name behind which are two keys, for transactions. */
+    static final String PAIR = "/pair";
+
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    public HttpDoor(TestCluster cluster, Random random, boolean stubborn) {
+        this(cluster, random, stubborn, "linearizable");
+    }
+
+    /** So many, of which the first ones are stubborn. */
+    public static List<Door> several(TestCluster cluster, int count, int stubborn) {
+        return several(cluster, count, stubborn, "linearizable");
+    }
+
+    public static List<Door> several(
+            TestCluster cluster, int count, int stubborn, String consistency) {
+        List<Door> doors = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            doors.add(new HttpDoor(cluster, new Random(i), i < stubborn, consistency));
+        }
+        return doors;
+    }
+
+    @Override
+    public boolean takesPairs() {
+        return true;
+    }
+
+    @Override
+    public Answer<Result> send(String key, Call call) {
+        List<Node> nodes = stubborn ? cluster.nodes() : cluster.responsive();
+        NodeClient node = nodes.get(random.nextInt(nodes.size())).client().within(PATIENCE);
+        return key.endsWith(PAIR) ? new KeyPair(key).send(node, call) : told(send(node, key, call));
+    }
+
+    private Answer<Result> send(NodeClient node, String key, Call call) {
+        if (call instanceof Call.Get) {
+            return node.get(key, consistency).map(v -> new Result.Found(v.text(), v.version()));
+        }
+        if (call instanceof Call.Put put) {
+            return node.put(key, put.value(), condition(put.guard()))
+                    .map(w -> new Result.Stored(w.version()));
+        }
+        if (call instanceof Call.Delete delete) {
+            return node.delete(key, condition(delete.guard()))
+                    .map(w -> new Result.Deleted(w.version()));
+        }
+        throw new IllegalArgumentException("not of a register: " + call);
+    }
+
+    private static Condition condition(Guard guard) {
+        if (guard.equals(Guard.none())) return Condition.NONE;
+        return guard.version() == Guard.ABSENT
+                ? Condition.ABSENT
+                : Condition.version(guard.version());
+    }
+
+    /** That a key is not there, or not as the condition wants it, is an answer as well. */
+    private static Answer<Result> told(Answer<Result> answer) {
+        if (answer.isRejected(404)) return new Answer.Done<>(new Result.Missing());
+        if (!answer.isRejected(412)) return answer;
+        long current = answer.rejected().problem().path("currentVersion").asLong(Guard.ABSENT);
+        return new Answer.Done<>(new Result.Refused(current));
+    }
+}

@@ -1,0 +1,85 @@
+package io.ringfence.multijvm.harness.load;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.history.Call;
+import io.ringfence.multijvm.harness.history.Checker;
+import io.ringfence.multijvm.harness.history.Forgery;
+import io.ringfence.multijvm.harness.history.History;
+import io.ringfence.multijvm.harness.history.Operation;
+import io.ringfence.multijvm.harness.history.Result;
+import io.ringfence.multijvm.harness.history.Verdict;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+
+/** Holds a recorded history to be linearizable, and the judge to be one that would notice. */
+public final class Judgement {
+    private static final int OPERATIONS_MIN = 1_000;
+    private static final int OPERATIONS_OF_A_SHORT_ONE_MIN = 100;
+    private static final Path WRONG = Path.of("target", "histories");
+
+    private Judgement() {}
+
+    /**
+     * @param story whose history it is
+     */
+    public static void of(History history, String story) {
+        isWorthIt(history);
+        isLinearizable(history, story);
+        wouldNotice(history);
+    }
+
+    /** The same of one that is too short to be sure to have everything in it. */
+    public static void ofShort(History history, String story) {
+        assertThat(history.operations()).hasSizeGreaterThan(OPERATIONS_OF_A_SHORT_ONE_MIN);
+        assertThat(history.count(o -> o.result() instanceof Result.Found)).isPositive();
+        assertThat(history.count(o -> o.result() instanceof Result.Stored)).isPositive();
+        isLinearizable(history, story);
+    }
+
+    private static void isLinearizable(History history, String story) {
+        long began = System.nanoTime();
+        history.verify(Checker.create(), WRONG.resolve(story + ".txt"));
+        Report.line("%s judged in %d ms", story, millisSince(began));
+    }
+
+    /** All kinds of answers are in it, and some that nobody knows. */
+    private static void isWorthIt(History history) {
+        assertThat(history.operations()).hasSizeGreaterThan(OPERATIONS_MIN);
+        for (Class<?> kind : Result.class.getPermittedSubclasses()) {
+            assertThat(history.count(o -> kind.isInstance(o.result())))
+                    .as(kind.getSimpleName())
+                    .isPositive();
+        }
+    }
+
+    /** What was just recorded, with one answer falsified, does not pass. */
+    private static void wouldNotice(History history) {
+        List<Operation> busiest =
+                history.byKey().values().stream()
+                        .filter(ofKey -> ofKey.stream().anyMatch(Judgement::isOfDifferentValues))
+                        .max(Comparator.comparingInt(List::size))
+                        .orElseThrow();
+        for (Forgery forgery : List.of(Forgery.STALE_READ, Forgery.LOST_UPDATE)) {
+            long began = System.nanoTime();
+            List<Operation> forged = forgery.of(busiest).orElseThrow();
+            assertThat(Checker.create().check(forged))
+                    .as("%s in %d operations", forgery, forged.size())
+                    .isInstanceOf(Verdict.Violation.class);
+            Report.line(
+                    "%s among %d operations of one key found in %d ms",
+                    forgery, forged.size(), millisSince(began));
+        }
+    }
+
+    /** Nobody deletes what counts; and only there are values written twice. */
+    private static boolean isOfDifferentValues(Operation operation) {
+        return operation.call() instanceof Call.Delete;
+    }
+
+    private static long millisSince(long nanos) {
+        return (System.nanoTime() - nanos) / 1_000_000;
+    }
+}

@@ -1,0 +1,91 @@
+package io.ringfence.multijvm.machines;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.SharedClasses;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
+
+/** A node of the shop, and the way to it. Who stops it in order first takes nothing more there. */
+public final class ShopNode {
+    private static final Duration STOP = Duration.ofSeconds(60);
+
+    private final Node place;
+    private ShopRelease release;
+    private final ReadWriteLock door = new ReentrantReadWriteLock(true);
+
+    ShopNode(Node place) {
+        this.place = place;
+    }
+
+    public String replica() {
+        return place.replica();
+    }
+
+    public Node place() {
+        return place;
+    }
+
+    /**
+     * @param settings a file that all nodes have
+     */
+    void start(ShopRelease release, Path settings) {
+        this.release = release;
+        List<String> jvm = new ArrayList<>(SharedClasses.options());
+        jvm.add("-Dconfig.file=" + settings);
+        jvm.add("-Dlogback.configurationFile=io/ringfence/app/logback.xml");
+        jvm.add("-Dringfence.replica=" + replica());
+        jvm.add("-Dakka.remote.artery.canonical.port=" + place.port());
+        jvm.addAll(List.of("-cp", release.classPath()));
+        String http = Integer.toString(place.httpPort());
+        place.start(List.of("shop.Main", place.dataDirectory().toString(), http), jvm);
+    }
+
+    boolean runs(ShopRelease wanted) {
+        return place.isRunning() && wanted.equals(release);
+    }
+
+    /** As a service manager and a load balancer do it: who asked has an answer before. */
+    public void stop() {
+        door.writeLock().lock();
+        try {
+            place.stop(STOP);
+        } finally {
+            door.writeLock().unlock();
+        }
+    }
+
+    /** What a client gets there; nothing while the node is being stopped or is not there. */
+    <T> Optional<T> ask(Function<NodeClient, T> request) {
+        if (!place.isRunning() || !enter()) return Optional.empty();
+        try {
+            return Optional.of(request.apply(place.client()));
+        } finally {
+            door.readLock().unlock();
+        }
+    }
+
+    /** Not past somebody who waits to stop it. */
+    private boolean enter() {
+        try {
+            return door.readLock().tryLock(0, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    static Answer<JsonNode> post(NodeClient client, String path, String body, String... headers) {
+        return client.raw("POST", path, body.getBytes(StandardCharsets.UTF_8), headers);
+    }
+}

@@ -1,0 +1,2 @@
+/** Membership changes, read-only replicas and nodes that change their address. */
+package io.ringfence.multijvm.members;

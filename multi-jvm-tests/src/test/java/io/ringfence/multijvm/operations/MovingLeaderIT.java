@@ -1,0 +1,141 @@
+package io.ringfence.multijvm.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Leadership;
+import io.ringfence.multijvm.harness.Lives;
+import io.ringfence.multijvm.harness.Lives.Life;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import io.ringfence.sample.Counting;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** An operator moves the leader under load, in actor systems that also have other work. */
+@SharesCluster
+@Isolated("it bounds the gaps between writes, which another story's JVMs would lengthen")
+class MovingLeaderIT {
+    private static final int MOVES = Integer.getInteger("moves", 6);
+    private static final int CLIENTS = 8;
+    private static final int WRITES_PER_SECOND = 200;
+    private static final int WRITES_BETWEEN = 200;
+
+    /** What a client's user waits for a write. */
+    private static final Duration CLIENT = Duration.ofSeconds(10);
+
+    private static final Duration OPERATOR = Duration.ofSeconds(60);
+
+    /** Far above what is measured, for a machine that others use. */
+    private static final Duration GAP_MAX = Duration.ofSeconds(2);
+
+    @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(plan());
+
+    private static ClusterPlan plan() {
+        Path tests = Path.of("target", "test-classes").toAbsolutePath();
+        return ClusterPlan.three("moving")
+                .withConfig("counting.conf")
+                // The jar's manifest says the first of these to a JVM that is started by -jar.
+                .withJvm(
+                        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+                        "-cp",
+                        String.join(
+                                File.pathSeparator,
+                                NodeProcess.jar().toString(),
+                                tests.toString(),
+                                sharding()),
+                        "io.ringfence.app.Main");
+    }
+
+    /** Its jar, which the application brings. */
+    private static String sharding() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(jar -> jar.contains("akka-cluster-sharding_"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    @DisplayName(
+            "G2 transfers and step-downs under 200 writes a second: no error, no member leaves, and"
+                    + " sharded entities beside the replicas keep what they have in memory")
+    void nobodyLeavesWhenTheLeaderMoves(TestCluster cluster) {
+        Map<String, Life> lives = Lives.of(cluster, cluster.nodes()).ofNodes();
+        Map<String, Integer> counted = new HashMap<>();
+        for (Node node : cluster.nodes()) {
+            cluster.await("the entity counts", TestCluster.FORMING, () -> !counts(node).isEmpty());
+            counted.put(node.replica(), counts(node).size());
+        }
+        move(cluster, "warm-up");
+        List<Long> gaps = move(cluster, "moves").stream().map(Duration::toMillis).toList();
+        Report.line("the leader moves, gaps in ms: %s", gaps);
+        assertThat(gaps).allMatch(millis -> millis < GAP_MAX.toMillis());
+        assertThat(Lives.of(cluster, cluster.nodes()).ofNodes()).isEqualTo(lives);
+        for (Node node : cluster.nodes()) {
+            List<Long> counts = counts(node);
+            // A new entity would begin with 1.
+            List<Long> meanwhile = counts.subList(counted.get(node.replica()), counts.size());
+            assertThat(meanwhile).as("at " + node.replica()).isNotEmpty().doesNotContain(1L);
+        }
+    }
+
+    /** How long nothing was acknowledged around each move. */
+    private static List<Duration> move(TestCluster cluster, String prefix) {
+        List<Long> epochs = new ArrayList<>();
+        try (WriteLoad load =
+                WriteLoad.startPatient(cluster, prefix, CLIENTS, WRITES_PER_SECOND, CLIENT)) {
+            for (int move = 0; move < MOVES; move++) {
+                load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
+                ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
+                epochs.add(old.servingEpoch());
+                move(cluster, old.replica(), move % 2 == 0);
+            }
+            load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
+            Tally tally = load.stop();
+            Report.line("%s: %s", prefix, tally);
+            assertThat(tally.errors()).isEmpty();
+            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            tally.verify(cluster.node(leader.replica()).client());
+            tally.verifyEpochsDoNotOverlap();
+            return epochs.stream().map(tally::gapAfter).toList();
+        }
+    }
+
+    private static void move(TestCluster cluster, String old, boolean named) {
+        Node next = cluster.others(old).get(0);
+        NodeClient client = next.client().within(OPERATOR);
+        Leadership after =
+                named
+                        ? client.lead("transfer", "{\"to\":\"" + next.replica() + "\"}").done()
+                        : client.lead("step-down", "").done();
+        if (named) assertThat(after.leader()).isEqualTo(next.replica());
+        assertThat(after.leader()).isNotEqualTo(old);
+    }
+
+    /** What the entity beside the replica counted, in all lives of the process. */
+    private static List<Long> counts(Node node) {
+        String prefix = Counting.prefix("ringfence");
+        return node.process().output().stream()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> Long.parseLong(line.substring(prefix.length())))
+                .toList();
+    }
+}

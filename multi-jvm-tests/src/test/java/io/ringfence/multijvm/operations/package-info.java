@@ -1,0 +1,2 @@
+/** Leadership transfers and metrics. */
+package io.ringfence.multijvm.operations;

@@ -1,0 +1,125 @@
+package io.ringfence.multijvm.partitions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Link;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Door;
+import io.ringfence.multijvm.harness.load.HistoryLoad;
+import io.ringfence.multijvm.harness.load.HttpDoor;
+import io.ringfence.multijvm.harness.load.Judgement;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** {@code mvn verify -Psoak}: what it costs that the leader's packets are lost, measured often. */
+@Tag("soak")
+@SharesCluster
+class BlackHoleSoakIT {
+    private static final int ROUNDS = Integer.getInteger("rounds", 20);
+    private static final int CLIENTS_PER_NODE = 4;
+    private static final int WRITES_PER_SECOND = 120;
+    private static final int WRITES_BETWEEN = 100;
+    private static final int ASKING = 5;
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(ClusterPlan.three("black-hole").withNetwork());
+
+    /**
+     * For how long nothing was acknowledged.
+     *
+     * @param healthy as clients saw it of the nodes that are left
+     * @param all as clients of any node saw it
+     * @param cutOff as clients saw it that stayed with the node that was cut off
+     */
+    private record Gap(Duration healthy, Duration all, Duration cutOff) {}
+
+    @Test
+    @DisplayName("the leader is black-holed again and again: no minority's write is acknowledged")
+    void nothingIsAcknowledgedByTheMinority(TestCluster cluster) {
+        List<Gap> gaps = new ArrayList<>();
+        for (int round = 1; round <= ROUNDS; round++) {
+            Gap gap = blackHole(cluster, round);
+            gaps.add(gap);
+            Report.line(
+                    "round %d of %d: nothing acknowledged at the others for %d ms, anywhere for"
+                            + " %d ms, at the one that was cut off for %d ms",
+                    round,
+                    ROUNDS,
+                    gap.healthy().toMillis(),
+                    gap.all().toMillis(),
+                    gap.cutOff().toMillis());
+        }
+        assertThat(gaps).hasSize(ROUNDS);
+        print("at the two others", gaps.stream().map(Gap::healthy).sorted().toList());
+        print("anywhere", gaps.stream().map(Gap::all).sorted().toList());
+        print("at the one that was cut off", gaps.stream().map(Gap::cutOff).sorted().toList());
+    }
+
+    private static Gap blackHole(TestCluster cluster, int round) {
+        ReplicaView old = cluster.awaitLevel(TestCluster.FORMING);
+        String prefix = "hole-" + round;
+        List<Door> doors = HttpDoor.several(cluster, ASKING, ASKING);
+        try (WriteLoad load =
+                        WriteLoad.startSettled(
+                                cluster, prefix, CLIENTS_PER_NODE, WRITES_PER_SECOND);
+                HistoryLoad asking = HistoryLoad.start(cluster, prefix + "-history", doors)) {
+            load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
+            cluster.network().isolate(old.replica(), Link.State.BLACK_HOLE);
+            load.awaitAcknowledgedAbove(old.servingEpoch(), TestCluster.FAILOVER);
+            load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
+            cluster.network().heal();
+            cluster.await(
+                    "clients of " + old.replica() + " are served again",
+                    TestCluster.FORMING,
+                    () -> serves(load.tally(), old));
+            asking.awaitMore(100, TestCluster.FAILOVER);
+            Judgement.ofShort(asking.stop(), "BlackHoleSoakIT-" + round);
+            Tally tally = load.stop();
+            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            tally.verify(cluster.node(leader.replica()).client());
+            tally.verifyEpochsDoNotOverlap();
+            return gap(cluster, tally, old);
+        }
+    }
+
+    private static boolean serves(Tally tally, ReplicaView old) {
+        return tally.at(List.of(old.replica())).acknowledgedAbove(old.servingEpoch()).isPresent();
+    }
+
+    private static Gap gap(TestCluster cluster, Tally tally, ReplicaView old) {
+        List<String> others = cluster.others(old.replica()).stream().map(Node::replica).toList();
+        return new Gap(
+                tally.at(others).gapAfter(old.servingEpoch()),
+                tally.gapAfter(old.servingEpoch()),
+                tally.at(List.of(old.replica())).gapAfter(old.servingEpoch()));
+    }
+
+    private static void print(String where, List<Duration> sorted) {
+        Report.line(
+                "%d black holes, nothing acknowledged %s: median %d ms, p90 %d ms, longest %d ms",
+                sorted.size(),
+                where,
+                percentile(sorted, 50).toMillis(),
+                percentile(sorted, 90).toMillis(),
+                percentile(sorted, 100).toMillis());
+    }
+
+    private static Duration percentile(List<Duration> sorted, int percent) {
+        int rank = (int) Math.ceil(sorted.size() * percent / 100.0);
+        return sorted.get(Math.max(rank, 1) - 1);
+    }
+}

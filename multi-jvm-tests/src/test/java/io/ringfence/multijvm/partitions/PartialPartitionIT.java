@@ -1,0 +1,190 @@
+package io.ringfence.multijvm.partitions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Link.State;
+import io.ringfence.multijvm.harness.Lives;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Networks that are bad, and not so bad that a quorum had to do without its leader. */
+@SharesCluster
+class PartialPartitionIT {
+    /** Longer than a node of the profile default may be silent. */
+    private static final Duration HOLE = Duration.ofMillis(3_500);
+
+    private static final Duration WHOLE = Duration.ofMillis(500);
+    private static final Duration SICK = Duration.ofSeconds(10);
+
+    /** After which a node would have left a cluster in which it reaches no quorum. */
+    private static final Duration ISLAND = Duration.ofSeconds(16);
+
+    /** Far more than any write takes, and less than a change of leader took with heartbeats. */
+    private static final Duration GAP_MAX = Duration.ofSeconds(5);
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(ClusterPlan.three("partial").withProfile("default").withNetwork());
+
+    @Test
+    @DisplayName("a leader and a follower lose each other, the third has both: the leader goes on")
+    void oneLinkIsLost(TestCluster cluster) {
+        Lives before = Lives.of(cluster, cluster.nodes());
+        Node leader = leader(cluster);
+        Node follower = cluster.others(leader.replica()).get(0);
+        String lost = follower.replica();
+        theOthersGoOn(
+                cluster,
+                follower,
+                "one link is a black hole",
+                load -> {
+                    cluster.network().between(leader.replica(), lost, State.BLACK_HOLE);
+                    cluster.await(
+                            "the leader misses " + lost,
+                            TestCluster.FAILOVER,
+                            () -> isMissed(leader, lost));
+                    awaitTime(cluster, ISLAND);
+                });
+        assertThat(Lives.of(cluster, cluster.nodes())).isEqualTo(before);
+    }
+
+    private static boolean isMissed(Node at, String replica) {
+        return at.client().cluster().done().stream()
+                .anyMatch(v -> v.replica().equals(replica) && !v.reachable());
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName("a link between the leader and a follower flaps: the leader goes on")
+    void oneLinkFlaps(TestCluster cluster) {
+        Node leader = leader(cluster);
+        Node follower = cluster.others(leader.replica()).get(0);
+        theOthersGoOn(
+                cluster,
+                follower,
+                "one link flaps",
+                load -> {
+                    State flapping = new State.Flapping(WHOLE, HOLE);
+                    cluster.network().between(leader.replica(), follower.replica(), flapping);
+                    awaitTime(cluster, WHOLE.plus(HOLE).multipliedBy(4));
+                });
+    }
+
+    @Test
+    @DisplayName("all links of a follower flap: one sick node never downs the others")
+    void allLinksOfOneFlap(TestCluster cluster) {
+        Node sick = cluster.others(leader(cluster).replica()).get(0);
+        theOthersGoOn(
+                cluster,
+                sick,
+                "all links of " + sick.replica() + " flap",
+                load -> {
+                    cluster.network().isolate(sick.replica(), new State.Flapping(WHOLE, HOLE));
+                    awaitTime(cluster, SICK);
+                });
+    }
+
+    @Test
+    @DisplayName("a follower's connections are reset at random: one sick node never downs others")
+    void allConnectionsOfOneBreak(TestCluster cluster) {
+        Node sick = cluster.others(leader(cluster).replica()).get(0);
+        long seed = System.nanoTime();
+        theOthersGoOn(
+                cluster,
+                sick,
+                "connections of " + sick.replica() + " are reset, seed " + seed,
+                load -> {
+                    State state = new State.Resetting(Duration.ofMillis(300), seed);
+                    cluster.network().isolate(sick.replica(), state);
+                    load.awaitMore(200, TestCluster.FAILOVER);
+                });
+    }
+
+    @Test
+    @DisplayName("the process of a follower stutters: one sick node never downs the others")
+    void oneStutters(TestCluster cluster) {
+        Node sick = cluster.others(leader(cluster).replica()).get(0);
+        Beat beat = new Beat(HOLE, WHOLE);
+        theOthersGoOn(cluster, sick, sick.replica() + " stutters", load -> beat.befall(sick, SICK));
+    }
+
+    @Test
+    @DisplayName("all links are slow by 100 ms: nobody else leads")
+    void allLinksAreSlow(TestCluster cluster) {
+        Lives before = Lives.of(cluster, cluster.nodes());
+        Duration delay = Duration.ofMillis(100);
+        try (WriteLoad load = WriteLoad.startSettled(cluster, "slow", 2, 60)) {
+            load.awaitMore(30, TestCluster.FAILOVER);
+            cluster.network().everywhere(new State.Delayed(delay, delay.dividedBy(10)));
+            long slow = System.nanoTime();
+            load.awaitMore(80, TestCluster.FAILOVER);
+            List<Long> took = load.tally().millisBetween(slow, System.nanoTime());
+            cluster.network().heal();
+            load.awaitMore(30, TestCluster.FAILOVER);
+            Tally tally = load.stop();
+            Report.line("all links are slow: %s", tally);
+            Report.line("a write takes %d ms then (median)", took.get(took.size() / 2));
+            // To the leader's replicas and back.
+            assertThat(took.get(0)).isGreaterThanOrEqualTo(2 * delay.toMillis());
+            verify(cluster, tally);
+        }
+        assertThat(Lives.of(cluster, cluster.nodes())).isEqualTo(before);
+    }
+
+    /** While that befalls, all but the one that is sick live on, under the same leader. */
+    private static void theOthersGoOn(
+            TestCluster cluster, Node sick, String what, Consumer<WriteLoad> fault) {
+        List<Node> healthy = cluster.others(sick.replica());
+        List<String> names = healthy.stream().map(Node::replica).toList();
+        Lives before = Lives.of(cluster, healthy);
+        String prefix = what.replace(' ', '-');
+        try (WriteLoad load = WriteLoad.startSettled(cluster, prefix, 1, 60, GAP_MAX)) {
+            load.awaitMore(30, TestCluster.FAILOVER);
+            fault.accept(load);
+            load.awaitMore(50, TestCluster.FAILOVER);
+            cluster.network().heal();
+            long healed = System.nanoTime();
+            load.awaitMore(50, TestCluster.FAILOVER);
+            Tally tally = load.stop();
+            verify(cluster, tally);
+            Duration gap = tally.at(names).longestGap();
+            Report.line("%s: %s; longest gap at %s %d ms", what, tally, names, gap.toMillis());
+            Report.line("all are level %d ms later", (System.nanoTime() - healed) / 1_000_000);
+            assertThat(gap).isLessThan(GAP_MAX);
+            assertThat(tally.at(names).errors()).as("errors at %s", names).isEmpty();
+        }
+        assertThat(Lives.of(cluster, healthy)).isEqualTo(before);
+    }
+
+    private static void verify(TestCluster cluster, Tally tally) {
+        ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+        tally.verify(cluster.node(leader.replica()).client());
+        tally.verifyEpochsDoNotOverlap();
+    }
+
+    private static void awaitTime(TestCluster cluster, Duration time) {
+        long end = System.nanoTime() + time.toNanos();
+        cluster.await(
+                time.toMillis() + " ms are over",
+                time.multipliedBy(2),
+                () -> System.nanoTime() - end >= 0);
+    }
+
+    private static Node leader(TestCluster cluster) {
+        return cluster.node(cluster.awaitLeader(TestCluster.FAILOVER).replica());
+    }
+}

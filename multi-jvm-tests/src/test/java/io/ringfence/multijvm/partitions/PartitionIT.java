@@ -1,0 +1,119 @@
+package io.ringfence.multijvm.partitions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Link;
+import io.ringfence.multijvm.harness.Network;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Door;
+import io.ringfence.multijvm.harness.load.HistoryLoad;
+import io.ringfence.multijvm.harness.load.HttpDoor;
+import io.ringfence.multijvm.harness.load.Judgement;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Networks that fail between nodes, while clients reach all of them. */
+@Isolated("beside other JVMs the profile fast downs nodes that are well")
+@SharesCluster
+class PartitionIT {
+    private static final int CLIENTS = 4;
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(ClusterPlan.three("network").withNetwork());
+
+    /** How the leader loses the others. */
+    enum Loss {
+        /** Nothing of what they send to one another arrives. */
+        BLACK_HOLE {
+            @Override
+            void befall(Network network, String leader) {
+                network.isolate(leader, Link.State.BLACK_HOLE);
+            }
+        },
+        /** Their connections break, and new ones are refused. */
+        CUT {
+            @Override
+            void befall(Network network, String leader) {
+                network.isolate(leader, Link.State.CUT);
+            }
+        },
+        /** They hear it, and it does not hear them. */
+        DEAF {
+            @Override
+            void befall(Network network, String leader) {
+                for (String other : others(leader)) {
+                    network.link(other, leader).set(Link.State.BLACK_HOLE);
+                }
+            }
+        },
+        /** It hears them, and they do not hear it. */
+        MUTE {
+            @Override
+            void befall(Network network, String leader) {
+                for (String other : others(leader)) {
+                    network.link(leader, other).set(Link.State.BLACK_HOLE);
+                }
+            }
+        };
+
+        abstract void befall(Network network, String leader);
+
+        private static List<String> others(String leader) {
+            return Stream.of("r1", "r2", "r3").filter(node -> !node.equals(leader)).toList();
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @EnumSource
+    @DisplayName("F10, G5 a leader loses the others: they go on without it, and it rejoins")
+    void theOthersGoOn(Loss loss, TestCluster cluster) {
+        ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
+        String prefix = "f10-" + loss;
+        List<Door> doors = HttpDoor.several(cluster, CLIENTS, CLIENTS);
+        try (WriteLoad load = WriteLoad.startSettled(cluster, prefix, 1, 60);
+                HistoryLoad asking = HistoryLoad.start(cluster, prefix + "-history", doors)) {
+            load.awaitMore(50, TestCluster.FAILOVER);
+            loss.befall(cluster.network(), old.replica());
+            load.awaitAcknowledgedAbove(old.servingEpoch(), TestCluster.FAILOVER);
+            load.awaitMore(50, TestCluster.FAILOVER);
+            ReplicaView next = cluster.awaitLeaderAbove(old.servingEpoch(), TestCluster.FAILOVER);
+            assertThat(next.replica()).isNotEqualTo(old.replica());
+            cluster.network().heal();
+            long healed = System.nanoTime();
+            load.awaitMore(50, TestCluster.FAILOVER);
+            asking.awaitMore(100, TestCluster.FAILOVER);
+            Judgement.ofShort(asking.stop(), "PartitionIT-" + loss);
+            Tally tally = load.stop();
+            Duration gap = gap(tally, cluster.others(old.replica()), old.servingEpoch());
+            Report.line(
+                    "leader lost the others, %s: gap at these %d ms, %s",
+                    loss, gap.toMillis(), tally);
+            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            long back = (System.nanoTime() - healed) / 1_000_000;
+            Report.line("all are level %d ms after the network was whole again", back);
+            assertThat(leader.servingEpoch()).as("one change").isEqualTo(next.servingEpoch());
+            tally.verify(cluster.node(leader.replica()).client());
+            tally.verifyEpochsDoNotOverlap();
+        }
+    }
+
+    /** As clients of those nodes see it; those of the one that is cut off wait there in vain. */
+    private static Duration gap(Tally tally, List<Node> nodes, long epoch) {
+        return tally.at(nodes.stream().map(Node::replica).toList()).gapAfter(epoch);
+    }
+}

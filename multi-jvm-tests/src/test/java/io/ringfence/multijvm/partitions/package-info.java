@@ -1,0 +1,2 @@
+/** Networks that fail between nodes. */
+package io.ringfence.multijvm.partitions;

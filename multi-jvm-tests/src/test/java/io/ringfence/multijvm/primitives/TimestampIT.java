@@ -1,0 +1,86 @@
+package io.ringfence.multijvm.primitives;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** On nodes of which no two have the same time. */
+@Tag("promise")
+@SharesCluster
+class TimestampIT {
+    private static final Duration AT_MOST = TestCluster.FAILOVER;
+    private static final int TAKEN_BETWEEN = 40;
+
+    /** Far above the 3 s of a lease, and far below what the clocks differ by. */
+    private static final Duration END = Duration.ofSeconds(30);
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(
+                    ClusterPlan.three("clocks")
+                            .withClocks(
+                                    Map.of(
+                                            "r2", Duration.ofMinutes(-20),
+                                            "r3", Duration.ofMinutes(-50))));
+
+    @Test
+    @DisplayName(
+            "C8 leaders are killed, and new ones have clocks that are behind: timestamps strictly"
+                    + " increase, for all clients together")
+    void timestampsIncreaseOverLeaders(TestCluster cluster) {
+        ReplicaView right = cluster.awaitLeaderAt("r1");
+        try (TimestampLoad load = TimestampLoad.start(cluster, 4)) {
+            load.awaitMore(TAKEN_BETWEEN, -1);
+            cluster.kill(right.replica());
+            load.awaitMore(TAKEN_BETWEEN, right.servingEpoch());
+            cluster.start(right.replica());
+            ReplicaView behind = cluster.awaitLeaderAbove(right.servingEpoch(), AT_MOST);
+            assertThat(behind.replica()).isIn("r2", "r3");
+            cluster.awaitBack(right.replica(), TestCluster.FORMING);
+            cluster.kill(behind.replica());
+            load.awaitMore(TAKEN_BETWEEN, behind.servingEpoch());
+            Timestamps taken = load.stop();
+            Report.line("timestamps: %d requests in %d epochs", taken.all().size(), taken.epochs());
+            assertThat(taken.violation()).isEmpty();
+            assertThat(taken.epochs()).isGreaterThanOrEqualTo(3);
+        }
+    }
+
+    @Test
+    @DisplayName(
+            "the leader whose clock is ahead by 20 minutes and the holder of a lease of 3 s are"
+                    + " killed: another has the lease seconds later, and what lived by it is gone")
+    void aLeaseEndsInTimeUnderALeaderWhoseClockIsBehind(TestCluster cluster) {
+        ReplicaView ahead = cluster.awaitLeaderAt("r1");
+        NodeClient client = cluster.node("r2").client();
+        JsonNode token = acquire(client, "a", 3_000).done().required("token");
+        String by = "?lease=time&token=%s/%s";
+        String word = by.formatted(token.required("epoch"), token.required("index"));
+        byte[] value = "here".getBytes(StandardCharsets.UTF_8);
+        assertThat(client.raw("PUT", "/v1/registry/alive" + word, value).isDone()).isTrue();
+        cluster.kill(ahead.replica());
+        cluster.awaitLeaderAbove(ahead.servingEpoch(), AT_MOST);
+        cluster.await("the key is gone", END, () -> client.get("alive").isRejected(404));
+        cluster.await("b has the lease", END, () -> acquire(client, "b", 60_000).isDone());
+    }
+
+    private static Answer<JsonNode> acquire(NodeClient client, String holder, long ttlMillis) {
+        String body = "{\"holder\":\"%s\",\"ttlMillis\":%d}".formatted(holder, ttlMillis);
+        return client.raw("POST", "/v1/leases/time", body.getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,53 @@
+package io.ringfence.multijvm.primitives;
+
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.Signal;
+import io.ringfence.multijvm.harness.TestCluster;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A JVM that wants a lease, and writes to what the lease guards while it holds it. */
+final class Worker implements AutoCloseable {
+    private static final String MAIN = "io.ringfence.sample.LeaseWorker";
+
+    private final String name;
+    private final NodeProcess process;
+
+    private Worker(String name, NodeProcess process) {
+        this.name = name;
+        this.process = process;
+    }
+
+    /**
+     * @param name of the holder
+     * @param resourcePort of what the lease guards
+     */
+    static Worker start(TestCluster cluster, String lease, String name, int resourcePort) {
+        // So that whoever ends what a cluster left finds it.
+        String home = "-Dringfence.home=" + cluster.directory() + "/" + name;
+        String tests = Path.of("target", "test-classes").toAbsolutePath().toString();
+        String classPath = NodeProcess.jar() + System.getProperty("path.separator") + tests;
+        List<String> words = new ArrayList<>(List.of(home, "-cp", classPath, MAIN));
+        words.addAll(List.of(lease, name, Integer.toString(resourcePort)));
+        cluster.nodes().forEach(node -> words.add(Integer.toString(node.httpPort())));
+        return new Worker(name, NodeProcess.launch(words, cluster.directory(), name));
+    }
+
+    String name() {
+        return name;
+    }
+
+    void pause() {
+        process.send(Signal.STOP);
+    }
+
+    void resume() {
+        process.send(Signal.CONT);
+    }
+
+    @Override
+    public void close() {
+        process.kill();
+    }
+}

@@ -1,0 +1,122 @@
+package io.ringfence.multijvm.restarts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Leadership;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.Registry.Written;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.SharedCounter;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Isolated("beside other JVMs the profile fast downs nodes that are well")
+@SharesCluster
+class RestartIT {
+    @RegisterExtension
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+
+    @Test
+    @Tag("promise")
+    @DisplayName("all are killed at once under load: no term falls, nothing is lost, it goes on")
+    void nothingIsLostWhenAllAreKilledAtOnce(TestCluster cluster) {
+        ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
+        List<ReplicaView> views = cluster.views();
+        try (WriteLoad load = WriteLoad.start(cluster, "all", 2, 50)) {
+            load.awaitMore(100, TestCluster.FAILOVER);
+            cluster.killAll();
+            cluster.startAll();
+            load.awaitAcknowledgedAbove(before.servingEpoch(), TestCluster.FORMING);
+            load.awaitMore(50, TestCluster.FAILOVER);
+            Tally tally = load.stop();
+            Report.line("all killed at once: %s", tally);
+            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            tally.verify(cluster.node(leader.replica()).client());
+            tally.verifyEpochsDoNotOverlap();
+        }
+        assertNoTermFell(views, cluster);
+    }
+
+    @Test
+    @DisplayName(
+            "V10 what two replicas committed stays when one of them and one that is behind go on")
+    void aReplicaThatIsBehindDoesNotWin(TestCluster cluster) {
+        write(cluster, "r1", "before", 42);
+        ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
+        List<ReplicaView> views = cluster.views();
+        cluster.killAll();
+        cluster.start("r1");
+        cluster.start("r2");
+        ReplicaView leader = cluster.awaitLeaderAbove(before.servingEpoch(), TestCluster.FORMING);
+        List<Written> without = write(cluster, leader.replica(), "without-r3", 3);
+
+        cluster.kill(leader.replica());
+        cluster.start("r3");
+        cluster.awaitLeaderAbove(leader.servingEpoch(), TestCluster.FORMING);
+        for (Node node : cluster.responsive()) {
+            for (Written written : without) {
+                assertThat(node.client().get(written.key()).done().version())
+                        .isEqualTo(written.version());
+            }
+        }
+        cluster.settle();
+        assertNoTermFell(views, cluster);
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName("V11 killed and started again at 350, 600 and 900, the counter says just that")
+    void aCounterSurvivesEveryKillExactly(TestCluster cluster) {
+        SharedCounter counter = new SharedCounter(cluster, "counter", 2);
+        for (long count : List.of(350L, 600L, 900L)) {
+            counter.incrementTo(count);
+            List<ReplicaView> views = cluster.views();
+            cluster.killAll();
+            cluster.startAll();
+            cluster.awaitLevel(TestCluster.FORMING);
+            assertThat(counter.total()).isEqualTo(count);
+            assertNoTermFell(views, cluster);
+        }
+        assertEveryReplicaSays(900, counter, cluster);
+    }
+
+    /** A read is answered from the state of the leader's home: so each becomes that in its turn. */
+    private static void assertEveryReplicaSays(
+            long count, SharedCounter counter, TestCluster cluster) {
+        for (Node node : cluster.nodes()) {
+            String to = "{\"to\":\"" + node.replica() + "\"}";
+            Leadership now = node.client().lead("transfer", to).done();
+            assertThat(now.leader()).isEqualTo(node.replica());
+            assertThat(counter.total()).as("as %s says", now.leader()).isEqualTo(count);
+        }
+    }
+
+    private static List<Written> write(
+            TestCluster cluster, String replica, String prefix, int count) {
+        NodeClient client = cluster.node(replica).client();
+        return IntStream.range(0, count)
+                .mapToObj(i -> client.put(prefix + "/" + i, "value " + i).done())
+                .toList();
+    }
+
+    private static void assertNoTermFell(List<ReplicaView> before, TestCluster cluster) {
+        for (ReplicaView then : before) {
+            assertThat(cluster.node(then.replica()).view())
+                    .hasValueSatisfying(
+                            now -> assertThat(now.term()).isGreaterThanOrEqualTo(then.term()));
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.ringfence.multijvm.restarts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.time.Duration;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@SharesCluster
+@Isolated("it bounds the gaps between writes, which another story's JVMs would lengthen")
+class RollingRestartIT {
+    /** SIGTERM, which a JVM that ends in order makes of it. */
+    private static final int TERMINATED = 143;
+
+    /** So many that a node that starts, and is slow to refuse, does not hold up all of them. */
+    private static final int CLIENTS = 40;
+
+    private static final int WRITES_PER_SECOND = 200;
+    private static final int WRITES_BETWEEN = 200;
+
+    /** The nodes that a rolling restart finds have run for a while. */
+    private static final int WRITES_BEFORE = 1_600;
+
+    /** Far above what is measured, and below the silence after which a leader is replaced. */
+    private static final Duration GAP_MAX = Duration.ofSeconds(3);
+
+    /** What a client's user waits for a write. */
+    private static final Duration CLIENT = Duration.ofSeconds(10);
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(ClusterPlan.three("default-profile").withProfile("default"));
+
+    @Test
+    @DisplayName("L14, G3 all nodes are restarted in turn under load: no client sees an error")
+    void aRollingRestartIsNoErrorToAnybody(TestCluster cluster) {
+        try (WriteLoad load =
+                WriteLoad.startPatient(cluster, "rolling", CLIENTS, WRITES_PER_SECOND, CLIENT)) {
+            load.awaitMore(WRITES_BEFORE, TestCluster.FORMING);
+            long begunNanos = System.nanoTime();
+            for (Node node : cluster.nodes()) {
+                load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
+                assertThat(cluster.stop(node.replica())).isIn(0, TERMINATED);
+                load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
+                cluster.start(node.replica());
+                cluster.awaitBack(node.replica(), TestCluster.FORMING);
+            }
+            Tally tally = load.stop();
+            ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+            Duration gap = tally.longestGapSince(begunNanos);
+            Report.line("rolling restart, longest gap %d ms: %s", gap.toMillis(), tally);
+            assertThat(tally.errors()).isEmpty();
+            assertThat(gap).isLessThan(GAP_MAX);
+            tally.verify(cluster.node(after.replica()).client());
+            tally.verifyEpochsDoNotOverlap();
+        }
+    }
+}

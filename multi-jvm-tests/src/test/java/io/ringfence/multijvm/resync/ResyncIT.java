@@ -1,0 +1,269 @@
+package io.ringfence.multijvm.resync;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Inspection;
+import io.ringfence.multijvm.harness.Metrics;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.Registry.Value;
+import io.ringfence.multijvm.harness.Registry.Written;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.SharedCounter;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Replicas keep 50 entries behind a snapshot, which they take every 200. */
+@SharesCluster
+class ResyncIT {
+    private static final int SNAPSHOT_ENTRIES = 200;
+
+    private static final int CLIENTS = 8;
+    private static final int WRITES_PER_SECOND = 200;
+    private static final int PAST_THE_LOG = 900;
+
+    /** Those since the last snapshot, and what came while it was taken. */
+    private static final int ROWS_MAX = 301;
+
+    /** Snapshots are taken meanwhile, one for each 200 entries. */
+    private static final int INCREMENTS = 500;
+
+    /** Behind them the log does not reach back to its beginning any more. */
+    private static final int INCREMENTS_BEFORE = 210;
+
+    /** Several elections' time. */
+    private static final Duration IN_VAIN = Duration.ofSeconds(10);
+
+    /** Of two nodes that answer, until they have a leader. */
+    private static final Duration SECONDS = Duration.ofSeconds(30);
+
+    private static final int LOOKS = 10;
+    private static final int WRITES_PER_LOOK = 300;
+
+    /**
+     * The newest, the one before, one that takes the place of either, and one that another replica
+     * has read, which is kept for a while.
+     */
+    private static final int SNAPSHOTS_MAX = 4;
+
+    private static final Duration WRITING = Duration.ofMinutes(2);
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(
+                    ClusterPlan.three("resync")
+                            .withProfile("default")
+                            .withConfig("short-log.conf"));
+
+    @Test
+    @DisplayName("N4 a follower that was away past the log comes back equal, while clients write")
+    void aFollowerComesBackEqual(TestCluster cluster) {
+        Node away = follower(cluster);
+        try (WriteLoad load = WriteLoad.start(cluster, "n4", CLIENTS, WRITES_PER_SECOND)) {
+            load.awaitMore(100, WRITING);
+            long last = away.view().orElseThrow().lastIndex();
+            cluster.kill(away.replica());
+            load.awaitMore(PAST_THE_LOG, WRITING);
+            cluster.start(away.replica());
+            cluster.await(
+                    away.replica() + " has a snapshot of what it missed",
+                    WRITING,
+                    () -> away.view().filter(v -> v.snapshotIndex() > last).isPresent());
+            load.awaitMore(100, WRITING);
+            Tally tally = load.stop();
+            Report.line("a follower away past the log: %s", tally);
+            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            tally.verify(cluster.node(leader.replica()).client());
+            assertItLeadsWithAll(cluster, leader, tally);
+        }
+    }
+
+    /** Whoever leads next answers from what it was sent. */
+    private static void assertItLeadsWithAll(TestCluster cluster, ReplicaView old, Tally tally) {
+        cluster.kill(old.replica());
+        ReplicaView next = cluster.awaitLeaderAbove(old.servingEpoch(), TestCluster.FAILOVER);
+        tally.verify(cluster.node(next.replica()).client());
+    }
+
+    @Test
+    @DisplayName(
+            "V13 a wiped replica is rebuilt by a snapshot, and counts again; not before is it"
+                    + " ready")
+    void aWipedReplicaIsCured(TestCluster cluster) {
+        Node wiped = follower(cluster);
+        NodeClient client = cluster.node(leader(cluster).replica()).client();
+        for (int i = 0; i < 300; i++) client.put("v13/" + i, "value " + i).done();
+        cluster.killAndWipe(wiped.replica());
+        client.put("v13/meanwhile", "x").done();
+        cluster.start(wiped.replica());
+        cluster.await(
+                wiped.replica() + " is ready",
+                TestCluster.FORMING,
+                () -> wiped.client().raw("GET", "/health/ready", new byte[0]).isDone());
+        assertThat(wiped.view().orElseThrow().role()).isIn("follower", "leader");
+        cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView leader = leader(cluster);
+        for (Node other : cluster.nodes()) {
+            boolean third =
+                    !other.replica().equals(wiped.replica())
+                            && !other.replica().equals(leader.replica());
+            if (third) cluster.kill(other.replica());
+        }
+        Node home = cluster.node(leader.replica());
+        cluster.await(
+                "a write is acknowledged by two, one of which was wiped",
+                TestCluster.FAILOVER,
+                () -> home.client().put("v13/after", "x").isDone());
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName(
+            "V13 whoever lacks an entry does not lead with the wiped replica that had it, until one"
+                    + " is back that has it")
+    void aWipedReplicaMakesNoQuorum(TestCluster cluster) {
+        ReplicaView before = cluster.awaitLeaderAt("r1");
+        cluster.kill("r3");
+        Written only = cluster.node("r1").client().put("v13/only", "of r1 and r2").done();
+        cluster.kill("r1");
+        cluster.killAndWipe("r2");
+        cluster.start("r2");
+        cluster.start("r3");
+        cluster.await(
+                "a leader asked both, and knows that r2 has lost its memory",
+                TestCluster.FORMING,
+                () ->
+                        cluster.views().size() == 2
+                                && cluster.views().stream()
+                                        .allMatch(v -> v.servingReason().contains("r2 is empty")));
+        assertThat(Await.holds(IN_VAIN, () -> cluster.leader().isPresent())).isFalse();
+
+        cluster.start("r1");
+        ReplicaView leader = cluster.awaitLeaderAbove(before.servingEpoch(), TestCluster.FORMING);
+        Value there = cluster.node(leader.replica()).client().get("v13/only").done();
+        assertThat(there.version()).isEqualTo(only.version());
+        cluster.awaitLevel(TestCluster.FORMING);
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName("N3 increments committed around the cut of snapshots count once on who gets these")
+    void incrementsAroundTheCutCountOnce(TestCluster cluster) {
+        SharedCounter counter = new SharedCounter(cluster, "n3", 2);
+        counter.incrementTo(INCREMENTS_BEFORE);
+        Node wiped = follower(cluster);
+        CompletableFuture<Void> counting =
+                CompletableFuture.runAsync(() -> counter.incrementTo(INCREMENTS));
+        cluster.killAndWipe(wiped.replica());
+        cluster.start(wiped.replica());
+        counting.join();
+        cluster.awaitLevel(TestCluster.FORMING);
+        // Not one that it took itself.
+        assertThat(
+                        new Metrics(wiped.client().metrics().done())
+                                .value("ringfence_chunk_bytes_total", "way=\"received\""))
+                .isPositive();
+        cluster.awaitLeaderAt(wiped.replica());
+        assertThat(counter.total()).isEqualTo(INCREMENTS);
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName(
+            "V20 the node that the leader is placed on was wiped: another leads, and rebuilds it")
+    void aWipedHomeMakesRoom(TestCluster cluster) {
+        ReplicaView before = leader(cluster);
+        NodeClient client = cluster.node(before.replica()).client();
+        for (int i = 0; i < 300; i++) client.put("v20/" + i, "value " + i).done();
+        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.killAll();
+        // The first of the seeds founds the cluster, and so gets the leader.
+        cluster.killAndWipe("r1");
+        cluster.start("r1");
+        cluster.await(
+                "the leader is placed on r1",
+                TestCluster.FORMING,
+                () -> cluster.node("r1").view().filter(ReplicaView::isPlaced).isPresent());
+        cluster.start("r2");
+        cluster.start("r3");
+        cluster.await("r2 and r3 answer", TestCluster.FORMING, () -> cluster.views().size() == 3);
+        ReplicaView next = cluster.awaitLeaderAbove(before.servingEpoch(), SECONDS);
+        assertThat(next.replica()).isNotEqualTo("r1");
+        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitLeaderAt("r1");
+        assertThat(cluster.node("r1").client().listAll("v20/")).hasSize(300);
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName("N10 under steady writes a replica's tables stay short, and say what they hold")
+    void aReplicasTablesStayShort(TestCluster cluster) {
+        Node looked = follower(cluster);
+        List<Integer> events = new ArrayList<>();
+        List<Integer> snapshots = new ArrayList<>();
+        try (WriteLoad load = WriteLoad.start(cluster, "n10", CLIENTS, 2 * WRITES_PER_SECOND)) {
+            for (int look = 0; look < LOOKS; look++) {
+                load.awaitMore(WRITES_PER_LOOK, WRITING);
+                events.add(Tables.of(looked).events());
+                snapshots.add(Tables.of(looked).snapshots().size());
+            }
+            load.stop();
+        }
+        Report.line("each %d writes: events %s, snapshots %s", WRITES_PER_LOOK, events, snapshots);
+        assertThat(events).allMatch(rows -> rows < 2 * ROWS_MAX);
+        assertThat(snapshots).allMatch(held -> held <= SNAPSHOTS_MAX);
+
+        writeUntilASnapshotIsDue(cluster);
+        ReplicaView last = cluster.awaitLevel(TestCluster.FORMING);
+        // Whole before an event names it: a node that stops just then has three.
+        cluster.await(
+                "the snapshot that is due has taken the place of another",
+                TestCluster.FORMING,
+                () -> hasTwoSnapshots(looked, last.lastIndex()));
+        cluster.stop(looked.replica());
+        Inspection found = Inspection.ofSound(looked, cluster.directory());
+        assertThat(found.remembers()).contains("last=" + last.lastEpoch() + "/" + last.lastIndex());
+        assertThat(found.events()).isLessThan(ROWS_MAX);
+        assertThat(found.snapshots()).hasSize(2).allMatch(line -> line.contains(": whole, "));
+        assertThat(found.snapshots().get(0)).endsWith(", the one before");
+        assertThat(found.snapshots().get(1)).endsWith(", the newest");
+    }
+
+    private static void writeUntilASnapshotIsDue(TestCluster cluster) {
+        Node home = cluster.node(leader(cluster).replica());
+        while (home.view().orElseThrow().lastIndex() % SNAPSHOT_ENTRIES != 0) {
+            home.client().put("n10/last", "x").done();
+        }
+    }
+
+    private static boolean hasTwoSnapshots(Node node, long newest) {
+        return node.view().filter(v -> v.snapshotIndex() == newest).isPresent()
+                && Tables.of(node).snapshots().size() == 2;
+    }
+
+    private static ReplicaView leader(TestCluster cluster) {
+        return cluster.awaitLeader(TestCluster.FAILOVER);
+    }
+
+    private static Node follower(TestCluster cluster) {
+        String leader = leader(cluster).replica();
+        return cluster.nodes().stream()
+                .filter(node -> !node.replica().equals(leader))
+                .reduce((first, second) -> second)
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,2 @@
+/** Snapshots, and replicas that catch up from them. */
+package io.ringfence.multijvm.resync;

@@ -1,0 +1,185 @@
+package io.ringfence.multijvm.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringfence.http.tls.Authority;
+import io.ringfence.http.tls.PemFiles;
+import io.ringfence.http.tls.Tls;
+import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.HeapWatch;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.TlsPlan;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Nodes that talk by TLS only, and whoever else comes to their ports. */
+@Isolated("no leader may change, in the profile fast")
+@SharesCluster
+class TlsIT {
+    private static final Duration JOIN = Duration.ofSeconds(40);
+    private static final Duration LOOK = Duration.ofSeconds(10);
+    private static final Duration COMMAND = Duration.ofSeconds(30);
+    private static final Duration CLIENT = Duration.ofSeconds(10);
+    private static final int TAKEN_MAX = 16 << 20;
+    private static final int ROUNDS = 3;
+    private static final String DOWNING = "is downing";
+
+    private static final TlsPlan TLS = TlsPlan.make("tls");
+
+    @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(TLS.plan());
+
+    @Test
+    @DisplayName("by TLS a leader that is killed is replaced as soon, and nothing is lost")
+    void aLeaderIsReplaced(TestCluster cluster) {
+        ReplicaView first = cluster.awaitLevel(TestCluster.FORMING);
+        Node killed = cluster.node(first.replica());
+        try (WriteLoad load = WriteLoad.start(cluster, "tls-kill", 4, 50)) {
+            load.awaitMore(50, TestCluster.FAILOVER);
+            cluster.kill(first.replica());
+            load.awaitAcknowledgedAbove(first.servingEpoch(), TestCluster.FAILOVER);
+            load.awaitMore(50, TestCluster.FAILOVER);
+            Tally tally = load.stop();
+            Duration gap = tally.gapAfter(first.servingEpoch());
+            Report.line("by TLS, leader killed: nothing acknowledged for %d ms", gap.toMillis());
+            // A silent line is worth as much by TLS: the process is gone, and nobody waits.
+            String seen = "the process at akka://ringfence@" + killed.address() + " has ended";
+            assertThat(cluster.responsive()).hasSize(2).allMatch(node -> saying(node, seen) > 0);
+            cluster.start(first.replica());
+            ReplicaView level = cluster.awaitLevel(TestCluster.FORMING);
+            tally.verify(cluster.node(level.replica()).client());
+        }
+    }
+
+    private static long saying(Node node, String words) {
+        return node.process().output().stream().filter(line -> line.contains(words)).count();
+    }
+
+    @Test
+    @DisplayName("who has no certificate of the authority, or none of the cluster, never joins")
+    void strangersAreKeptOutOfTheCluster(TestCluster cluster) {
+        long epoch = cluster.awaitLevel(TestCluster.FORMING).servingEpoch();
+        Path ca = TLS.authority().certificate();
+        Authority theirs = Authority.in(TLS.directory(), "theirs");
+        PemFiles other = TLS.authority().issue("other", "-keyalg", "RSA", "-dname", "CN=other");
+        try (Stranger plain = Stranger.plain(cluster);
+                Stranger foreign = Stranger.showing(cluster, theirs.issue("foreign"), ca);
+                Stranger neighbour = Stranger.showing(cluster, other, ca);
+                Stranger insider = Stranger.showing(cluster, TLS.own(), ca)) {
+            cluster.await("one of the cluster's own joins", JOIN, insider::isMember);
+            List<Stranger> strangers = List.of(plain, foreign, neighbour);
+            assertThat(Await.holds(LOOK, () -> strangers.stream().anyMatch(Stranger::isMember)))
+                    .isFalse();
+            for (Node node : cluster.nodes()) {
+                assertThat(strangers).allMatch(s -> saying(node, s.address()) == 0);
+                assertThat(saying(node, insider.address())).isPositive();
+                node.client().put("among-strangers/" + node.replica(), "x").done();
+            }
+        }
+        assertThat(cluster.awaitLevel(TestCluster.FORMING).servingEpoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    @DisplayName("at the port between nodes nobody is talked to without the right certificate")
+    void onlyThoseOfTheAuthorityAreTalkedTo(TestCluster cluster) throws IOException {
+        Optional<Path> ca = Optional.of(TLS.authority().certificate());
+        PemFiles foreign = Authority.in(TLS.directory(), "foreign-ca").issue("foreigner");
+        int port = cluster.node("r1").port();
+        handshake(port, Tls.context(Optional.of(TLS.own()), ca));
+        for (Optional<PemFiles> shown : List.of(Optional.<PemFiles>empty(), Optional.of(foreign))) {
+            assertThatThrownBy(() -> handshake(port, Tls.context(shown, ca)))
+                    .isInstanceOf(IOException.class);
+        }
+    }
+
+    /** Of TLS 1.2, in which a client learns at its end that it is not wanted. */
+    private static void handshake(int port, SSLContext context) throws IOException {
+        try (SSLSocket socket =
+                (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port)) {
+            socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+            socket.setSoTimeout((int) LOOK.toMillis());
+            socket.startHandshake();
+        }
+    }
+
+    @Test
+    @DisplayName("who shows no token learns how a node is, and nothing else; commands have one")
+    void onlyWhoShowsTheTokenIsServed(TestCluster cluster) {
+        NodeClient client = cluster.node("r1").client();
+        NodeClient without =
+                new NodeClient(
+                        client.base(),
+                        client.within(),
+                        client.access().withToken(Optional.empty()));
+        assertThat(without.put("k", "v").isRejected(401)).isTrue();
+        assertThat(without.status().isRejected(401)).isTrue();
+        assertThat(without.raw("GET", "/health/alive", new byte[0]).isDone()).isTrue();
+        String[] line = {
+            "status",
+            "--url",
+            client.base().toString(),
+            "--tls-ca",
+            TLS.authority().certificate().toString(),
+            "--http-token-file",
+            TLS.tokenFile().toString()
+        };
+        NodeProcess status = NodeProcess.start(List.of(line), cluster.directory(), "status");
+        assertThat(status.exitCode(COMMAND)).as(status.lastLines(20)).isZero();
+        assertThat(status.output()).anyMatch(text -> text.startsWith("r3"));
+        for (Node node : cluster.nodes()) assertThat(saying(node, TlsPlan.TOKEN)).isZero();
+    }
+
+    @Test
+    @DisplayName("garbage at any port harms nobody: all serve on, and nobody is taken for dead")
+    void garbageHarmsNobody(TestCluster cluster) throws IOException {
+        ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
+        long seed = ThreadLocalRandom.current().nextLong();
+        Report.line("garbage of seed %d", seed);
+        long downed = cluster.nodes().stream().mapToLong(node -> saying(node, DOWNING)).sum();
+        HeapWatch heap = new HeapWatch(cluster);
+        try (WriteLoad load = WriteLoad.startPatient(cluster, "garbage", 4, 50, CLIENT);
+                Garbage garbage = new Garbage(seed)) {
+            for (int round = 0; round < ROUNDS; round++) throwAt(cluster, garbage);
+            load.awaitMore(100, TestCluster.FAILOVER);
+            heap.look();
+            Tally tally = load.stop();
+            Report.line("heap %d MiB at most; %s", heap.largestMebibytes(), tally);
+            assertThat(tally.errors()).isEmpty();
+            ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+            assertThat(after.servingEpoch()).isEqualTo(before.servingEpoch());
+            tally.verify(cluster.node(after.replica()).client());
+        }
+        assertThat(cluster.nodes().stream().mapToLong(node -> saying(node, DOWNING)).sum())
+                .isEqualTo(downed);
+    }
+
+    private static void throwAt(TestCluster cluster, Garbage garbage) throws IOException {
+        for (Garbage.Kind kind : Garbage.Kind.values()) {
+            for (Node node : cluster.nodes()) {
+                assertThat(garbage.send(kind, node.port())).as("%s", kind).isLessThan(TAKEN_MAX);
+                assertThat(garbage.send(kind, node.httpPort()))
+                        .as("%s", kind)
+                        .isLessThan(TAKEN_MAX);
+            }
+        }
+    }
+}

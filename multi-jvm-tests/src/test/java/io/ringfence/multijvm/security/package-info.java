@@ -1,0 +1,2 @@
+/** TLS and tokens. */
+package io.ringfence.multijvm.security;

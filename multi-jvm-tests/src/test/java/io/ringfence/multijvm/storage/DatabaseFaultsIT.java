@@ -1,0 +1,248 @@
+package io.ringfence.multijvm.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Login;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Door;
+import io.ringfence.multijvm.harness.load.HistoryLoad;
+import io.ringfence.multijvm.harness.load.HttpDoor;
+import io.ringfence.multijvm.harness.load.Judgement;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The database of the leader's home fails under load, each time in another way. */
+@Isolated("beside other JVMs the profile fast downs nodes that are well")
+@SharesCluster
+class DatabaseFaultsIT {
+    /** Clients whose history is recorded, beside those that write each key once. */
+    private static final int JUDGED = 4;
+
+    /** No entry with a client's write fits; a vote does, and the entry that begins an epoch. */
+    private static final int SMALL_BYTES = 90;
+
+    private static final String NO_SPACE =
+            """
+            CREATE FUNCTION no_space() RETURNS trigger LANGUAGE plpgsql AS $$
+            BEGIN
+              RAISE EXCEPTION 'could not extend file: No space left on device'
+                USING ERRCODE = 'disk_full';
+            END $$
+            """;
+    private static final String FOR_NOTHING =
+            "CREATE TRIGGER no_space BEFORE INSERT ON event_journal EXECUTE FUNCTION no_space()";
+    private static final String FOR_ENTRIES =
+            "CREATE TRIGGER no_space BEFORE INSERT ON event_journal FOR EACH ROW WHEN"
+                    + (" (octet_length(NEW.event_payload) > " + SMALL_BYTES + ")")
+                    + " EXECUTE FUNCTION no_space()";
+    private static final String SPACE_AGAIN = "DROP FUNCTION no_space() CASCADE";
+
+    /**
+     * Until another node serves. Its home has 1 s, and the hand-over takes less; the rest is for a
+     * machine that others use.
+     */
+    private static final Duration ANOTHER = Duration.ofSeconds(10);
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+
+    @Test
+    @DisplayName(
+            "L12 the database is killed: the node starts it again, writes go on there or elsewhere,"
+                    + " and none is lost")
+    void nothingAcknowledgedIsLostWithADatabase(TestCluster cluster) {
+        try (WriteLoad load = WriteLoad.start(cluster, "killed", 2, 50)) {
+            load.awaitMore(50, TestCluster.FAILOVER);
+            ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
+            cluster.killDatabase(leader.replica());
+            load.awaitMore(100, TestCluster.FAILOVER);
+            String then = cluster.awaitLeader(TestCluster.FAILOVER).replica();
+            String where = then.equals(leader.replica()) ? "it leads on" : "another leads";
+            verify(cluster, "killed: " + where, load.stop());
+            assertThat(cluster.node(leader.replica()).database().alive()).isNotEmpty();
+        }
+    }
+
+    @Test
+    @DisplayName(
+            "L12 the database is killed and cannot be started: another node leads, and this one"
+                    + " comes back by itself")
+    void anotherLeadsWhenADatabaseStaysDead(TestCluster cluster) {
+        anotherLeads(
+                cluster,
+                "dead",
+                home -> {
+                    move(control(home), Path.of(control(home) + ".away"));
+                    home.database().kill();
+                },
+                home -> move(Path.of(control(home) + ".away"), control(home)));
+    }
+
+    /** Without it no PostgreSQL starts; one that runs has read it. */
+    private static Path control(Node home) {
+        return home.dataDirectory().resolve("postgres/global/pg_control");
+    }
+
+    private static void move(Path from, Path to) {
+        try {
+            Files.move(from, to);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    @DisplayName("L12 the database hangs: another node leads, and this one comes back by itself")
+    void anotherLeadsWhenADatabaseHangs(TestCluster cluster) {
+        anotherLeads(
+                cluster, "hung", home -> home.database().pause(), home -> home.database().resume());
+    }
+
+    @Test
+    @DisplayName("L12 the disk is full: another node leads, and this one comes back by itself")
+    void anotherLeadsWhenADiskIsFull(TestCluster cluster) {
+        anotherLeads(
+                cluster,
+                "full",
+                home -> Login.to(home).run(NO_SPACE, FOR_NOTHING),
+                home -> Login.to(home).run(SPACE_AGAIN));
+    }
+
+    @Test
+    @DisplayName("L12 the disk is nearly full: what is small fits, and another node leads")
+    void anotherLeadsWhenADiskIsNearlyFull(TestCluster cluster) {
+        anotherLeads(
+                cluster,
+                "nearly-full",
+                home -> Login.to(home).run(NO_SPACE, FOR_ENTRIES),
+                home -> Login.to(home).run(SPACE_AGAIN));
+    }
+
+    @Test
+    @DisplayName(
+            "L12 the disk of a database that the node was given is full: another node leads, and"
+                    + " the actor system stays")
+    void theActorSystemStaysWhenAGivenDatabaseIsFull(TestCluster cluster) {
+        withAGivenDatabase(
+                cluster,
+                () ->
+                        anotherLeads(
+                                cluster,
+                                "given-full",
+                                given -> Login.to(given).run(NO_SPACE, FOR_NOTHING),
+                                given -> Login.to(given).run(SPACE_AGAIN)));
+    }
+
+    @Test
+    @DisplayName(
+            "G4 a database that the node was given hangs: another node leads, and the actor system"
+                    + " stays")
+    void theActorSystemStaysWhenAGivenDatabaseHangs(TestCluster cluster) {
+        withAGivenDatabase(
+                cluster,
+                () -> {
+                    anotherLeads(
+                            cluster,
+                            "given-hung",
+                            given -> given.database().pause(),
+                            given -> {
+                                awaitSaid(cluster, "send nothing until it is taken again");
+                                given.database().resume();
+                            });
+                    awaitSaid(cluster, "owned again");
+                });
+    }
+
+    /** Of its data, by the node that was given its database. */
+    private static void awaitSaid(TestCluster cluster, String words) {
+        NodeProcess process = cluster.node("r1").process();
+        cluster.await(
+                "r1 says: " + words,
+                TestCluster.FAILOVER,
+                () -> process.output().stream().anyMatch(line -> line.contains(words)));
+    }
+
+    /** With the leader on a node that was given its database, whose actor system has to stay. */
+    private static void withAGivenDatabase(TestCluster cluster, Runnable faults) {
+        Node home = cluster.node("r1");
+        cluster.kill("r1");
+        List<String> words = new ArrayList<>(cluster.arguments(home));
+        Path elsewhere = cluster.directory().resolve("given");
+        words.set(words.indexOf("--data-dir") + 1, elsewhere.toString());
+        words.addAll(Login.to(home).options());
+        home.start(words);
+        cluster.awaitLevel(TestCluster.FORMING);
+        try {
+            leadAt(cluster, home);
+            long joinings = home.joinings();
+            faults.run();
+            assertThat(home.joinings()).isEqualTo(joinings);
+        } finally {
+            cluster.kill("r1");
+        }
+    }
+
+    private static void leadAt(TestCluster cluster, Node home) {
+        if (isAt(cluster.awaitLeader(TestCluster.FAILOVER), home)) return;
+        String to = "{\"to\":\"" + home.replica() + "\"}";
+        assertThat(home.client().within(TestCluster.FAILOVER).lead("transfer", to).isDone())
+                .isTrue();
+    }
+
+    private static void anotherLeads(
+            TestCluster cluster, String how, Consumer<Node> fault, Consumer<Node> mended) {
+        List<Door> doors = HttpDoor.several(cluster, JUDGED, 1);
+        try (WriteLoad load = WriteLoad.start(cluster, how, 2, 50);
+                HistoryLoad judged = HistoryLoad.start(cluster, how + "-judged", doors)) {
+            load.awaitMore(50, TestCluster.FAILOVER);
+            Node home = cluster.node(cluster.awaitLeader(TestCluster.FAILOVER).replica());
+            long millis;
+            fault.accept(home);
+            try {
+                long begun = System.nanoTime();
+                cluster.await(
+                        "another node leads than " + home.replica(),
+                        ANOTHER,
+                        () -> cluster.leader().filter(l -> !isAt(l, home)).isPresent());
+                millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+                load.awaitMore(100, TestCluster.FAILOVER);
+            } finally {
+                mended.accept(home);
+            }
+            Judgement.ofShort(judged.stop(), "DatabaseFaultsIT-" + how);
+            verify(cluster, how + ": another serves after " + millis + " ms", load.stop());
+        }
+    }
+
+    private static boolean isAt(ReplicaView leader, Node home) {
+        return leader.replica().equals(home.replica());
+    }
+
+    private static void verify(TestCluster cluster, String what, Tally tally) {
+        ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+        long pause = tally.longestGap().toMillis();
+        Report.line("database of the leader's home %s, gap %d ms: %s", what, pause, tally);
+        tally.verify(cluster.node(after.replica()).client());
+        tally.verifyEpochsDoNotOverlap();
+    }
+}

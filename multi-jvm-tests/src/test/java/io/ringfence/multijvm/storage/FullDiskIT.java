@@ -1,0 +1,77 @@
+package io.ringfence.multijvm.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.ClusterExtension;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The leader's home has a small disk, which is full: not a fault that is played, but the thing. */
+@EnabledIf(
+        value = "io.ringfence.multijvm.storage.SmallDisk#isAllowed",
+        disabledReason = "this user may mount no file system; DatabaseFaultsIT plays a full disk")
+@Isolated("beside other JVMs the profile fast downs nodes that are well")
+@SharesCluster
+class FullDiskIT {
+    /** A new database takes about 60 MiB, and its log of writes grows by files of 16 MiB. */
+    private static final int DISK_MEBIBYTES = 256;
+
+    private static final Duration ANOTHER = Duration.ofSeconds(20);
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+
+    @Test
+    @DisplayName(
+            "L12 no space is left on the disk of the leader's home: another node leads, nothing"
+                    + " acknowledged is lost, and with space again the node comes back unaided")
+    void anotherLeadsWhenNoSpaceIsLeft(TestCluster cluster) {
+        Node home = cluster.node("r1");
+        cluster.killAndWipe("r1");
+        try (SmallDisk disk = SmallDisk.at(home.dataDirectory(), DISK_MEBIBYTES)) {
+            try {
+                cluster.start("r1");
+                ReplicaView old = cluster.awaitLeaderAt("r1");
+                fillUp(cluster, disk, old);
+            } finally {
+                cluster.kill("r1");
+                cluster.killDatabase("r1");
+            }
+        }
+    }
+
+    private static void fillUp(TestCluster cluster, SmallDisk disk, ReplicaView old) {
+        try (WriteLoad load = WriteLoad.start(cluster, "no-space", 2, 50)) {
+            load.awaitMore(50, TestCluster.FAILOVER);
+            disk.fill();
+            long full = System.nanoTime();
+            cluster.await(
+                    "another node leads than r1",
+                    ANOTHER,
+                    () -> cluster.leader().filter(l -> !l.replica().equals("r1")).isPresent());
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - full);
+            load.awaitMore(100, TestCluster.FAILOVER);
+            disk.free();
+            cluster.awaitBack("r1", TestCluster.FORMING);
+            Tally tally = load.stop();
+            ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+            Report.line("no space left: another serves after %d ms: %s", millis, tally);
+            assertThat(after.servingEpoch()).isGreaterThan(old.servingEpoch());
+            tally.verify(cluster.node(after.replica()).client());
+            tally.verifyEpochsDoNotOverlap();
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.ringfence.multijvm.storage;
+
+import io.ringfence.multijvm.harness.Await;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A file system of its own for a node's data, that can be filled up: in memory, on a Linux whose
+ * user may mount one, which is root in most places.
+ */
+final class SmallDisk implements AutoCloseable {
+    private static final Duration MOUNT = Duration.ofSeconds(20);
+    private static final byte[] BLOCK = new byte[64 * 1024];
+
+    private final Path root;
+
+    private SmallDisk(Path root) {
+        this.root = root;
+    }
+
+    /** Whether this user may mount one on this machine; tried, not guessed. */
+    static boolean isAllowed() {
+        try {
+            Path trial = Files.createTempDirectory("ringfence-small-disk");
+            boolean mounted = run(mounting(trial, 1));
+            if (mounted) run(List.of("umount", trial.toString()));
+            Files.delete(trial);
+            return mounted;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * @param root a directory that is empty or does not exist
+     */
+    static SmallDisk at(Path root, int mebibytes) {
+        try {
+            Files.createDirectories(root);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (run(mounting(root, mebibytes))) return new SmallDisk(root);
+        throw new IllegalStateException("cannot mount a file system at " + root);
+    }
+
+    private static List<String> mounting(Path at, int mebibytes) {
+        return List.of(
+                "mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", at.toString());
+    }
+
+    private Path filler() {
+        return root.resolve("filler");
+    }
+
+    /** Takes all the room that is left. */
+    void fill() {
+        try (OutputStream out = Files.newOutputStream(filler())) {
+            while (root.toFile().getUsableSpace() > 0) out.write(BLOCK);
+        } catch (IOException e) {
+            // No space left on device: as it was meant.
+            if (root.toFile().getUsableSpace() > BLOCK.length) throw new UncheckedIOException(e);
+        }
+    }
+
+    void free() {
+        try {
+            Files.deleteIfExists(filler());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Whatever ran there has to have ended. */
+    @Override
+    public void close() {
+        Await.until(
+                "no file system is mounted at " + root,
+                MOUNT,
+                () -> run(List.of("umount", root.toString())));
+    }
+
+    /** Whether it ended well. */
+    private static boolean run(List<String> command) {
+        try {
+            Process process =
+                    new ProcessBuilder(command)
+                            .redirectErrorStream(true)
+                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                            .start();
+            if (process.waitFor(MOUNT.toSeconds(), TimeUnit.SECONDS)) {
+                return process.exitValue() == 0;
+            }
+            process.destroyForcibly();
+            throw new IllegalStateException("does not end: " + String.join(" ", command));
+        } catch (IOException e) {
+            // No such program: then nothing can be mounted.
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        }
+    }
+}

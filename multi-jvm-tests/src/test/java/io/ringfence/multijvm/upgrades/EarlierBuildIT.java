@@ -1,0 +1,102 @@
+package io.ringfence.multijvm.upgrades;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.BuildsAhead;
+import io.ringfence.multijvm.machines.ShopCluster;
+import io.ringfence.multijvm.machines.ShopLoad;
+import io.ringfence.multijvm.machines.ShopNode;
+import io.ringfence.multijvm.machines.ShopRelease;
+import io.ringfence.multijvm.machines.ShopRelease.Kind;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/**
+ * A shop that began with a build of Ringfence whose log does not say which rules count. Its log has
+ * a command of a later release, which nobody could read. First Ringfence is replaced, and then the
+ * shop.
+ */
+@TestMethodOrder(OrderAnnotation.class)
+class EarlierBuildIT {
+    private static final String BEFORE_VERSIONS = "0328fbf";
+
+    private static ShopRelease today;
+    private static ShopCluster cluster;
+
+    @BeforeAll
+    static void startTheEarlierBuild() throws IOException {
+        ReleasedBuild earlier = released();
+        today = ShopRelease.of(Kind.COMMANDS_ONE);
+        cluster =
+                ShopCluster.start(
+                        "shop-earlier",
+                        ShopRelease.of(Kind.COMMANDS_ONE, "earlier", earlier.jar()));
+        assertThat(cluster.submit("r1", ShopLoad.reserve("early", 5)).isDone()).isTrue();
+        resizeTooEarly("r1");
+    }
+
+    /** What a service of the next release sends. */
+    private static void resizeTooEarly(String replica) {
+        Answer<JsonNode> answer = cluster.ask(replica, "/raw", ShopLoad.resize("early", 1));
+        assertThat(answer.rejected().detail()).contains("Resize");
+    }
+
+    @AfterAll
+    static void end() {
+        if (cluster != null) cluster.close();
+    }
+
+    @BuildsAhead.Build
+    static ReleasedBuild released() throws IOException {
+        return ReleasedBuild.of(BEFORE_VERSIONS);
+    }
+
+    @Test
+    @Order(1)
+    @DisplayName(
+            "E9 a group of an earlier build has commands in its log that nobody can read: no"
+                    + " replica stops or is rebuilt")
+    void noReplicaStopsAtWhatItCannotRead() {
+        cluster.replace("r1", today);
+        cluster.snapshot("r1");
+        // Behind that snapshot, so that it is applied again.
+        resizeTooEarly("r1");
+        upgrade(today);
+        cluster.snapshot("r1");
+        resizeTooEarly("r2");
+        assertThat(cluster.awaitEqual().at("/early/quantity").asLong()).isEqualTo(5);
+    }
+
+    @Test
+    @Order(2)
+    @DisplayName("E9 what was rejected before stays so when the next release could read it")
+    void whatWasRejectedStaysSo() throws IOException {
+        cluster.run(today, today, today);
+        upgrade(ShopRelease.of(Kind.COMMANDS_TWO));
+        assertThat(cluster.awaitEqual().at("/early/quantity").asLong()).isEqualTo(5);
+    }
+
+    private static void upgrade(ShopRelease release) {
+        try (ShopLoad load = ShopLoad.start(cluster, release.name(), 2)) {
+            for (ShopNode node : cluster.nodes()) {
+                cluster.replace(node.replica(), release);
+                load.awaitMore(20);
+            }
+            ShopLoad.verify(load.stop(), cluster.awaitEqual());
+        }
+        for (ShopNode node : cluster.nodes()) {
+            // A replica whose state differs from that of the others says so, and is rebuilt.
+            assertThat(node.place().process().output())
+                    .noneMatch(line -> line.contains("CRITICAL"))
+                    .noneMatch(line -> line.contains("needs a later release"));
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.ringfence.multijvm.upgrades;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.BuildsAhead;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Leadership;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A rolling upgrade from the last release whose leaders are Akka's singleton, on the oldest node,
+ * to leaders that the nodes start in turn.
+ */
+class LeaderUpgradeIT {
+    private static final String SINGLETON_LEADERS = "9939eb2c";
+
+    /** SIGTERM, which a JVM that ends in order makes of it. */
+    private static final int TERMINATED = 143;
+
+    /** What a client's user waits for a write. */
+    private static final Duration CLIENT = Duration.ofSeconds(10);
+
+    /** What an operator waits for a change of the leader. */
+    private static final Duration OPERATOR = Duration.ofSeconds(30);
+
+    /** An old leader whose singleton nobody takes over ends 5.4 s after it was asked to. */
+    private static final Duration OUTAGE_MAX = Duration.ofSeconds(5);
+
+    @BuildsAhead.Build
+    static ReleasedBuild released() throws IOException {
+        return ReleasedBuild.of(SINGLETON_LEADERS);
+    }
+
+    @Test
+    @DisplayName("G10 a rolling upgrade under writes, its second node killed: nothing is lost")
+    void leadersBeginToMove() throws IOException {
+        upgrade(1);
+    }
+
+    @ParameterizedTest(name = "the leader''s node is number {0}")
+    @ValueSource(ints = {2, 3})
+    @Tag("release")
+    @DisplayName("G10 the same when the leader's node is not replaced first")
+    void leadersBeginToMoveInAnyOrder(int leadersTurn) throws IOException {
+        upgrade(leadersTurn);
+    }
+
+    private static void upgrade(int leadersTurn) throws IOException {
+        ReleasedBuild released = released();
+        try (TestCluster cluster = TestCluster.prepare(plan("leader-upgrade"))) {
+            for (Node node : cluster.nodes()) released.start(cluster, node);
+            ReplicaView first = cluster.awaitLevel(TestCluster.FORMING);
+            List<Node> order = new ArrayList<>(cluster.others(first.replica()));
+            order.add(leadersTurn - 1, cluster.node(first.replica()));
+            try (WriteLoad load = WriteLoad.startMoving(cluster, "upgrade", 4, 100, CLIENT)) {
+                load.awaitMore(100, TestCluster.FAILOVER);
+                for (Node node : order) {
+                    String leader = cluster.awaitLeader(TestCluster.FAILOVER).replica();
+                    boolean killed = node.equals(order.get(1));
+                    long begin = System.nanoTime();
+                    if (killed) cluster.kill(node.replica());
+                    else assertThat(cluster.stop(node.replica())).isIn(0, TERMINATED);
+                    load.awaitMore(100, TestCluster.FAILOVER);
+                    Report.line(
+                            "%s %s while %s led, longest gap %d ms",
+                            node.replica(),
+                            killed ? "killed" : "stopped",
+                            leader,
+                            load.tally().longestGapSince(begin).toMillis());
+                    cluster.start(node.replica());
+                    cluster.awaitBack(node.replica(), TestCluster.FORMING);
+                    load.awaitMore(100, TestCluster.FAILOVER);
+                }
+                assertThat(verified(cluster, load).longestGap()).isLessThan(OUTAGE_MAX);
+            } catch (RuntimeException | AssertionError e) {
+                throw cluster.withLogs(e);
+            }
+        }
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName("an old node that is the oldest stands by while a new node leads")
+    void theOldSingletonStandsBy() throws IOException {
+        ReleasedBuild released = released();
+        try (TestCluster cluster = TestCluster.prepare(plan("old-singleton"))) {
+            cluster.start("r1");
+            cluster.start("r2");
+            released.start(cluster, cluster.node("r3"));
+            cluster.awaitLevel(TestCluster.FORMING);
+            try (WriteLoad load = WriteLoad.startMoving(cluster, "stands-by", 4, 100, CLIENT)) {
+                // The old node is older than the others then, while one of them leads.
+                for (String replica : List.of("r1", "r2")) {
+                    lead(cluster, replica.equals("r1") ? "r2" : "r1");
+                    assertThat(cluster.stop(replica)).isIn(0, TERMINATED);
+                    load.awaitMore(50, TestCluster.FAILOVER);
+                    cluster.start(replica);
+                    cluster.awaitBack(replica, TestCluster.FORMING);
+                }
+                Node old = cluster.node("r3");
+                cluster.await(
+                        "r3 hosts a leader",
+                        TestCluster.FORMING,
+                        () -> old.view().filter(ReplicaView::isPlaced).isPresent());
+                ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
+                assertThat(leader.replica()).isNotEqualTo("r3");
+                long begin = System.nanoTime();
+                load.awaitMore(400, TestCluster.FAILOVER);
+                assertThat(cluster.awaitLeader(TestCluster.FAILOVER).servingEpoch())
+                        .isEqualTo(leader.servingEpoch());
+                assertThat(old.view()).map(ReplicaView::leader).contains(leader.leader());
+                assertThat(load.tally().longestGapSince(begin)).isLessThan(OUTAGE_MAX);
+                verified(cluster, load);
+            } catch (RuntimeException | AssertionError e) {
+                throw cluster.withLogs(e);
+            }
+        }
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName("operators of both versions are refused a move, or it is done as before")
+    void leadersMoveAsTheirVersionCan() throws IOException {
+        ReleasedBuild released = released();
+        try (TestCluster cluster = TestCluster.prepare(plan("two-versions"))) {
+            for (Node node : cluster.nodes()) released.start(cluster, node);
+            assertThat(cluster.awaitLevel(TestCluster.FORMING).replica()).isEqualTo("r1");
+            assertThat(cluster.stop("r3")).isIn(0, TERMINATED);
+            cluster.start("r3");
+            cluster.awaitLevel(TestCluster.FORMING);
+            try (WriteLoad load = WriteLoad.startMoving(cluster, "operators", 4, 50, CLIENT)) {
+                String update = "runs an earlier version, whose leaders do not move: update it";
+                for (String asked : List.of("r1", "r3")) {
+                    assertThat(refused(cluster, asked, "transfer", "r3")).contains("r1 " + update);
+                }
+                assertThat(refused(cluster, "r3", "transfer", "r2")).contains("r2 " + update);
+                ReplicaView leader = ReleasedBuild.leadAfterStepDowns(cluster, "r3");
+                assertThat(refused(cluster, "r1", "step-down", "")).contains("r1 " + update);
+                // The old node asks the others to leave, and they do not.
+                Answer<Leadership> wanted = transfer(cluster, "r1", "r1");
+                assertThat(wanted).isInstanceOf(Answer.Unknown.class);
+                load.awaitMore(50, TestCluster.FAILOVER);
+                assertThat(cluster.awaitLeader(TestCluster.FAILOVER).servingEpoch())
+                        .isEqualTo(leader.servingEpoch());
+                verified(cluster, load);
+            } catch (RuntimeException | AssertionError e) {
+                throw cluster.withLogs(e);
+            }
+        }
+    }
+
+    private static String refused(TestCluster cluster, String asked, String action, String to) {
+        NodeClient client = cluster.node(asked).client().within(OPERATOR);
+        return client.lead(action, to.isEmpty() ? "" : to(to)).rejected().detail();
+    }
+
+    private static Answer<Leadership> transfer(TestCluster cluster, String asked, String to) {
+        return cluster.node(asked).client().lead("transfer", to(to));
+    }
+
+    private static String to(String replica) {
+        return "{\"to\":\"" + replica + "\"}";
+    }
+
+    private static void lead(TestCluster cluster, String replica) {
+        cluster.await(
+                replica + " leads",
+                TestCluster.FORMING,
+                () -> transfer(cluster, replica, replica).isDone());
+    }
+
+    private static Tally verified(TestCluster cluster, WriteLoad load) {
+        Tally tally = load.stop();
+        ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+        Report.line("longest gap %d ms: %s", tally.longestGap().toMillis(), tally);
+        tally.verify(cluster.node(after.replica()).client());
+        tally.verifyEpochsDoNotOverlap();
+        return tally;
+    }
+
+    /** Nothing here waits for a silence, so a busy machine need not be taken for a failure. */
+    private static ClusterPlan plan(String name) {
+        return ClusterPlan.three(name).withProfile("default");
+    }
+}

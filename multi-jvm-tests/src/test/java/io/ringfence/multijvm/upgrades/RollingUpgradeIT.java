@@ -1,0 +1,220 @@
+package io.ringfence.multijvm.upgrades;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.BuildsAhead;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.MemberRequests;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.ServiceJvm;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.Ticket;
+import io.ringfence.multijvm.harness.WatchJvm;
+import io.ringfence.multijvm.harness.load.Attempt;
+import io.ringfence.multijvm.harness.load.SessionLoad;
+import io.ringfence.multijvm.harness.load.Tally;
+import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Nodes of the release and of today in one cluster. */
+class RollingUpgradeIT {
+    /** SIGTERM, which a JVM that ends in order makes of it. */
+    private static final int TERMINATED = 143;
+
+    /** What a client's user waits for a write. */
+    private static final Duration CLIENT = Duration.ofSeconds(10);
+
+    private static final Duration OUTCOMES = Duration.ofSeconds(60);
+
+    /** More than replicas keep of the log behind a snapshot. */
+    private static final int PAST_THE_LOG = 600;
+
+    private static final ClusterPlan PLAN =
+            ClusterPlan.three("upgrade").withProfile("default").withConfig("short-log.conf");
+
+    @BuildsAhead.Build
+    static ReleasedBuild released() throws IOException {
+        return ReleasedBuild.get();
+    }
+
+    @Test
+    @DisplayName(
+            "all nodes of the release are replaced in turn under load: no client sees an error of"
+                    + " today's nodes, and nothing is lost")
+    void aRollingUpgradeIsNoErrorToAnybody() throws IOException {
+        ReleasedBuild released = released();
+        try (TestCluster cluster = TestCluster.prepare(PLAN)) {
+            for (Node node : cluster.nodes()) released.start(cluster, node);
+            long first = cluster.awaitLevel(TestCluster.FORMING).commitIndex() + 1;
+            Node asked = cluster.node("r2");
+            try (WriteLoad load = WriteLoad.startPatient(cluster, "upgrade", 4, 50, CLIENT);
+                    SessionLoad sessions = SessionLoad.startEndless(cluster, "sessions", 2);
+                    WatchJvm watch = WatchJvm.start(cluster, asked, "upgrade/", first);
+                    ServiceJvm older = ServiceJvm.start(cluster, "older", released.protocol());
+                    ServiceJvm newer = ServiceJvm.start(cluster)) {
+                List<Stop> stops = new ArrayList<>();
+                for (Node node : cluster.nodes()) {
+                    askAll(cluster, node.replica(), older, newer);
+                    load.awaitMore(50, TestCluster.FAILOVER);
+                    long begunNanos = System.nanoTime();
+                    assertThat(cluster.stop(node.replica())).isIn(0, TERMINATED);
+                    stops.add(new Stop(begunNanos, System.nanoTime()));
+                    load.awaitMore(50, TestCluster.FAILOVER);
+                    cluster.start(node.replica());
+                    cluster.awaitBack(node.replica(), TestCluster.FORMING);
+                    sessions.awaitMore(50, TestCluster.FAILOVER);
+                }
+                askAll(cluster, "all", older, newer);
+                Tally tally = load.stop();
+                Map<Ticket, Attempt> inSessions = sessions.stop();
+                Report.line(
+                        "rolling upgrade, longest gap %d ms: %s",
+                        tally.longestGap().toMillis(), tally);
+                assertThat(tally.errors())
+                        .allMatch(error -> stops.stream().anyMatch(stop -> stop.explains(error)));
+                ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+                NodeClient client = cluster.node(after.replica()).client();
+                tally.verify(client);
+                tally.verifyEpochsDoNotOverlap();
+                new Tally("sessions", List.copyOf(inSessions.values())).verify(client);
+                cluster.await(
+                        "the watch is told of each key, once and in order",
+                        OUTCOMES,
+                        () -> watch.told().equals(kept(client, "upgrade/")));
+            }
+        }
+    }
+
+    /**
+     * The time in which a node of the release ended. Its leader may take a request with it, of
+     * which nobody then knows the outcome.
+     */
+    private record Stop(long begunNanos, long endedNanos) {
+        boolean explains(Attempt error) {
+            return error.answer() instanceof Answer.Unknown<?>
+                    && error.sentNanos() - endedNanos < 0
+                    && error.answeredNanos() - begunNanos > 0;
+        }
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName(
+            "M19 replicas of the release and of today send one another snapshots, lead one another,"
+                    + " and answer alike")
+    void eachVersionCuresAndLeadsTheOther() throws Exception {
+        ReleasedBuild released = released();
+        try (TestCluster cluster = TestCluster.prepare(PLAN)) {
+            for (Node node : cluster.nodes()) released.start(cluster, node);
+            cluster.awaitLevel(TestCluster.FORMING);
+            try (SessionLoad load = SessionLoad.startEndless(cluster, "mixed", 4)) {
+                load.awaitMore(PAST_THE_LOG, OUTCOMES);
+                cluster.killAndWipe("r1");
+                cluster.start("r1");
+                awaitSnapshot(cluster, "r1");
+                ReleasedBuild.leadAfterStepDowns(cluster, "r1");
+                load.awaitMore(50, OUTCOMES);
+                assertAnswersOfTheRelease(cluster.node("r2"), cluster.node("r1"));
+                assertNoMembersChange(cluster);
+
+                cluster.stop("r2");
+                cluster.start("r2");
+                cluster.awaitBack("r2", TestCluster.FORMING);
+                cluster.killAndWipe("r3");
+                released.start(cluster, cluster.node("r3"));
+                awaitSnapshot(cluster, "r3");
+                load.awaitMore(50, OUTCOMES);
+                assertNoMembersChange(cluster);
+
+                Tally tally = new Tally("mixed", List.copyOf(load.stop().values()));
+                Report.line("replicas of two versions: %s", tally);
+                cluster.awaitLevel(TestCluster.FORMING);
+                // Each answers from what the other version sent it.
+                for (String replica : List.of("r3", "r1")) {
+                    NodeClient client = cluster.node(replica).client();
+                    tally.verify(
+                            client.listAll("mixed/", "local"),
+                            key -> client.get(key, "local").done().text());
+                }
+            }
+        }
+    }
+
+    @Test
+    @DisplayName("M20 the release refuses the data of a group whose members changed, and keeps it")
+    void theReleaseRefusesChangedMembers() throws IOException {
+        ReleasedBuild released = released();
+        try (TestCluster cluster = TestCluster.start(ClusterPlan.one("downgrade"))) {
+            Node node = cluster.node("r1");
+            assertThat(MemberRequests.of(cluster).change("add", "r9")).containsExactly("r1");
+            node.client().put("kept", "value").done();
+            cluster.stop("r1");
+            released.start(cluster, node);
+            assertThat(node.process().exitCode(TestCluster.FORMING)).isEqualTo(1);
+            cluster.start("r1");
+            cluster.awaitLeader(TestCluster.FORMING);
+            assertThat(node.client().get("kept").done().text()).isEqualTo("value");
+        }
+    }
+
+    /** M19: whoever leads, an older version would not know who votes. */
+    private static void assertNoMembersChange(TestCluster cluster) {
+        NodeClient today = cluster.node("r1").client();
+        assertThat(new MemberRequests(() -> today).refusal("add", "r9"))
+                .contains("runs a version whose members cannot change: update it");
+    }
+
+    private static void awaitSnapshot(TestCluster cluster, String replica) {
+        cluster.awaitBack(replica, TestCluster.FORMING);
+        cluster.await(
+                replica + " was sent a snapshot",
+                TestCluster.FORMING,
+                () ->
+                        cluster.node(replica)
+                                .view()
+                                .filter(view -> view.snapshotIndex() > 0)
+                                .isPresent());
+    }
+
+    private static void assertAnswersOfTheRelease(Node older, Node newer) throws Exception {
+        Map<String, Set<String>> now = HttpAnswer.all(newer);
+        HttpAnswer.all(older)
+                .forEach(
+                        (request, parts) ->
+                                assertThat(now.get(request)).as(request).containsAll(parts));
+    }
+
+    /** By the actor API, of both versions, and at each node over HTTP. */
+    private static void askAll(
+            TestCluster cluster, String round, ServiceJvm older, ServiceJvm newer) {
+        for (ServiceJvm service : List.of(older, newer)) {
+            int before = service.attempts().size();
+            String key = "service/" + service.name() + "/" + round;
+            service.put(key);
+            cluster.await(
+                    key + " has its outcome", OUTCOMES, () -> service.attempts().size() > before);
+            assertThat(new Tally("service", service.attempts()).errors()).isEmpty();
+        }
+    }
+
+    /** Each key is written once: its version is the index of its only change. */
+    private static List<WatchJvm.Change> kept(NodeClient client, String prefix) {
+        return client.listAll(prefix).stream()
+                .map(item -> new WatchJvm.Change(item.key(), item.version()))
+                .sorted(Comparator.comparingLong(WatchJvm.Change::index))
+                .toList();
+    }
+}

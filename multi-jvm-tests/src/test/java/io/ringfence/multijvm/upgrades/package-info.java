@@ -1,0 +1,2 @@
+/** Rolling upgrades from released builds of Ringfence. */
+package io.ringfence.multijvm.upgrades;
