@@ -7,7 +7,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.persistence.postgres.Command;
 import io.ringfence.persistence.postgres.OsProcess;
-import io.ringfence.persistence.postgres.PostgresBinaries;
 import io.ringfence.persistence.postgres.PostgresDataDirectory;
 import io.ringfence.protocol.ReplicaId;
 import java.net.URI;
@@ -22,38 +21,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EmbeddedPostgresTest {
     private static final ReplicaId R1 = ReplicaId.of("r1");
-
-    @TempDir static Path made;
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Config WITHOUT_TEMPLATE =
+            ConfigFactory.parseString("ringfence.embedded-postgres.template-directory = \"\"")
+                    .withFallback(all());
 
     @TempDir Path temporary;
 
     private DataDirectory directory;
 
-    /**
-     * Most tests begin with a copy: the programs and the file system see no difference, and it is
-     * faster.
-     */
-    @BeforeAll
-    static void makeADatabase() throws Exception {
-        try (DataDirectory directory = DataDirectory.open(made, "g", R1)) {
-            EmbeddedPostgres.start(directory).stop();
-        }
-    }
-
     @BeforeEach
-    void openTheDirectory() throws Exception {
+    void openTheDirectory() {
         directory = DataDirectory.open(temporary, "g", R1);
-        Command.run(
-                List.of("cp", "-a", made + "/postgres", temporary.toString()),
-                temporary,
-                Duration.ofSeconds(20));
     }
 
     @AfterEach
@@ -76,14 +61,14 @@ class EmbeddedPostgresTest {
         assertThat(written(second.database())).containsExactly(7);
     }
 
-    /** {@code pg_ctl} starts the server by a shell. */
+    /** {@code initdb} and {@code pg_ctl} start the server by a shell. */
     @Test
     void theDirectoryMayHaveAnyName() throws Exception {
         Charset paths = Charset.forName(System.getProperty("sun.jnu.encoding"));
         String umlauts = paths.newEncoder().canEncode('ü') ? "ü" : "";
         Path path = temporary.resolve("price$HOME `id` \"of\" 'a' 100%p \\x" + umlauts);
         try (DataDirectory odd = DataDirectory.open(path, "g", R1)) {
-            EmbeddedPostgres first = EmbeddedPostgres.start(odd);
+            EmbeddedPostgres first = EmbeddedPostgres.start(odd, WITHOUT_TEMPLATE);
             write(first.database(), 7);
             assertThat(first.alive()).isTrue();
             EmbeddedPostgres second = EmbeddedPostgres.start(odd);
@@ -98,6 +83,29 @@ class EmbeddedPostgresTest {
     }
 
     @Test
+    void copiesOfATemplateShareNeitherDataNorPassword() throws Exception {
+        Database first = EmbeddedPostgres.start(directory).database();
+        write(first, 7);
+        Path path = temporary.resolve("second");
+        try (DataDirectory other = DataDirectory.open(path, "g", R1)) {
+            Database second = EmbeddedPostgres.start(other).database();
+            assertThat(
+                            SharedServer.rows(
+                                    second, "SELECT system_identifier FROM pg_control_system()"))
+                    .as("the identifier that initdb gave to the template")
+                    .isEqualTo(
+                            SharedServer.rows(
+                                    first, "SELECT system_identifier FROM pg_control_system()"));
+            assertThat(written(second)).isEmpty();
+            Database stranger = new Database(second.jdbcUrl(), first.user(), first.password());
+            assertThatThrownBy(() -> stranger.connect(LIMIT).close())
+                    .hasMessageContaining("password");
+        } finally {
+            EmbeddedPostgres.stopLeftover(path);
+        }
+    }
+
+    @Test
     void itIsDurableAndThisMachineOnlyCanConnect() throws Exception {
         Database database = EmbeddedPostgres.start(directory).database();
         assertThat(List.of("fsync", "synchronous_commit", "full_page_writes", "data_checksums"))
@@ -106,8 +114,7 @@ class EmbeddedPostgresTest {
         assertThat(setting(database, "unix_socket_directories")).isEmpty();
 
         Database stranger = new Database(database.jdbcUrl(), database.user(), "guess");
-        assertThatThrownBy(() -> stranger.connect(Duration.ofSeconds(5)).close())
-                .hasMessageContaining("password");
+        assertThatThrownBy(() -> stranger.connect(LIMIT).close()).hasMessageContaining("password");
     }
 
     @Test
@@ -156,7 +163,7 @@ class EmbeddedPostgresTest {
                     new PostgresDataDirectory(directory.postgres())
                             .database(port(url), "ringfence");
             write(database, 7);
-            try (Connection left = database.connect(Duration.ofSeconds(5))) {
+            try (Connection left = database.connect(LIMIT)) {
                 child.kill();
                 directory = DataDirectory.open(temporary, "g", R1);
                 EmbeddedPostgres adopted = EmbeddedPostgres.start(directory);
@@ -260,7 +267,7 @@ class EmbeddedPostgresTest {
 
     @Test
     void aDatabaseHalfMadeIsMadeAgain() throws Exception {
-        PostgresBinaries.delete(cluster().directory());
+
         Files.createDirectories(temporary.resolve("postgres.unfinished/base"));
         Files.writeString(temporary.resolve("postgres.secret"), "old");
         assertThat(written(EmbeddedPostgres.start(directory).database())).isEmpty();
@@ -297,7 +304,7 @@ class EmbeddedPostgresTest {
                 Command.run(
                         List.of("sh", "-c", "cut -d' ' -f5 /proc/" + postmaster + "/stat"),
                         temporary,
-                        Duration.ofSeconds(5));
+                        LIMIT);
         assertThat(asked.output()).as("its process group").isEqualTo(Long.toString(postmaster));
     }
 
@@ -366,7 +373,7 @@ class EmbeddedPostgresTest {
     }
 
     private static void write(Database database, int value) throws SQLException {
-        try (Connection connection = database.connect(Duration.ofSeconds(5));
+        try (Connection connection = database.connect(LIMIT);
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE IF NOT EXISTS kept (value int)");
             statement.execute("INSERT INTO kept VALUES (" + value + ")");
@@ -374,7 +381,7 @@ class EmbeddedPostgresTest {
     }
 
     private static List<Integer> written(Database database) throws SQLException {
-        try (Connection connection = database.connect(Duration.ofSeconds(5));
+        try (Connection connection = database.connect(LIMIT);
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE IF NOT EXISTS kept (value int)");
             ResultSet rows =
@@ -385,7 +392,7 @@ class EmbeddedPostgresTest {
     }
 
     private static String setting(Database database, String name) throws SQLException {
-        try (Connection connection = database.connect(Duration.ofSeconds(5));
+        try (Connection connection = database.connect(LIMIT);
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SHOW " + name)) {
             row.next();

@@ -2,6 +2,7 @@ package io.ringfence.persistence.postgres;
 
 import io.ringfence.persistence.StartupException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -24,16 +25,20 @@ public record Command(int exitCode, String output) {
      */
     public static Command run(List<String> words, Path directory, Duration limit)
             throws InterruptedException {
-        return run(words, Map.of(), directory, limit);
+        return run(words, Map.of(), "", directory, limit);
     }
 
     /**
-     * The same with these environment variables.
+     * The same with these environment variables, and a short text as its input.
      *
      * @throws UncheckedIOException when it cannot be started
      */
     static Command run(
-            List<String> words, Map<String, String> variables, Path directory, Duration limit)
+            List<String> words,
+            Map<String, String> variables,
+            String input,
+            Path directory,
+            Duration limit)
             throws InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(words).directory(directory.toFile()).redirectErrorStream(true);
@@ -41,16 +46,18 @@ public record Command(int exitCode, String output) {
         builder.environment().put("LC_ALL", "C");
         builder.environment().putAll(variables);
         try {
-            return finish(builder.start(), words, limit);
+            return finish(builder.start(), words, input, limit);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static Command finish(Process process, List<String> words, Duration limit)
+    private static Command finish(Process process, List<String> words, String input, Duration limit)
             throws IOException, InterruptedException {
         try {
-            process.getOutputStream().close();
+            try (OutputStream stream = process.getOutputStream()) {
+                stream.write(input.getBytes(StandardCharsets.UTF_8));
+            }
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new StartupException(
                         words.get(0) + " did not end within " + limit.toSeconds() + " s");

@@ -187,7 +187,29 @@ public final class PostgresBinaries {
             throws InterruptedException {
         List<String> words = new ArrayList<>(List.of(program(home, program)));
         words.addAll(arguments);
-        return Command.run(privileges.command(words), variables, home, limit);
+        return Command.run(privileges.command(words), variables, "", home, limit);
+    }
+
+    /** Runs one SQL statement on the data of a stopped server. Nothing is forced to disk. */
+    Command execute(Path data, String statement) throws InterruptedException {
+        List<String> words =
+                List.of(
+                        program("postgres"),
+                        "--single",
+                        "-F",
+                        "-D",
+                        data.toString(),
+                        "-c",
+                        "exit_on_error=on",
+                        "-c",
+                        "log_min_error_statement=panic",
+                        // A long random password needs no stretching, which costs CPU time for each
+                        // connection.
+                        "-c",
+                        "scram_iterations=1",
+                        "postgres");
+        return Command.run(
+                privileges.command(words), Map.of(), statement + "\n", home, COMMAND_LIMIT);
     }
 
     Privileges privileges() {

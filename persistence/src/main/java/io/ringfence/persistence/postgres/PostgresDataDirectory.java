@@ -86,42 +86,62 @@ public final class PostgresDataDirectory {
     }
 
     /**
-     * Makes the cluster. When it returns it is on disk; a crash before leaves nothing under its
-     * name.
+     * Makes the cluster. A crash before it returns leaves nothing under its name. Without a
+     * template the cluster is on disk when it returns.
      */
-    void create(PostgresBinaries binaries) throws IOException, InterruptedException {
+    void create(PostgresBinaries binaries, Optional<PostgresTemplate> template)
+            throws IOException, InterruptedException {
         Path unfinished = directory.resolveSibling("postgres.unfinished");
         PostgresBinaries.delete(unfinished);
         Files.createDirectory(unfinished);
         Path secret = directory.resolveSibling("postgres.secret");
-        DurableFile.write(secret, random(), OURS_ONLY);
-        binaries.privileges().own(unfinished);
+        String password = random();
+        DurableFile.write(secret, password, OURS_ONLY);
         binaries.privileges().own(secret);
-        Command made =
-                binaries.run(
-                        "initdb",
-                        List.of(
-                                "-D",
-                                unfinished.toString(),
-                                "-U",
-                                USER,
-                                "--pwfile=" + secret,
-                                "-A",
-                                "scram-sha-256",
-                                "-E",
-                                "UTF8",
-                                "--no-locale",
-                                "--data-checksums",
-                                "--no-instructions"));
-        if (!made.succeeded()) {
-            throw new StartupException(
-                    "no PostgreSQL database can be made in "
-                            + directory
-                            + ": "
-                            + Command.lastLines(made.output()));
+        if (template.filter(PostgresTemplate::exists).isPresent()) {
+            template.get().copyTo(unfinished);
+            binaries.privileges().own(unfinished);
+            require(
+                    binaries.execute(
+                            unfinished, "ALTER ROLE " + USER + " PASSWORD '" + password + "'"));
+        } else {
+            binaries.privileges().own(unfinished);
+            require(initdb(binaries, unfinished, secret));
+            if (template.isPresent()) {
+                require(binaries.execute(unfinished, ServerQueries.CREATE));
+                template.get().save(unfinished);
+            }
         }
         DurableFile.move(secret, unfinished.resolve(passwordFile().getFileName()));
         DurableFile.move(unfinished, directory);
+    }
+
+    private static Command initdb(PostgresBinaries binaries, Path data, Path secret)
+            throws InterruptedException {
+        return binaries.run(
+                "initdb",
+                List.of(
+                        "-D",
+                        data.toString(),
+                        "-U",
+                        USER,
+                        "--pwfile=" + secret,
+                        "-A",
+                        "scram-sha-256",
+                        "-E",
+                        "UTF8",
+                        "--no-locale",
+                        "--data-checksums",
+                        "--no-instructions"));
+    }
+
+    private void require(Command step) {
+        if (step.succeeded()) return;
+        throw new StartupException(
+                "no PostgreSQL database can be made in "
+                        + directory
+                        + ": "
+                        + Command.lastLines(step.output()));
     }
 
     private static String random() {

@@ -64,7 +64,12 @@ public final class PostgresLauncher {
 
     private int startAnew() throws InterruptedException {
         try {
-            if (!dataDirectory.exists()) dataDirectory.create(binaries);
+            if (!dataDirectory.exists()) {
+                dataDirectory.create(
+                        binaries,
+                        settings.templateDirectory()
+                                .map(place -> new PostgresTemplate(place, binaries)));
+            }
             dataDirectory.check(binaries);
             dataDirectory.configure(serverSettings, binaries);
             dataDirectory.removeMisleadingPidFile();

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
  */
 public record PostgresSettings(
         Optional<Path> binariesDirectory,
+        Optional<Path> templateDirectory,
         Duration startLimit,
         Duration answerLimit,
         Duration stopLimit,
@@ -27,18 +28,23 @@ public record PostgresSettings(
 
     public static PostgresSettings of(Config config) {
         Config section = config.getConfig("ringfence.embedded-postgres");
-        String binaries = section.getString("binaries-directory");
+
         Map<String, String> server = new TreeMap<>();
         section.getObject("settings")
                 .unwrapped()
                 .forEach((name, value) -> server.put(name, String.valueOf(value)));
         return new PostgresSettings(
-                binaries.isEmpty() ? Optional.empty() : Optional.of(Path.of(binaries)),
+                path(section.getString("binaries-directory")),
+                path(section.getString("template-directory")),
                 section.getDuration("start-timeout"),
                 section.getDuration("answer-timeout"),
                 section.getDuration("stop-timeout"),
                 server,
                 portsOfNodes(config));
+    }
+
+    private static Optional<Path> path(String name) {
+        return name.isEmpty() ? Optional.empty() : Optional.of(Path.of(name));
     }
 
     /**

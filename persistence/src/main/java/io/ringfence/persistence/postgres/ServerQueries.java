@@ -22,7 +22,7 @@ final class ServerQueries {
                     + " pg_backend_pid()";
     private static final String EXISTS =
             "SELECT 1 FROM pg_database WHERE datname = '" + PostgresDataDirectory.DATABASE + "'";
-    private static final String CREATE = "CREATE DATABASE " + PostgresDataDirectory.DATABASE;
+    static final String CREATE = "CREATE DATABASE " + PostgresDataDirectory.DATABASE;
 
     private ServerQueries() {}
 
