@@ -30,6 +30,8 @@
     <properties>
         <!-- Tests are over before it pays to compile well. -->
         <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</tests.jvm>
+        <!-- Tests copy their databases from a template in this directory. -->
+        <tests.postgres>${maven.multiModuleProjectDirectory}/target/postgres</tests.postgres>
         <!-- Tags of the *Test classes to leave out: .ci/run adds the first, and .ci/release runs the second. -->
         <tests.excluded>ci,release</tests.excluded>
         <maven.compiler.release>17</maven.compiler.release>
@@ -273,6 +275,9 @@
                     <version>3.5.6</version>
                     <configuration>
                         <argLine>-Dfile.encoding=UTF-8 ${tests.jvm}</argLine>
+                        <systemPropertyVariables>
+                            <ringfence.embedded-postgres.template-directory>${tests.postgres}</ringfence.embedded-postgres.template-directory>
+                        </systemPropertyVariables>
                         <excludedGroups>${tests.excluded}</excludedGroups>
                     </configuration>
                 </plugin>
@@ -282,6 +287,9 @@
                     <version>3.5.6</version>
                     <configuration>
                         <argLine>-Dfile.encoding=UTF-8 ${tests.jvm}</argLine>
+                        <systemPropertyVariables>
+                            <ringfence.embedded-postgres.template-directory>${tests.postgres}</ringfence.embedded-postgres.template-directory>
+                        </systemPropertyVariables>
                     </configuration>
                 </plugin>
                 <plugin>

@@ -61,7 +61,7 @@ public final class NodeProcess {
             List<String> jvm, List<String> arguments, Path logs, String name) {
         List<String> words = new ArrayList<>(jvm);
         if (!jvm.contains("-jar") && !jvm.contains("-cp"))
-            words.addAll(List.of("-jar", jar().toString()));
+            words.addAll(List.of(databaseTemplate(), "-jar", jar().toString()));
         words.addAll(arguments);
         return launch(words, logs, name);
     }
@@ -94,6 +94,12 @@ public final class NodeProcess {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start " + command, e);
         }
+    }
+
+    /** New databases are copies of a template, which is faster than initdb. */
+    private static String databaseTemplate() {
+        return "-Dringfence.embedded-postgres.template-directory="
+                + jar().resolveSibling("postgres");
     }
 
     public static Path jar() {
