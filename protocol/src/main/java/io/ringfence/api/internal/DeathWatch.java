@@ -12,27 +12,40 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import akka.cluster.typed.Cluster;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Tells an actor when others have ended. Akka's own death watch goes by addresses: it also reports
- * living actors, when their node was started again at its address and is not {@code Up} yet, or
- * when the cluster removes the process that was there before. So the actor is asked. Its silence
- * counts as its end only while no member has that address. Even then it may live, on a node whose
- * joining is not known here yet.
+ * Reports to an actor when others have stopped. Akka's own death watch goes by addresses, and is
+ * wrong in two ways.
+ *
+ * <p>It silently drops a watch unless the watched actor's node is known to be {@code Up} or {@code
+ * WeaklyUp}. Until then the watch is repeated, and the actor is polled.
+ *
+ * <p>It also reports living actors, when their node was restarted at its address and is not {@code
+ * Up} yet, or when the cluster removes the process that was there before. So the actor is polled
+ * then too. A missing response counts as its stop only while no member has that address. Even then
+ * the actor may be alive, on a node whose joining is not known here yet.
  */
 public final class DeathWatch {
+    /**
+     * How long an actor has to respond, and how often a watch is repeated until Akka accepts it.
+     */
+    static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
+
     private final ActorRef<Object> watcher;
 
     private record Begin(ActorRef<?> watched) {}
 
     private record End(ActorRef<?> watched) {}
+
+    private record Repeat(ActorRef<?> watched) {}
 
     private DeathWatch(ActorRef<Object> watcher) {
         this.watcher = watcher;
@@ -43,9 +56,14 @@ public final class DeathWatch {
      * @param ended what the owner is told
      */
     public static <M> DeathWatch of(ActorContext<M> owner, Function<ActorRef<?>, M> ended) {
+        return of(owner, ended, CHECK_INTERVAL);
+    }
+
+    static <M> DeathWatch of(
+            ActorContext<M> owner, Function<ActorRef<?>, M> ended, Duration checkInterval) {
         ActorRef<M> self = owner.getSelf();
-        return new DeathWatch(
-                owner.spawnAnonymous(Watcher.create(watched -> self.tell(ended.apply(watched)))));
+        Told told = watched -> self.tell(ended.apply(watched));
+        return new DeathWatch(owner.spawnAnonymous(Watcher.create(told, checkInterval)));
     }
 
     /** It may have ended before. Nothing changes if it is watched. */
@@ -62,22 +80,36 @@ public final class DeathWatch {
     }
 
     private static final class Watcher extends AbstractBehavior<Object> {
-        /** Akka accepts no watch before the node is {@code Up}. */
-        private static final Duration AGAIN = Duration.ofMillis(200);
+        private static final Set<MemberStatus> UP =
+                Set.of(MemberStatus.up(), MemberStatus.weaklyUp());
 
         private final TimerScheduler<Object> timers;
         private final Told told;
+        private final Duration checkInterval;
+        private final Set<ActorRef<?>> all = new HashSet<>();
+
+        /** Watches that Akka may have dropped. They wait for the cluster's state. */
+        private final Set<ActorRef<?>> unconfirmed = new HashSet<>();
+
+        /** Actors that Akka reported as terminated, and that have not responded since. */
         private final Set<ActorRef<?>> unanswered = new HashSet<>();
 
-        static Behavior<Object> create(Told told) {
+        static Behavior<Object> create(Told told, Duration checkInterval) {
             return Behaviors.setup(
-                    context -> Behaviors.withTimers(timers -> new Watcher(context, timers, told)));
+                    context ->
+                            Behaviors.withTimers(
+                                    timers -> new Watcher(context, timers, told, checkInterval)));
         }
 
-        private Watcher(ActorContext<Object> context, TimerScheduler<Object> timers, Told told) {
+        private Watcher(
+                ActorContext<Object> context,
+                TimerScheduler<Object> timers,
+                Told told,
+                Duration checkInterval) {
             super(context);
             this.timers = timers;
             this.told = told;
+            this.checkInterval = checkInterval;
         }
 
         @Override
@@ -85,20 +117,49 @@ public final class DeathWatch {
             return newReceiveBuilder()
                     .onMessage(Begin.class, this::onBegin)
                     .onMessage(End.class, this::onEnd)
+                    .onMessage(Repeat.class, m -> start(m.watched()))
+                    .onMessage(CurrentClusterState.class, this::onState)
                     .onMessage(ActorIdentity.class, this::onIdentity)
                     .onSignal(Terminated.class, this::onTerminated)
                     .build();
         }
 
         private Behavior<Object> onBegin(Begin m) {
-            getContext().watch(m.watched());
+            return all.add(m.watched()) ? start(m.watched()) : this;
+        }
+
+        /**
+         * The actor that publishes cluster events also sends the state. So Akka's remote watcher
+         * has received all events of that state before any watch that follows it. {@code
+         * Cluster.state} gives no such guarantee.
+         */
+        private Behavior<Object> start(ActorRef<?> watched) {
+            getContext().watch(watched);
+            if (watched.path().address().hasLocalScope()) return this;
+            if (unconfirmed.isEmpty()) cluster().sendCurrentClusterState(self());
+            unconfirmed.add(watched);
             return this;
         }
 
+        private Behavior<Object> onState(CurrentClusterState state) {
+            for (ActorRef<?> watched : unconfirmed) {
+                getContext().unwatch(watched);
+                getContext().watch(watched);
+                if (!isUp(state, watched.path().address())) poll(watched);
+            }
+            unconfirmed.clear();
+            return this;
+        }
+
+        private static boolean isUp(CurrentClusterState state, Address address) {
+            for (Member member : state.getMembers()) {
+                if (member.address().equals(address) && UP.contains(member.status())) return true;
+            }
+            return false;
+        }
+
         private Behavior<Object> onEnd(End m) {
-            getContext().unwatch(m.watched());
-            timers.cancel(m.watched());
-            unanswered.remove(m.watched());
+            forget(m.watched());
             return this;
         }
 
@@ -107,16 +168,27 @@ public final class DeathWatch {
             Address address = watched.path().address();
             if (address.hasLocalScope()) return ended(watched);
             if (unanswered.contains(watched) && !isAtMember(address)) return ended(watched);
+            unconfirmed.remove(watched);
             unanswered.add(watched);
-            akka.actor.ActorRef self = Adapter.toClassic(getContext().getSelf());
-            Adapter.toClassic(watched).tell(new Identify(watched), self);
-            timers.startSingleTimer(watched, new Begin(watched), AGAIN);
+            poll(watched);
             return this;
         }
 
+        private void poll(ActorRef<?> watched) {
+            Adapter.toClassic(watched).tell(new Identify(watched), self());
+            timers.startSingleTimer(watched, new Repeat(watched), checkInterval);
+        }
+
+        private akka.actor.ActorRef self() {
+            return Adapter.toClassic(getContext().getSelf());
+        }
+
+        private Cluster cluster() {
+            return Cluster.get(getContext().getSystem());
+        }
+
         private boolean isAtMember(Address address) {
-            Cluster cluster = Cluster.get(getContext().getSystem());
-            for (Member member : cluster.state().getMembers()) {
+            for (Member member : cluster().state().getMembers()) {
                 boolean there = member.address().equals(address);
                 if (there && !member.status().equals(MemberStatus.down())) return true;
             }
@@ -129,15 +201,21 @@ public final class DeathWatch {
                 unanswered.remove(watched);
                 return this;
             }
-            // Watched again, or no more: then that tells.
-            return timers.isTimerActive(watched) ? ended(watched) : this;
+            return all.contains(watched) ? ended(watched) : this;
         }
 
         private Behavior<Object> ended(ActorRef<?> watched) {
-            timers.cancel(watched);
-            unanswered.remove(watched);
+            forget(watched);
             told.ended(watched);
             return this;
+        }
+
+        private void forget(ActorRef<?> watched) {
+            getContext().unwatch(watched);
+            timers.cancel(watched);
+            all.remove(watched);
+            unconfirmed.remove(watched);
+            unanswered.remove(watched);
         }
     }
 }

@@ -17,8 +17,8 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Down;
 import akka.cluster.typed.Join;
+import akka.cluster.typed.Leave;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
@@ -33,38 +33,48 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node that was started again at its address, and is not {@code Up} yet. */
+/** Watches of actors on nodes that are not {@code Up}, for which Akka's own watch is wrong. */
 class DeathWatchTest {
-    /** So long that Akka's own watch would have been answered, and ours have asked again. */
-    private static final Duration SILENCE = Duration.ofSeconds(1);
+    /** Long enough for Akka's own watch to be answered, and for ours to check again. */
+    private static final Duration SILENCE = Duration.ofMillis(500);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final Outcome<Payload> DONE =
             new Outcome.Done<>(Payload.EMPTY, EntryId.of(3, 7));
 
+    /** Nodes stay {@code Joining} while no member has the role {@code key}. */
     private static final Config CLUSTER =
             ConfigFactory.parseString(
                     """
                     akka.actor.provider = cluster
-                    akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
+                    akka.remote.artery {
+                      canonical { hostname = 127.0.0.1, port = 0 }
+                      advanced.outbound-restart-backoff = 50ms
+                      advanced.shutdown-flush-timeout = 50ms
+                    }
                     akka.coordinated-shutdown.run-by-actor-system-terminate = off
                     akka.cluster {
                       roles = [ringfence]
+                      role.key.min-nr-of-members = 1
                       jmx.enabled = off
                       allow-weakly-up-members = off
-                      gossip-interval = 100ms
-                      leader-actions-interval = 100ms
-                      unreachable-nodes-reaper-interval = 100ms
-                      failure-detector.acceptable-heartbeat-pause = 2s
+                      periodic-tasks-initial-delay = 50ms
+                      gossip-interval = 50ms
+                      leader-actions-interval = 50ms
+                      unreachable-nodes-reaper-interval = 50ms
+                      retry-unsuccessful-join-after = 300ms
                     }
                     """);
 
-    private final List<ActorSystem<Void>> systems = new ArrayList<>();
+    private static final String KEY = "akka.cluster.roles = [key]";
 
-    private ActorSystem<Void> start(int port) {
+    private final List<ActorSystem<Void>> systems = new ArrayList<>();
+    private final ActorSystem<Void> here = join(start(""));
+
+    private ActorSystem<Void> start(String settings) {
         Config config =
-                ConfigFactory.parseString("akka.remote.artery.canonical.port = " + port)
+                ConfigFactory.parseString(settings)
                         .withFallback(CLUSTER)
                         .withFallback(ConfigFactory.load());
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "deaths", config);
@@ -72,8 +82,7 @@ class DeathWatchTest {
         return system;
     }
 
-    private ActorSystem<Void> join(int port) {
-        ActorSystem<Void> system = start(port);
+    private ActorSystem<Void> join(ActorSystem<Void> system) {
         Cluster.get(system).manager().tell(Join.create(address(systems.get(0))));
         return system;
     }
@@ -82,26 +91,17 @@ class DeathWatchTest {
         return Cluster.get(system).selfMember().address();
     }
 
-    /** As a process that was killed: it says nothing to the others. */
-    private static void end(ActorSystem<?> system) {
-        system.terminate();
-        system.getWhenTerminated().toCompletableFuture().join();
-    }
-
     @AfterEach
-    void endAll() {
-        systems.forEach(DeathWatchTest::end);
+    void terminateAll() {
+        systems.forEach(ActorSystem::terminate);
+        systems.forEach(system -> system.getWhenTerminated().toCompletableFuture().join());
     }
 
-    private void await(String what, Predicate<CurrentClusterState> there) {
-        ActorSystem<Void> first = systems.get(0);
-        TestProbe.create(first)
+    private void await(String what, Predicate<CurrentClusterState> reached) {
+        TestProbe.create(here)
                 .awaitAssert(
-                        PATIENCE,
-                        () -> {
-                            assertThat(Cluster.get(first).state()).as(what).matches(there);
-                            return null;
-                        });
+                        TIMEOUT,
+                        () -> assertThat(Cluster.get(here).state()).as(what).matches(reached));
     }
 
     private static long count(CurrentClusterState state, MemberStatus status) {
@@ -111,62 +111,81 @@ class DeathWatchTest {
                 .count();
     }
 
-    /** A cluster of two, from which a third member was removed. Tells that one's port. */
-    private int removeOne() {
-        ActorSystem<Void> here = join(0);
-        ActorSystem<Void> again = join(0);
-        join(0);
-        await("all are up", state -> count(state, MemberStatus.up()) == 3);
-        int port = address(again).getPort().orElseThrow();
-        end(again);
-        Cluster.get(here).manager().tell(new Down(address(again)));
-        await("it is down", state -> count(state, MemberStatus.up()) == 2);
-        await("it is removed", state -> count(state, MemberStatus.down()) == 0);
-        return port;
+    /** Lets a member join and leave, and returns its address. */
+    private akka.actor.Address removeOne() {
+        ActorSystem<Void> other = join(start(KEY));
+        akka.actor.Address address = address(other);
+        await("both are up", state -> count(state, MemberStatus.up()) == 2);
+        Cluster.get(other).manager().tell(Leave.create(address));
+        await("the member is removed", state -> state.members().size() == 1);
+        other.getWhenTerminated().toCompletableFuture().join();
+        return address;
     }
 
-    /** It cannot become {@code Up}, because another member is unreachable. */
+    private ActorSystem<Void> restart() {
+        return start("akka.remote.artery.canonical.port = " + removeOne().getPort().orElseThrow());
+    }
+
     private ActorSystem<Void> joiningAgain() {
-        int port = removeOne();
-        end(systems.get(2));
-        await("one is unreachable", state -> !state.getUnreachable().isEmpty());
-        ActorSystem<Void> restarted = join(port);
-        await("it joins again", state -> count(state, MemberStatus.joining()) == 1);
+        ActorSystem<Void> restarted = join(restart());
+        await("the node joins again", state -> count(state, MemberStatus.joining()) == 1);
         return restarted;
+    }
+
+    /** Akka drops these watches, because the address has never been that of a member. */
+    @Test
+    void aWatchThatStartedWhileTheNodeWasJoiningReportsTheStop() {
+        ActorSystem<Void> other = join(start(""));
+        await("both are joining", state -> count(state, MemberStatus.joining()) == 2);
+        ActorRef<Object> early = spawn(other, "early");
+        ActorRef<Object> late = spawn(other, "late");
+        TestProbe<Object> reports = TestProbe.create(here);
+        here.systemActorOf(watching(early, reports.getRef()), "first", Props.empty());
+        here.systemActorOf(watching(late, reports.getRef()), "second", Props.empty());
+        reports.expectNoMessage(SILENCE);
+
+        stop(early);
+        reports.expectMessage(TIMEOUT, early);
+
+        join(start(KEY));
+        await("all are up", state -> count(state, MemberStatus.up()) == 3);
+        reports.expectNoMessage(SILENCE);
+        stop(late);
+        reports.expectMessage(TIMEOUT, late);
     }
 
     @Test
     void aLivingActorOnAJoiningNodeHasNotEnded() {
-        onlyItsEndIsTold(joiningAgain());
+        onlyItsStopIsReported(joiningAgain(), DeathWatch.CHECK_INTERVAL);
     }
 
-    /** Others may know that it has joined, and their gossip is on its way. */
+    /**
+     * Others may know that it has joined, and their gossip is on its way. Here a late response
+     * counts as the stop, so the interval leaves time for a response on a busy machine.
+     */
     @Test
     void aLivingActorOnANodeThatIsNoMemberHereHasNotEnded() {
-        onlyItsEndIsTold(start(removeOne()));
+        onlyItsStopIsReported(restart(), Duration.ofSeconds(2));
     }
 
     @Test
     void anActorOfARemovedNodeHasEnded() {
-        int port = removeOne();
-        ActorSystem<Void> here = systems.get(0);
-        String path = "akka://deaths@127.0.0.1:" + port + "/system/gone#1";
+        String path = removeOne() + "/system/gone#1";
         ActorRef<Object> gone = ActorRefResolver.get(here).resolveActorRef(path);
         TestProbe<Object> ours = TestProbe.create(here);
         here.systemActorOf(watching(gone, ours.getRef()), "ours", Props.empty());
-        assertThat(ours.receiveMessage(PATIENCE)).isEqualTo(gone);
+        ours.expectMessage(TIMEOUT, gone);
     }
 
     @Test
     void aServiceUsesANodeThatJoinsAgain() {
         ActorSystem<Void> restarted = joiningAgain();
-        ActorSystem<Void> here = systems.get(0);
         restarted.systemActorOf(slowGroup(), "ringfence-g", Props.empty());
         Config settings = here.settings().config().getConfig("ringfence.client");
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
         ClientRequest write =
                 new ClientRequest(
-                        ClientRequest.Kind.COMMAND, Payload.EMPTY, PATIENCE, outcome::complete);
+                        ClientRequest.Kind.COMMAND, Payload.EMPTY, TIMEOUT, outcome::complete);
         here.systemActorOf(ClientActor.create("g", settings), "service", Props.empty())
                 .tell(new ClientActor.Take(write));
         assertThat(outcome.join()).isEqualTo(DONE);
@@ -197,34 +216,48 @@ class DeathWatchTest {
                 });
     }
 
-    private void onlyItsEndIsTold(ActorSystem<Void> restarted) {
-        ActorSystem<Void> here = systems.get(0);
-        ActorRef<Object> there =
-                restarted.systemActorOf(Behaviors.empty(), "living", Props.empty());
-        ActorRef<Object> living =
+    /** Starts an actor on that node, and returns the reference by which this node reaches it. */
+    private ActorRef<Object> spawn(ActorSystem<Void> node, String name) {
+        ActorRef<Object> there = node.systemActorOf(Behaviors.empty(), name, Props.empty());
+        ActorRef<Object> remote =
                 ActorRefResolver.get(here)
-                        .resolveActorRef(
-                                ActorRefResolver.get(restarted).toSerializationFormat(there));
+                        .resolveActorRef(ActorRefResolver.get(node).toSerializationFormat(there));
         // Nobody watches an actor before there is a connection to its node.
-        ActorSelection path = Adapter.toClassic(here).actorSelection(living.path());
+        ActorSelection path = Adapter.toClassic(here).actorSelection(remote.path());
         TestProbe.create(here)
-                .awaitAssert(PATIENCE, () -> path.resolveOne(SILENCE).toCompletableFuture().join());
+                .awaitAssert(TIMEOUT, () -> path.resolveOne(SILENCE).toCompletableFuture().join());
+        return remote;
+    }
+
+    private static void stop(ActorRef<Object> actor) {
+        Adapter.toClassic(actor).tell(PoisonPill.getInstance(), akka.actor.ActorRef.noSender());
+    }
+
+    private void onlyItsStopIsReported(ActorSystem<Void> restarted, Duration interval) {
+        ActorRef<Object> living = spawn(restarted, "living");
         TestProbe<Object> akkas = TestProbe.create(here);
         TestProbe<Object> ours = TestProbe.create(here);
         here.systemActorOf(akkasOwn(living, akkas.getRef()), "akkas", Props.empty());
-        here.systemActorOf(watching(living, ours.getRef()), "ours", Props.empty());
-        assertThat(akkas.receiveMessage()).as("Akka's watch goes by addresses").isEqualTo(living);
-        ours.expectNoMessage(SILENCE);
+        assertThat(akkas.receiveMessage(TIMEOUT))
+                .as("Akka's watch goes by addresses")
+                .isEqualTo(living);
+        here.systemActorOf(watching(living, ours.getRef(), interval), "ours", Props.empty());
+        ours.expectNoMessage(interval.plus(SILENCE));
 
-        Adapter.toClassic(there).tell(PoisonPill.getInstance(), akka.actor.ActorRef.noSender());
-        assertThat(ours.receiveMessage()).isEqualTo(living);
+        stop(living);
+        ours.expectMessage(TIMEOUT, living);
         ours.expectNoMessage(SILENCE);
     }
 
     private static Behavior<Object> watching(ActorRef<?> watched, ActorRef<Object> told) {
+        return watching(watched, told, DeathWatch.CHECK_INTERVAL);
+    }
+
+    private static Behavior<Object> watching(
+            ActorRef<?> watched, ActorRef<Object> told, Duration interval) {
         return Behaviors.setup(
                 context -> {
-                    DeathWatch.of(context, ended -> (Object) ended).watch(watched);
+                    DeathWatch.of(context, ended -> (Object) ended, interval).watch(watched);
                     return Behaviors.receive(Object.class)
                             .onAnyMessage(
                                     ended -> {
