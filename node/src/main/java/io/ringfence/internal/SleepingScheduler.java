@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
@@ -30,13 +31,20 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
 
     private final ScheduledThreadPoolExecutor clock;
     private final long tickNanos;
-    private final long originNanos = System.nanoTime();
+    private final LongSupplier nanoTime;
+    private final long originNanos;
     private final Set<Timer> onClose = ConcurrentHashMap.newKeySet();
 
     /** Called by Akka, once for each actor system. */
     public SleepingScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
+        this(config, new ScheduledThreadPoolExecutor(1, threads), System::nanoTime);
+    }
+
+    SleepingScheduler(Config config, ScheduledThreadPoolExecutor clock, LongSupplier nanoTime) {
         this.tickNanos = config.getDuration("akka.scheduler.tick-duration").toNanos();
-        this.clock = new ScheduledThreadPoolExecutor(1, threads);
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.originNanos = nanoTime.getAsLong();
         clock.setRemoveOnCancelPolicy(true);
     }
 
@@ -80,7 +88,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
 
     /** Since this scheduler started. */
     private long nowNanos() {
-        return System.nanoTime() - originNanos;
+        return nanoTime.getAsLong() - originNanos;
     }
 
     private static long nextOf(long unitNanos, long nanos) {
@@ -94,6 +102,8 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
         } catch (RejectedExecutionException e) {
             throw ended();
         }
+        // A cancellation that came before this point found nothing to remove from the queue.
+        if (timer.isCancelled()) timer.waits.cancel(false);
     }
 
     /** Akka knows it by its cause, and is silent about it. */
@@ -147,7 +157,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
         public boolean cancel() {
             if (!state.compareAndSet(State.WAITS, State.CANCELLED)) return false;
             if (task instanceof TaskRunOnClose) onClose.remove(this);
-            // Without one it is being scheduled, and comes to nothing when it is due.
+            // Otherwise it is being scheduled, and start() removes it.
             if (waits != null) waits.cancel(false);
             return true;
         }
@@ -166,6 +176,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
         private final ExecutionContext executor;
         private final AtomicBoolean cancelled = new AtomicBoolean();
         private long dueNanos;
+        private volatile Timer next;
 
         private Repeated(
                 Runnable task, long intervalNanos, boolean catchesUp, ExecutionContext executor) {
@@ -177,8 +188,15 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
 
         private Repeated begin(long delayNanos) {
             dueNanos = atBeat(nowNanos() + delayNanos);
-            start(new Timer(this, executor), dueNanos);
+            startNext();
             return this;
+        }
+
+        private void startNext() {
+            Timer timer = new Timer(this, executor);
+            next = timer;
+            // A cancellation that comes after this check finds the new timer.
+            if (!isCancelled()) start(timer, dueNanos);
         }
 
         private long atBeat(long nanos) {
@@ -195,17 +213,18 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
                 boolean late = now - dueNanos > tickNanos;
                 dueNanos =
                         late && !catchesUp ? atBeat(now + intervalNanos) : dueNanos + intervalNanos;
-                if (!isCancelled()) start(new Timer(this, executor), dueNanos);
+                startNext();
             } catch (SchedulerException | IllegalStateException e) {
                 // Its actor has ended, or the actor system has.
                 if (!isEnd(e)) throw e;
             }
         }
 
-        /** Timers that are due later do nothing. */
         @Override
         public boolean cancel() {
-            return cancelled.compareAndSet(false, true);
+            if (!cancelled.compareAndSet(false, true)) return false;
+            next.cancel();
+            return true;
         }
 
         @Override

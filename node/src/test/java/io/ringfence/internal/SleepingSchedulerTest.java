@@ -1,5 +1,6 @@
 package io.ringfence.internal;
 
+import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,39 +8,75 @@ import akka.actor.Cancellable;
 import akka.actor.Scheduler;
 import akka.actor.SchedulerException;
 import akka.event.NoLogging;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.ExecutionContext$;
 
+/** In virtual time, with ticks of 10 ms and beats of 50 ms. */
 class SleepingSchedulerTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
-    private static final Duration SHORT = Duration.ofMillis(30);
-    private static final Duration TICK = Duration.ofMillis(10);
+    private static final Config CONFIG =
+            ConfigFactory.parseString("akka.scheduler.tick-duration = 10 ms");
+    private static final Duration HOUR = Duration.ofHours(1);
 
     private final ExecutionContext here = ExecutionContext$.MODULE$.fromExecutor(Runnable::run);
-    private final BlockingQueue<Long> done = new LinkedBlockingQueue<>();
-    private Thread thread;
+    private final VirtualClock clock = new VirtualClock();
     private final SleepingScheduler scheduler =
-            new SleepingScheduler(
-                    ConfigFactory.load(),
-                    NoLogging.getInstance(),
-                    task -> thread = new Thread(task, "timers"));
+            new SleepingScheduler(CONFIG, clock, () -> clock.nanos);
 
-    private void now() {
-        done.add(System.nanoTime());
+    /** The times at which tasks ran. */
+    private final List<Long> millis = new ArrayList<>();
+
+    /** Runs tasks on the test's thread. Each has a placeholder in the real queue meanwhile. */
+    private static final class VirtualClock extends ScheduledThreadPoolExecutor {
+        private record Due(long nanos, Runnable task, Future<?> placeholder) {}
+
+        private final Queue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::nanos));
+        private long nanos;
+
+        VirtualClock() {
+            super(1);
+        }
+
+        @Override
+        public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            ScheduledFuture<?> placeholder = super.schedule(task, 1, TimeUnit.DAYS);
+            due.add(new Due(nanos + unit.toNanos(delay), task, placeholder));
+            return placeholder;
+        }
+
+        /** Time passes, and no task runs. */
+        void pause(long millis) {
+            nanos += ofMillis(millis).toNanos();
+        }
+
+        void pass(long millis) {
+            long end = nanos + ofMillis(millis).toNanos();
+            while (!due.isEmpty() && due.peek().nanos() <= end) {
+                Due next = due.remove();
+                nanos = Math.max(nanos, next.nanos());
+                if (next.placeholder().cancel(false)) next.task().run();
+            }
+            nanos = end;
+        }
     }
 
-    /** When it was done the next time. */
-    private long next() throws InterruptedException {
-        Long nanos = done.poll(LONG.toSeconds(), TimeUnit.SECONDS);
-        assertThat(nanos).isNotNull();
-        return nanos;
+    private void record() {
+        millis.add(TimeUnit.NANOSECONDS.toMillis(clock.nanos));
     }
 
     @AfterEach
@@ -48,130 +85,140 @@ class SleepingSchedulerTest {
     }
 
     @Test
-    void aTaskIsDoneOnceAndNotTooEarly() throws InterruptedException {
-        long begun = System.nanoTime();
-        Cancellable timer = scheduler.scheduleOnce(SHORT, this::now, here);
-        assertThat(next() - begun).isGreaterThanOrEqualTo(SHORT.toNanos());
+    void aTaskRunsOnceAtTheFirstTickAfterItsTime() {
+        scheduler.scheduleOnce(ofMillis(120), this::record, here);
+        Cancellable timer = scheduler.scheduleOnce(ofMillis(31), this::record, here);
+        clock.pass(1_000);
+        assertThat(millis).containsExactly(40L, 120L);
         assertThat(timer.cancel()).isFalse();
         assertThat(timer.isCancelled()).isFalse();
     }
 
     @Test
     void whatIsDueAtOnceDoesNotWait() {
-        scheduler.scheduleOnce(Duration.ZERO, this::now, here);
-        assertThat(done).hasSize(1);
+        scheduler.scheduleOnce(Duration.ZERO, this::record, here);
+        assertThat(millis).containsExactly(0L);
     }
 
     @Test
-    void tasksAreDoneInTheOrderOfTheirTimes() throws InterruptedException {
-        scheduler.scheduleOnce(SHORT.multipliedBy(4), () -> done.add(2L), here);
-        scheduler.scheduleOnce(SHORT, () -> done.add(1L), here);
-        assertThat(next()).isEqualTo(1);
-        assertThat(next()).isEqualTo(2);
+    void aCancelledTaskIsReleasedAndDoesNotRun() {
+        assertReleased(scheduler.scheduleOnce(ofMillis(30), this::record, here));
     }
 
     @Test
-    void whatIsCancelledIsNotDone() throws InterruptedException {
-        Cancellable timer = scheduler.scheduleOnce(SHORT, () -> done.add(1L), here);
+    void aCancelledPeriodicTaskIsReleased() {
+        assertReleased(scheduler.scheduleWithFixedDelay(ofMillis(30), HOUR, this::record, here));
+        assertReleased(scheduler.scheduleAtFixedRate(ofMillis(30), HOUR, this::record, here));
+    }
+
+    @Test
+    void aPeriodicTaskThatIsCancelledAfterItRanIsReleased() {
+        Duration interval = ofMillis(100);
+        Cancellable timer =
+                scheduler.scheduleWithFixedDelay(interval, interval, this::record, here);
+        clock.pass(250);
+        assertThat(millis).containsExactly(100L, 200L);
+        millis.clear();
+        assertReleased(timer);
+    }
+
+    @Test
+    void aPeriodicTaskThatCancelsItselfIsReleased() {
+        AtomicReference<Cancellable> timer = new AtomicReference<>();
+        timer.set(
+                scheduler.scheduleAtFixedRate(
+                        ofMillis(50), HOUR, () -> timer.get().cancel(), here));
+        clock.pass(50);
+        assertThat(clock.getQueue()).isEmpty();
+    }
+
+    /** The queue keeps a task, and all that the task refers to, in the heap. */
+    private void assertReleased(Cancellable timer) {
+        assertThat(clock.getQueue()).hasSize(1);
         assertThat(timer.cancel()).isTrue();
+        assertThat(clock.getQueue()).isEmpty();
         assertThat(timer.cancel()).isFalse();
         assertThat(timer.isCancelled()).isTrue();
-        scheduler.scheduleOnce(SHORT.multipliedBy(2), () -> done.add(2L), here);
-        assertThat(next()).isEqualTo(2);
+        clock.pass(1_000);
+        assertThat(millis).isEmpty();
     }
 
     @Test
-    void aTaskIsRepeatedUntilItIsCancelled() throws InterruptedException {
-        Cancellable delayed = scheduler.scheduleWithFixedDelay(SHORT, SHORT, this::now, here);
-        long first = next();
-        assertThat(next() - first).isGreaterThan(SHORT.minus(TICK).toNanos());
-        assertThat(delayed.cancel()).isTrue();
-        done.clear();
-        Cancellable rated = scheduler.scheduleAtFixedRate(SHORT, SHORT, this::now, here);
-        for (int i = 0; i < 3; i++) next();
-        assertThat(rated.cancel()).isTrue();
-        assertThat(rated.cancel()).isFalse();
-        assertThat(rated.isCancelled()).isTrue();
-    }
-
-    /** By ticks of 10 ms each of these is late, and the next one makes it good. */
-    @Test
-    void aFixedRateIsKept() throws InterruptedException {
-        Duration interval = Duration.ofMillis(13);
-        long begun = System.nanoTime();
-        scheduler.scheduleAtFixedRate(interval, interval, this::now, here);
-        boolean kept = false;
-        for (int times = 1; !kept && times < 1_000; times++) {
-            long took = next() - begun;
-            assertThat(took).isGreaterThanOrEqualTo(interval.multipliedBy(times).toNanos());
-            kept = times > 20 && took < interval.multipliedBy(times + 2).toNanos();
-        }
-        assertThat(kept).isTrue();
+    void aFixedRateCatchesUpAfterAPause() {
+        scheduler.scheduleAtFixedRate(ofMillis(13), ofMillis(13), this::record, here);
+        clock.pause(40);
+        clock.pass(25);
+        assertThat(millis).containsExactly(40L, 40L, 40L, 52L, 65L);
     }
 
     @Test
-    void aRepeatedTaskOfAnActorThatEndedEnds() throws InterruptedException {
-        scheduler.scheduleAtFixedRate(
-                SHORT,
-                SHORT,
+    void aFixedDelayDoesNotCatchUpAfterAPause() {
+        scheduler.scheduleWithFixedDelay(ofMillis(100), ofMillis(100), this::record, here);
+        clock.pause(330);
+        clock.pass(250);
+        assertThat(millis).containsExactly(330L, 450L, 550L);
+    }
+
+    @Test
+    void aRepeatedTaskOfAnActorThatEndedEnds() {
+        Runnable task =
                 () -> {
-                    now();
+                    record();
                     throw new SchedulerException("ended");
-                },
-                here);
-        next();
-        scheduler.scheduleOnce(SHORT.multipliedBy(3), () -> done.add(1L), here);
-        assertThat(next()).isEqualTo(1);
+                };
+        scheduler.scheduleAtFixedRate(ofMillis(30), ofMillis(30), task, here);
+        clock.pass(1_000);
+        assertThat(millis).containsExactly(30L);
     }
 
     @Test
     void atTheEndOnlyWhatAkkaWantsDoneIsDone() {
-        scheduler.scheduleOnce(LONG, this::now, here);
-        scheduler.scheduleOnce(LONG, (Scheduler.TaskRunOnClose) () -> done.add(1L), here);
-        scheduler.scheduleOnce(LONG, (Scheduler.TaskRunOnClose) () -> done.add(2L), here).cancel();
+        List<String> done = new ArrayList<>();
+        scheduler.scheduleOnce(HOUR, () -> done.add("plain"), here);
+        scheduler.scheduleOnce(HOUR, (Scheduler.TaskRunOnClose) () -> done.add("on close"), here);
+        scheduler
+                .scheduleOnce(HOUR, (Scheduler.TaskRunOnClose) () -> done.add("cancelled"), here)
+                .cancel();
         scheduler.close();
-        assertThat(done).containsExactly(1L);
-        assertThatThrownBy(() -> scheduler.scheduleOnce(SHORT, this::now, here))
+        assertThat(done).containsExactly("on close");
+        assertThatThrownBy(() -> scheduler.scheduleOnce(HOUR, this::record, here))
                 .isInstanceOf(IllegalStateException.class)
                 .hasCauseInstanceOf(SchedulerException.class);
     }
 
     @Test
-    void whatIsRepeatedRarelyBeginsInTimeToo() throws InterruptedException {
-        long begun = System.nanoTime();
-        scheduler.scheduleWithFixedDelay(SHORT, Duration.ofHours(1), this::now, here);
-        assertThat(next() - begun).isBetween(SHORT.toNanos(), LONG.toNanos());
+    void whatIsRepeatedRarelyBeginsInTimeToo() {
+        scheduler.scheduleWithFixedDelay(ofMillis(30), HOUR, this::record, here);
+        clock.pass(1_000);
+        assertThat(millis).containsExactly(50L);
     }
 
     /** Those of one interval, whenever they began, wake the process together. */
     @Test
-    void whatIsRepeatedIsDoneAtTheSameTimes() throws InterruptedException {
-        Duration interval = Duration.ofMillis(50);
-        int tasks = 7;
-        for (int i = 0; i < tasks; i++) {
-            scheduler.scheduleWithFixedDelay(interval, interval, this::now, here);
-            scheduler.scheduleOnce(TICK, () -> done.add(0L), here);
-            next();
+    void whatIsRepeatedIsDoneAtTheSameTimes() {
+        for (int i = 0; i < 3; i++) {
+            clock.pass(11);
+            scheduler.scheduleWithFixedDelay(ofMillis(50), ofMillis(50), this::record, here);
         }
-        long before = waits();
-        for (int i = 0; i < 20 * tasks; i++) next();
-        assertThat(waits() - before).isLessThan(3 * 20);
+        clock.pass(120);
+        assertThat(millis).containsExactly(100L, 100L, 100L, 150L, 150L, 150L);
     }
 
     @Test
-    void itSleepsWhileNothingIsDue() throws InterruptedException {
-        scheduler.scheduleOnce(LONG, this::now, here);
-        scheduler.scheduleOnce(SHORT, this::now, here);
-        next();
-        long before = waits();
-        scheduler.scheduleOnce(Duration.ofMillis(300), this::now, here);
-        next();
-        assertThat(waits() - before).isLessThan(10);
+    void itSleepsWhileNothingIsDue() {
+        scheduler.scheduleOnce(HOUR, this::record, here);
+        assertThat(clock.due).extracting(VirtualClock.Due::nanos).containsExactly(HOUR.toNanos());
     }
 
-    private long waits() {
-        return java.lang.management.ManagementFactory.getThreadMXBean()
-                .getThreadInfo(thread.getId())
-                .getWaitedCount();
+    @Test
+    void inRealTimeATaskRunsOnAThreadOfTheActorSystem() {
+        CompletableFuture<String> thread = new CompletableFuture<>();
+        try (SleepingScheduler real =
+                new SleepingScheduler(
+                        CONFIG, NoLogging.getInstance(), task -> new Thread(task, "timers"))) {
+            real.scheduleOnce(
+                    ofMillis(1), () -> thread.complete(Thread.currentThread().getName()), here);
+            assertThat(thread).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("timers");
+        }
     }
 }
