@@ -185,7 +185,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     }
 
     /** Status pages show how full the disk is. */
-    private static Config settings(ReplicaSetup<?, ?> setup) {
+    static Config settings(ReplicaSetup<?, ?> setup) {
         Config loaded = loaded(setup);
         return loaded.getString(SHOWN).isEmpty()
                 ? loaded.withValue(

@@ -116,7 +116,7 @@ public record ReplicaSetup<C, R>(
      * With an actor system of the program's own, for example {@code setup ->
      * ActorSystem.create(Shop.create(), "shop", setup)}. The host calls this at the start, and
      * again each time that the node has to join its cluster anew. The seed nodes name the same
-     * actor system.
+     * actor system. {@code docs/use/actor-system.md} lists what Ringfence changes there.
      *
      * @param creating called by the host's thread, one call at a time
      */
