@@ -31,21 +31,22 @@ final class CanonicalOrder {
             List<Map.Entry<Object, Object>> entries = new ArrayList<>(map.size());
             // Some maps use one entry again and again.
             map.forEach((k, v) -> entries.add(new AbstractMap.SimpleImmutableEntry<>(k, v)));
-            sort(entries, Map.Entry::getKey, isComparable(map.keySet()), json);
+            sort(entries, Map.Entry::getKey, isComparable(entries, Map.Entry::getKey), json);
             return new Entries(entries);
         }
         Collection<?> collection = (Collection<?>) container;
         if (collection.size() < 2 || Order.isDefined(collection)) return collection;
         List<Object> elements = new ArrayList<>(collection);
         // A comparable element may be of a class that cannot compare all its values.
-        boolean natural = isComparable(elements) && isOfJdk(elements.get(0));
+        boolean natural = isComparable(elements, element -> element) && isOfJdk(elements.get(0));
         sort(elements, element -> element, natural, json);
         return elements;
     }
 
-    private static boolean isComparable(Collection<?> values) {
+    private static <T> boolean isComparable(List<T> items, Function<T, Object> key) {
         Class<?> common = null;
-        for (Object value : values) {
+        for (T item : items) {
+            Object value = key.apply(item);
             if (!(value instanceof Comparable)) return false;
             Class<?> type = value instanceof Enum<?> e ? e.getDeclaringClass() : value.getClass();
             if (common != null && common != type) return false;

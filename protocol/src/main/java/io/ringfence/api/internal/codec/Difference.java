@@ -43,6 +43,7 @@ public final class Difference {
 
     /** The path of the first difference with both values, abbreviated; empty when there is none. */
     public static Optional<String> between(Object written, Object read) {
+        if (isSimple(written) && written.equals(read)) return Optional.empty();
         return new Difference(true).describe(written, read);
     }
 
@@ -73,14 +74,16 @@ public final class Difference {
     private boolean same(Object a, Object b) {
         if (a == b) return true;
         if (a == null || b == null) return differ(a, b);
-        if (a instanceof String || a instanceof Integer || a instanceof Long) {
-            return a.equals(b) || differ(a, b);
-        }
+        if (isSimple(a)) return a.equals(b) || differ(a, b);
         if (depth >= CYCLES_FROM_DEPTH && isVisited(a, b)) return true;
         depth++;
         boolean same = sameContent(a, b);
         depth--;
         return same;
+    }
+
+    private static boolean isSimple(Object value) {
+        return value instanceof String || value instanceof Integer || value instanceof Long;
     }
 
     @SuppressWarnings("ReferenceEquality") // a cycle returns to the same objects
