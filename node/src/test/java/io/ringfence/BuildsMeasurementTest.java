@@ -9,8 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledIfSystemProperty(named = "builds.jar", matches = ".+")
 class BuildsMeasurementTest {
-    private static final int PAIRS = Integer.getInteger("builds.pairs", 9);
+    private static final int PAIRS = Integer.getInteger("builds.pairs", 15);
     private static final int WARM_PAIRS = Integer.getInteger("builds.warm", 15);
     private static final int KEYS = Integer.getInteger("builds.keys", 10_000);
 
@@ -35,27 +34,29 @@ class BuildsMeasurementTest {
         assertThat(Path.of(jar)).isRegularFile();
         try (Build other = new Build(jar + File.pathSeparator + classes, root.resolve("other"));
                 Build own = new Build(classes, root.resolve("own"))) {
-            ratios(other, own, 512, WARM_PAIRS);
+            compare(other, own, 512, WARM_PAIRS);
             for (int outstanding : new int[] {512, 64, 1}) {
-                List<Double> ratios = ratios(other, own, outstanding, PAIRS);
-                System.out.printf(
-                        "%d outstanding: %.2f times as many writes (median, %.2f to %.2f)%n",
-                        outstanding, ratios.get(PAIRS / 2), ratios.get(0), ratios.get(PAIRS - 1));
+                System.out.println(
+                        outstanding + " outstanding: " + compare(other, own, outstanding, PAIRS));
             }
         }
     }
 
-    private static List<Double> ratios(Build other, Build own, int outstanding, int pairs)
+    /** Single turns differ by a fifth on a shared machine, so the result has its error with it. */
+    private static String compare(Build other, Build own, int outstanding, int pairs)
             throws Exception {
-        List<Double> ratios = new ArrayList<>();
+        double[] logarithms = new double[pairs];
         for (int i = 0; i < pairs; i++) {
             double before = other.turn(outstanding);
             double after = own.turn(outstanding);
             System.out.printf("%d outstanding: %.0f, and %.0f here%n", outstanding, before, after);
-            ratios.add(after / before);
+            logarithms[i] = Math.log(after / before);
         }
-        ratios.sort(null);
-        return ratios;
+        double mean = Arrays.stream(logarithms).sum() / pairs;
+        double squares = Arrays.stream(logarithms).map(each -> Math.pow(each - mean, 2)).sum();
+        double error = Math.sqrt(squares / (pairs - 1) / pairs);
+        return "%.2f times as many writes (geometric mean, standard error %.2f)"
+                .formatted(Math.exp(mean), Math.exp(mean) * error);
     }
 
     private static final class Build implements AutoCloseable {
