@@ -231,8 +231,20 @@ public final class HostedGroup<C, R> {
                             long leftNanos = end - System.nanoTime();
                             return isNotServing(outcome) && leftNanos > 0 && isReplaced(used)
                                     ? request(Duration.ofNanos(leftNanos), ask)
-                                    : CompletableFuture.completedFuture(outcome);
+                                    : CompletableFuture.completedFuture(withCause(outcome));
                         });
+    }
+
+    /** A request that found no leader also says so if the replica on this node has failed. */
+    private Outcome<R> withCause(Outcome<R> outcome) {
+        if (outcome instanceof Outcome.Rejected<R> rejected
+                && rejected.rejection() instanceof Rejection.NotServing none
+                && serving() instanceof ServingState.Poisoned failed
+                && !none.reason().contains(failed.cause())) {
+            String reason = none.reason() + "; the replica on this node failed: " + failed.cause();
+            return new Outcome.Rejected<>(new Rejection.NotServing(reason));
+        }
+        return outcome;
     }
 
     private static boolean isNotServing(Outcome<?> outcome) {

@@ -144,6 +144,9 @@ class TypeProblemsTest {
                                             .isInstanceOf(ServingState.Poisoned.class));
             assertThat(failed.readiness().toCompletableFuture().join().toString())
                     .contains("the new group unsealed does not start");
+            var refused = failed.submit(new Unsealed.Add(1), Duration.ofMillis(100));
+            assertThat(refused.toCompletableFuture().join().toString())
+                    .contains("the new group unsealed does not start");
             assertThat(add(host.group().toCompletableFuture().join())).isEqualTo(3);
         }
     }
