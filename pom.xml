@@ -32,7 +32,8 @@
         <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</tests.jvm>
         <!-- Tests copy their databases from a template in this directory. -->
         <tests.postgres>${maven.multiModuleProjectDirectory}/target/postgres</tests.postgres>
-        <!-- Tags of the *Test classes to leave out: .ci/run adds the first, and .ci/release runs the second. -->
+        <!-- Tags of the *Test classes to run, where empty means all, and of those to leave out. -->
+        <tests/>
         <tests.excluded>ci,release</tests.excluded>
         <maven.compiler.release>17</maven.compiler.release>
         <!-- A warning is an error, in main and test code alike. The profile later-jdk says where not. -->
@@ -67,6 +68,7 @@
         <logback.version>1.5.18</logback.version>
         <junit.version>5.14.4</junit.version>
         <assertj.version>3.27.7</assertj.version>
+        <httpclient.version>5.6.5</httpclient.version>
         <archunit.version>1.4.2</archunit.version>
         <!-- The last that runs on Java 17. -->
         <google-java-format.version>1.28.0</google-java-format.version>
@@ -241,6 +243,11 @@
             <plugins>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-clean-plugin</artifactId>
+                    <version>3.5.0</version>
+                </plugin>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-resources-plugin</artifactId>
                     <version>3.4.0</version>
                 </plugin>
@@ -278,6 +285,7 @@
                         <systemPropertyVariables>
                             <ringfence.embedded-postgres.template-directory>${tests.postgres}</ringfence.embedded-postgres.template-directory>
                         </systemPropertyVariables>
+                        <groups>${tests}</groups>
                         <excludedGroups>${tests.excluded}</excludedGroups>
                     </configuration>
                 </plugin>
@@ -435,7 +443,21 @@
                 </plugins>
             </build>
         </profile>
-        <!-- Two that run stories, and nothing that mvn verify runs; multi-jvm-tests says which. -->
+        <!-- The next four run tests that mvn verify leaves out; multi-jvm-tests says which stories. -->
+        <profile>
+            <id>ci</id>
+            <properties>
+                <tests>ci</tests>
+                <tests.excluded>release</tests.excluded>
+            </properties>
+        </profile>
+        <profile>
+            <id>before-release</id>
+            <properties>
+                <tests>release</tests>
+                <tests.excluded/>
+            </properties>
+        </profile>
         <profile>
             <id>stories</id>
             <build>
@@ -467,6 +489,18 @@
                     </plugins>
                 </pluginManagement>
             </build>
+        </profile>
+        <profile>
+            <!-- Whoever names a test gets it, whatever its tags. -->
+            <id>named-tests</id>
+            <activation>
+                <property>
+                    <name>test</name>
+                </property>
+            </activation>
+            <properties>
+                <tests.excluded/>
+            </properties>
         </profile>
         <profile>
             <!-- Ringfence beside other systems; benchmarks/run builds it. -->

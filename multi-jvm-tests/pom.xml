@@ -58,6 +58,12 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>org.apache.httpcomponents.client5</groupId>
+            <artifactId>httpclient5</artifactId>
+            <version>${httpclient.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.junit.platform</groupId>
             <artifactId>junit-platform-launcher</artifactId>
             <scope>test</scope>
@@ -115,7 +121,23 @@
             </dependencies>
         </profile>
         <profile>
-            <!-- All others but the long ones. -->
+            <!-- Those without a tag. -->
+            <id>ci</id>
+            <properties>
+                <stories/>
+                <stories.excluded>promise,release,soak</stories.excluded>
+                <stories.parallel>true</stories.parallel>
+            </properties>
+        </profile>
+        <profile>
+            <id>before-release</id>
+            <properties>
+                <stories>release</stories>
+                <stories.parallel>true</stories.parallel>
+            </properties>
+        </profile>
+        <profile>
+            <!-- All that mvn verify leaves out, except the soaks. -->
             <id>stories</id>
             <properties>
                 <stories/>
