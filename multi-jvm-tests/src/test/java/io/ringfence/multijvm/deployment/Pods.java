@@ -11,9 +11,6 @@ import io.ringfence.multijvm.harness.ProcessesOf;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.hc.client5.http.classic.methods.HttpGet;
 
 /** The pods of a manifest as processes here, each with addresses of this machine. */
 final class Pods implements AutoCloseable {
@@ -123,20 +121,11 @@ final class Pods implements AutoCloseable {
 
     /** As a probe sees it, which shows no token. */
     private static int status(int port, String path) {
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                        .timeout(Duration.ofSeconds(3))
-                        .build();
+        HttpGet request = new HttpGet("http://127.0.0.1:" + port + path);
         try {
-            return ClientAccess.of(List.of())
-                    .http()
-                    .send(request, BodyHandlers.discarding())
-                    .statusCode();
+            return ClientAccess.of(List.of()).http().send(request, Duration.ofSeconds(3)).status();
         } catch (IOException e) {
             return 0;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
         }
     }
 

@@ -3,7 +3,6 @@ package io.ringfence.multijvm.harness;
 import io.ringfence.http.tls.Tls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,31 +14,29 @@ import java.util.Optional;
  *
  * @param token that they show
  */
-public record ClientAccess(HttpClient http, String scheme, Optional<String> token) {
+public record ClientAccess(HttpTransport http, String scheme, Optional<String> token) {
     private static final Duration CONNECT = Duration.ofSeconds(2);
 
     /** The handshake counts as a part of it, and is work. */
     private static final Duration CONNECT_TLS = Duration.ofSeconds(10);
 
     private static final ClientAccess PLAIN =
-            new ClientAccess(builder(CONNECT).build(), "http", Optional.empty());
+            new ClientAccess(
+                    new HttpTransport(CONNECT, Optional.empty()), "http", Optional.empty());
 
     /** As nodes want it that were started with those options. */
     public static ClientAccess of(List<String> options) {
         Optional<Path> authority = file("--tls-ca", options);
         Optional<String> token = file("--http-token-file", options).map(ClientAccess::text);
         if (authority.isEmpty()) return new ClientAccess(PLAIN.http(), PLAIN.scheme(), token);
-        HttpClient http =
-                builder(CONNECT_TLS).sslContext(Tls.context(Optional.empty(), authority)).build();
+        HttpTransport http =
+                new HttpTransport(
+                        CONNECT_TLS, Optional.of(Tls.context(Optional.empty(), authority)));
         return new ClientAccess(http, "https", token);
     }
 
     public ClientAccess withToken(Optional<String> other) {
         return new ClientAccess(http, scheme, other);
-    }
-
-    private static HttpClient.Builder builder(Duration connect) {
-        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(connect);
     }
 
     private static Optional<Path> file(String option, List<String> options) {

@@ -1,6 +1,6 @@
 package io.ringfence.multijvm.harness;
 
-import java.net.http.HttpRequest;
+import org.apache.hc.core5.http.HttpRequest;
 
 /** What must be so for a write to happen, as a header of the request. */
 public record Condition(String header, String value) {
@@ -11,7 +11,7 @@ public record Condition(String header, String value) {
         return new Condition("If-Match", "\"" + version + "\"");
     }
 
-    void addTo(HttpRequest.Builder request) {
-        if (!header.isEmpty()) request.header(header, value);
+    void addTo(HttpRequest request) {
+        if (!header.isEmpty()) request.addHeader(header, value);
     }
 }

@@ -3,6 +3,7 @@ package io.ringfence.multijvm.harness;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ringfence.multijvm.harness.HttpTransport.Response;
 import io.ringfence.multijvm.harness.Registry.Page;
 import io.ringfence.multijvm.harness.Registry.Value;
 import io.ringfence.multijvm.harness.Registry.Written;
@@ -10,19 +11,17 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
+import org.apache.hc.client5.http.ConnectTimeoutException;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 
 /**
  * A client of one node, which tries everything once. Safe for use by several threads.
@@ -35,6 +34,9 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
     private static final Duration GRACE = Duration.ofSeconds(3);
 
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** A thread for each request whose caller does not wait. */
+    private static final Executor WAITING = Executors.newCachedThreadPool();
 
     public static NodeClient at(int port, ClientAccess access) {
         URI base = URI.create(access.scheme() + "://127.0.0.1:" + port);
@@ -50,48 +52,32 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
     }
 
     public Answer<Written> put(String key, String value, Condition condition) {
-        HttpRequest.Builder request = request(keyPath(key));
+        HttpUriRequestBase request = request("PUT", keyPath(key), value);
         condition.addTo(request);
-        return exchange(request.PUT(BodyPublishers.ofString(value)), NodeClient::written);
+        return exchange(request, NodeClient::written);
     }
 
     /** The same without waiting for the answer. */
     public CompletableFuture<Answer<Written>> putLater(String key, String value) {
-        HttpRequest request = request(keyPath(key)).PUT(BodyPublishers.ofString(value)).build();
-        return access.http()
-                .sendAsync(request, BodyHandlers.ofByteArray())
-                .handle(
-                        (response, failure) ->
-                                failure == null
-                                        ? answer(response, NodeClient::written)
-                                        : notAnswered(failure));
-    }
-
-    private static <T> Answer<T> notAnswered(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof ConnectException
-                ? new Answer.Rejected<>(
-                        Answer.UNREACHED, "not connected: " + cause, JSON.nullNode())
-                : new Answer.Unknown<>(cause.toString());
+        return CompletableFuture.supplyAsync(() -> put(key, value), WAITING);
     }
 
     /** A write of a session, which is applied once. */
     public Answer<Written> put(String key, String value, Ticket ticket) {
-        HttpRequest.Builder request = request(keyPath(key));
+        HttpUriRequestBase request = request("PUT", keyPath(key), value);
         ticket.addTo(request);
-        return exchange(request.PUT(BodyPublishers.ofString(value)), NodeClient::written);
+        return exchange(request, NodeClient::written);
     }
 
     /** Opens a session, and tells its id. */
     public Answer<String> openSession() {
         return exchange(
-                request("/v1/sessions").POST(BodyPublishers.noBody()),
-                r -> json(r).required("id").textValue());
+                request("POST", "/v1/sessions", ""), r -> json(r).required("id").textValue());
     }
 
     /** Not done when there is no such key: rejected with 404. */
     public Answer<Value> get(String key) {
-        return exchange(request(keyPath(key)).GET(), Value::of);
+        return exchange(request("GET", keyPath(key), ""), Value::of);
     }
 
     /**
@@ -100,13 +86,14 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
      * @param consistency as the query says it, {@code at-least&index=7} say
      */
     public Answer<Value> get(String key, String consistency) {
-        return exchange(request(keyPath(key) + "?consistency=" + consistency).GET(), Value::of);
+        return exchange(
+                request("GET", keyPath(key) + "?consistency=" + consistency, ""), Value::of);
     }
 
     public Answer<Written> delete(String key, Condition condition) {
-        HttpRequest.Builder request = request(keyPath(key));
+        HttpUriRequestBase request = request("DELETE", keyPath(key), "");
         condition.addTo(request);
-        return exchange(request.DELETE(), NodeClient::written);
+        return exchange(request, NodeClient::written);
     }
 
     /** The first keys with that prefix. */
@@ -139,34 +126,31 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
         String query =
                 "prefix=%s&after=%s&limit=%d&consistency=%s"
                         .formatted(encode(prefix), encode(after), limit, consistency);
-        return exchange(request("/v1/registry?" + query).GET(), r -> Page.of(json(r)));
+        return exchange(request("GET", "/v1/registry?" + query, ""), r -> Page.of(json(r)));
     }
 
     /** The node's own replica, as it sees itself. */
     public Answer<ReplicaView> status() {
-        return exchange(request("/v1/status").GET(), r -> ReplicaView.of(json(r)));
+        return exchange(request("GET", "/v1/status", ""), r -> ReplicaView.of(json(r)));
     }
 
     /** Has every replica take a snapshot, and tells at which index. */
     public Answer<Long> snapshot() {
         return exchange(
-                request("/v1/snapshot").POST(BodyPublishers.noBody()),
-                r -> json(r).required("index").longValue());
+                request("POST", "/v1/snapshot", ""), r -> json(r).required("index").longValue());
     }
 
     /** Has the leader do something, or be another, and tells who leads then. */
     public Answer<Leadership> lead(String action, String body) {
-        return exchange(
-                request("/v1/leader/" + action).POST(BodyPublishers.ofString(body)),
-                r -> Leadership.of(json(r)));
+        return exchange(request("POST", "/v1/leader/" + action, body), r -> Leadership.of(json(r)));
     }
 
     /** Every replica as this node knows it. */
     public Answer<List<ReplicaView>> cluster() {
-        return exchange(request("/v1/cluster").GET(), NodeClient::replicas);
+        return exchange(request("GET", "/v1/cluster", ""), NodeClient::replicas);
     }
 
-    private static List<ReplicaView> replicas(HttpResponse<byte[]> response) {
+    private static List<ReplicaView> replicas(Response response) {
         List<ReplicaView> replicas = new ArrayList<>();
         json(response).required("replicas").forEach(r -> replicas.add(ReplicaView.of(r)));
         return replicas;
@@ -174,19 +158,17 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
 
     /** What it measures, as Prometheus reads it. */
     public Answer<String> metrics() {
-        return exchange(request("/metrics").GET(), NodeClient::text);
+        return exchange(request("GET", "/metrics", ""), NodeClient::text);
     }
 
     /** A request that this client would not make. */
     public Answer<JsonNode> raw(String method, String target, byte[] body, String... headers) {
-        HttpRequest.Builder request = request(target);
-        if (headers.length > 0) request.headers(headers);
-        BodyPublisher bytes =
-                body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body);
-        return exchange(request.method(method, bytes), NodeClient::json);
+        HttpUriRequestBase request = request(method, target, body);
+        for (int i = 0; i < headers.length; i += 2) request.addHeader(headers[i], headers[i + 1]);
+        return exchange(request, NodeClient::json);
     }
 
-    private static Written written(HttpResponse<byte[]> response) {
+    private static Written written(Response response) {
         return Written.of(json(response));
     }
 
@@ -198,53 +180,54 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    private HttpRequest.Builder request(String target) {
+    private HttpUriRequestBase request(String method, String target, String body) {
+        return request(method, target, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private HttpUriRequestBase request(String method, String target, byte[] body) {
         String wait = (target.contains("?") ? "&" : "?") + "timeout=" + within.toMillis() + "ms";
         URI whole = URI.create(base + target + wait);
-        HttpRequest.Builder request = HttpRequest.newBuilder(whole).timeout(within.plus(GRACE));
-        access.token().ifPresent(t -> request.header("Authorization", "Bearer " + t));
+        HttpUriRequestBase request = new HttpUriRequestBase(method, whole);
+        if (body.length > 0) request.setEntity(new ByteArrayEntity(body, null));
+        access.token().ifPresent(t -> request.addHeader("Authorization", "Bearer " + t));
         return request;
     }
 
-    private <T> Answer<T> exchange(
-            HttpRequest.Builder request, Function<HttpResponse<byte[]>, T> reading) {
+    private <T> Answer<T> exchange(HttpUriRequestBase request, Function<Response, T> reading) {
         try {
-            return answer(access.http().send(request.build(), BodyHandlers.ofByteArray()), reading);
-        } catch (ConnectException | HttpConnectTimeoutException e) {
+            return answer(access.http().send(request, within.plus(GRACE)), reading);
+        } catch (ConnectException | ConnectTimeoutException e) {
             return new Answer.Rejected<>(Answer.UNREACHED, "not connected: " + e, JSON.nullNode());
         } catch (IOException e) {
             return new Answer.Unknown<>(e.toString());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return new Answer.Unknown<>("interrupted");
         }
     }
 
     /** A failure that does not say its outcome breaks the promise of the interface. */
-    private static <T> Answer<T> answer(
-            HttpResponse<byte[]> response, Function<HttpResponse<byte[]>, T> reading) {
-        if (response.statusCode() / 100 == 2) return new Answer.Done<>(reading.apply(response));
+    private static <T> Answer<T> answer(Response response, Function<Response, T> reading) {
+        if (response.status() / 100 == 2) return new Answer.Done<>(reading.apply(response));
         JsonNode problem = json(response);
         String detail = problem.path("detail").asText();
         return switch (problem.path("outcome").asText()) {
             case "rejected", "held", "fenced" ->
-                    new Answer.Rejected<>(response.statusCode(), detail, problem);
-            case "unknown" -> new Answer.Unknown<>(response.statusCode() + " " + detail);
-            default -> throw new AssertionError("no outcome in " + response + ": " + problem);
+                    new Answer.Rejected<>(response.status(), detail, problem);
+            case "unknown" -> new Answer.Unknown<>(response.status() + " " + detail);
+            default ->
+                    throw new AssertionError("no outcome in " + response.status() + ": " + problem);
         };
     }
 
-    private static JsonNode json(HttpResponse<byte[]> response) {
+    private static JsonNode json(Response response) {
         try {
             return JSON.readTree(response.body());
         } catch (JsonProcessingException e) {
-            throw new AssertionError("no JSON in " + response + ": " + text(response), e);
+            throw new AssertionError("no JSON in " + response.status() + ": " + text(response), e);
         } catch (IOException e) {
-            throw new AssertionError("no JSON in " + response, e);
+            throw new AssertionError("no JSON in " + response.status(), e);
         }
     }
 
-    private static String text(HttpResponse<byte[]> response) {
+    private static String text(Response response) {
         return new String(response.body(), StandardCharsets.UTF_8);
     }
 }

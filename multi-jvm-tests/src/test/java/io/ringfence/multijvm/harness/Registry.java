@@ -1,10 +1,11 @@
 package io.ringfence.multijvm.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.net.http.HttpResponse;
+import io.ringfence.multijvm.harness.HttpTransport.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** What the registry answers over HTTP. */
 public final class Registry {
@@ -26,7 +27,7 @@ public final class Registry {
      * was the newest, at most.
      */
     public record Value(byte[] bytes, long version, long epoch, long index, long ageMillis) {
-        static Value of(HttpResponse<byte[]> response) {
+        static Value of(Response response) {
             return new Value(
                     response.body(),
                     Long.parseLong(header(response, "ETag").replace("\"", "")),
@@ -35,9 +36,8 @@ public final class Registry {
                     Long.parseLong(header(response, "Ringfence-Age-Millis")));
         }
 
-        private static String header(HttpResponse<byte[]> response, String name) {
-            return response.headers()
-                    .firstValue(name)
+        private static String header(Response response, String name) {
+            return Optional.ofNullable(response.headers().get(name))
                     .orElseThrow(() -> new AssertionError("no header " + name));
         }
 

@@ -1,6 +1,6 @@
 package io.ringfence.multijvm.harness;
 
-import java.net.http.HttpRequest;
+import org.apache.hc.core5.http.HttpRequest;
 
 /**
  * Which write of which session one is: the same whenever it is sent again.
@@ -23,9 +23,9 @@ public record Ticket(String session, long sequence, long acknowledgedBelow) {
         return new Ticket(session, sequence + 1, sequence + 1);
     }
 
-    void addTo(HttpRequest.Builder request) {
-        request.header("Ringfence-Session", session)
-                .header("Ringfence-Sequence", Long.toString(sequence))
-                .header("Ringfence-Acknowledged", Long.toString(acknowledgedBelow));
+    void addTo(HttpRequest request) {
+        request.addHeader("Ringfence-Session", session);
+        request.addHeader("Ringfence-Sequence", Long.toString(sequence));
+        request.addHeader("Ringfence-Acknowledged", Long.toString(acknowledgedBelow));
     }
 }
