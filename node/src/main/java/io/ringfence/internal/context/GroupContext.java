@@ -4,7 +4,9 @@ import io.ringfence.Failover;
 import io.ringfence.Settings;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
+import io.ringfence.protocol.leader.Candidates;
 import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.message.Message;
 import java.util.Optional;
 
 /** What the actors of one group on one node share. */
@@ -36,6 +38,13 @@ public record GroupContext(
 
     public String group() {
         return roster.group();
+    }
+
+    /** The replica on this node has decided on an answer: see {@link Candidates#after}. */
+    public void answers(Message.Answer answer, boolean sent) {
+        long timeoutMillis = settings.leader().electionTimeoutMillis();
+        published.candidates(
+                published.candidates().after(answer, sent, timers.nowMillis(), timeoutMillis));
     }
 
     /** The leader on this node is in that state now. */

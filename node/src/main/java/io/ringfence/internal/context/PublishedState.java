@@ -7,6 +7,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.leader.Candidates;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -22,6 +23,7 @@ public final class PublishedState {
     public record View(ReplicaState state, VolatileState volatileState, EntryId applied) {}
 
     private volatile Optional<View> replica = Optional.empty();
+    private volatile Candidates candidates = Candidates.NONE;
     private volatile ServingState serving = new ServingState.NotServing("no leader was heard yet");
     private volatile Optional<LeaderState> leader = Optional.empty();
     private volatile Optional<EntryId> fence = Optional.empty();
@@ -52,6 +54,15 @@ public final class PublishedState {
         boolean halts = now.volatileState().halted().isPresent() && halted().isEmpty();
         replica = Optional.of(now);
         if (halts) onHalt.run();
+    }
+
+    /** The candidates that the replica has answered. */
+    public Candidates candidates() {
+        return candidates;
+    }
+
+    public void candidates(Candidates now) {
+        candidates = now;
     }
 
     /** Replaces the listener that the replica's thread calls when it halts. Must not block. */

@@ -211,6 +211,8 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private Behavior<LeaderMessage> decide(List<Message> told) {
         // Who gives way only refuses what is still on its way here, and never campaigns again.
         if (makesRoom) return drained();
+        shared.published().candidates().end(state, told.get(0)).ifPresent(this::perform);
+        if (ends) return drained();
         List<Message> messages = inTime(told);
         LeaderDecision decision = rules.on(state, messages);
         RuleLog.decided(logger(), state.id(), messages, decision);
@@ -334,7 +336,8 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private Behavior<LeaderMessage> onBundle(Batch m) {
-        if (m.takesAnswers()) routerOf(m.requests().get(0)).ifPresent(answers::together);
+        Optional<Requests.Asker> first = Requests.Asker.of(m.requests().get(0));
+        if (m.takesAnswers()) first.map(Requests.Asker::replyTo).ifPresent(answers::together);
         return take(m.requests());
     }
 
@@ -349,10 +352,6 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
             else messages.add(requests.numbered(request, asker.get(), shared));
         }
         return messages.isEmpty() ? drained() : decide(messages);
-    }
-
-    private static Optional<ActorRef<RouterMessage>> routerOf(LeaderMessage request) {
-        return Requests.Asker.of(request).map(Requests.Asker::replyTo);
     }
 
     /** The answer follows when {@code Serving} of the new epoch is published. */

@@ -66,7 +66,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
 
     private record Ended(ActorRef<?> leader) implements LeadershipTransferMessage {}
 
-    /** How long each node has its turn. A leader that is well begins to serve within it. */
+    /** How long each node has its turn. A leader that is well sends its first probe within it. */
     private static final Duration TURN = Duration.ofMillis(200);
 
     /** How often the time is looked at in the time for which a leader may be silent. */
@@ -235,8 +235,9 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                 now.nowMillis(),
                 now.chance(),
                 heardAny ? OptionalLong.of(heardAtMillis) : OptionalLong.empty(),
-                view.state().term(),
-                volatileState.term(),
+                shared.published()
+                        .candidates()
+                        .awaitedUntilMillis(shared.replica(), groupNodes.replicas()),
                 Candidacy.before(
                         shared.replica(),
                         shared.members().voters(),
@@ -353,6 +354,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                             unfit
                                     ? before.endedUnfit(sight.get())
                                     : before.endedInVain(sight.get()));
+            if (own && !unfit) candidacy = candidacy.map(c -> c.resigned(sight.get()));
         }
         leaving.forEach(waiting -> waiting.complete(Done.getInstance()));
         leaving.clear();

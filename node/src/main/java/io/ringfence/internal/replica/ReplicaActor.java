@@ -279,7 +279,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
             Decision decision, Optional<ActorRef<LeaderMessage>> leader) {
         long begun = metrics.begin();
         long begunMillis = shared.timers().nowMillis();
-        if (!decision.events().isEmpty()) inbox.close();
+        if (!decision.events().isEmpty()) beginWrite(decision);
         return Effect()
                 .persist(decision.events())
                 .thenRun(
@@ -292,6 +292,13 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                         });
     }
 
+    private void beginWrite(Decision decision) {
+        inbox.close();
+        for (Action action : decision.actions()) {
+            if (action instanceof Action.Reply a) shared.answers(a.answer(), false);
+        }
+    }
+
     /** Entries that a majority has do not wait for the current write (ADR 0031). */
     private void hear(List<Message.Append> waiting) {
         rules.meanwhile(written, volatileState, waiting)
@@ -302,6 +309,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
             ReplicaState after, Action action, Optional<ActorRef<LeaderMessage>> leader) {
         if (action instanceof Action.Reply a) {
             metrics.answered(a.answer());
+            shared.answers(a.answer(), true);
             leader.or(() -> knownLeaders.whereIs(a.answer().leader()))
                     .ifPresent(to -> answer(to, a.answer()));
         } else if (action instanceof Action.Keep a) {

@@ -1,7 +1,6 @@
 package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.Term;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collection;
 import java.util.Optional;
@@ -11,16 +10,14 @@ import java.util.TreeSet;
 /**
  * Decides when a node starts a leader of its group. The node of each voter decides that by itself,
  * and the votes decide which leader serves. The nodes take turns, so that most often only one
- * starts: in the order of their replicas' names, with the lost leader's node last.
+ * starts: in the order of their replicas' names, with the lost leader's node last. No turn begins
+ * while another node's candidate makes progress ({@link Candidates}).
  *
  * @param lookedAtMillis when time passed last; much later means that the process was paused
  * @param awakeSinceMillis the end of the last pause, in which no leader could be heard
  * @param missingSinceMillis since when there is no leader; empty while one is heard
  * @param restsUntilMillis when this node may start another leader
  * @param attempts leaders that it started in vain, one after another
- * @param term of the replica, in which others may have asked for its vote
- * @param waited whether this node already left a candidate the time to serve, since it misses a
- *     leader
  * @param unfit whether the last leader here ended for its replica's sake, which has written no
  *     entry since
  */
@@ -35,8 +32,6 @@ public record Candidacy(
         OptionalLong missingSinceMillis,
         long restsUntilMillis,
         int attempts,
-        Term term,
-        boolean waited,
         boolean unfit) {
     /**
      * A group is founded by all voters, so the first one is there, and leads. Others that start a
@@ -51,7 +46,7 @@ public record Candidacy(
      *
      * @param silence after which a leader counts as lost
      * @param turn that each node has before the next one starts a leader too
-     * @param election for which a candidate that got the vote is given time
+     * @param election that a candidate has for each step, and a successor for its first one
      * @param backoff the shortest pause after a leader that was started in vain
      */
     public record Times(long silence, long turn, long election, long backoff) {}
@@ -61,7 +56,7 @@ public record Candidacy(
      *
      * @param chance fresh random bits
      * @param heardAtMillis when the replica last heard a leader that may be alive
-     * @param leaderTerm in which the replica heard a leader last
+     * @param awaitedUntilMillis see {@link Candidates#awaitedUntilMillis}
      * @param before how many nodes have their turn before this one: see {@link #before}
      * @param founded whether the replica belongs to a group; founding one needs all voters
      */
@@ -69,16 +64,14 @@ public record Candidacy(
             long nowMillis,
             long chance,
             OptionalLong heardAtMillis,
-            Term term,
-            Term leaderTerm,
+            long awaitedUntilMillis,
             int before,
             boolean founded) {}
 
     /** When the replica has recovered. */
     public static Candidacy begin(Times times, Sight sight) {
         long now = sight.nowMillis();
-        return new Candidacy(
-                times, now, now, OptionalLong.empty(), 0, 0, sight.term(), false, false);
+        return new Candidacy(times, now, now, OptionalLong.empty(), 0, 0, false);
     }
 
     /** As time passes, while this node has no leader. */
@@ -87,18 +80,12 @@ public record Candidacy(
         long now = sight.nowMillis();
         if (now - lookedAtMillis > times.silence() / 2) draft.awakeSinceMillis(now);
         draft.lookedAtMillis(now);
-        draft.term(sight.term());
         if (isHeard(sight, draft.awakeSinceMillis())) {
             draft.missingSinceMillis(OptionalLong.empty());
             draft.restsUntilMillis(0);
             draft.attempts(0);
-            draft.waited(false);
         } else if (missingSinceMillis.isEmpty()) {
             draft.missingSinceMillis(OptionalLong.of(now));
-        } else if (sight.term().isAfter(term.max(sight.leaderTerm())) && !waited) {
-            // The replica voted for a candidate, which may be on its way to serve.
-            draft.missingSinceMillis(OptionalLong.of(now + times.election()));
-            draft.waited(true);
         }
         return draft.build();
     }
@@ -116,7 +103,8 @@ public record Candidacy(
         long turn = sight.founded() ? times.turn() : FOUNDING_TURNS * times.election();
         // What a node does that is not fit to lead is of use only when nobody else does it.
         long others = unfit ? times.election() : 0;
-        return sight.nowMillis() >= missingSinceMillis.getAsLong() + sight.before() * turn + others;
+        long since = Math.max(missingSinceMillis.getAsLong(), sight.awaitedUntilMillis());
+        return sight.nowMillis() >= since + sight.before() * turn + others;
     }
 
     /** The leader's process has ended, or the cluster took its node out. */
@@ -125,15 +113,15 @@ public record Candidacy(
         long since = missingSinceMillis.orElse(nowMillis);
         draft.missingSinceMillis(OptionalLong.of(Math.min(since, nowMillis)));
         draft.restsUntilMillis(0);
-        draft.waited(false);
         return draft.build();
     }
 
     /**
-     * The leader has stopped. Most often it asked a node to take over, which has the first turn.
+     * The leader has stopped. Most often it asked a node to take over, and that node may be slow to
+     * start.
      */
     public Candidacy stopped(long nowMillis) {
-        return missingSinceMillis.isPresent() ? this : lost(nowMillis + times.turn());
+        return missingSinceMillis.isPresent() ? this : lost(nowMillis + times.election());
     }
 
     /**
@@ -151,8 +139,12 @@ public record Candidacy(
                                 + pause / 2
                                 + Math.floorMod(sight.chance(), pause / 2 + 1))
                 .attempts(attempts + 1)
-                .term(sight.term())
                 .build();
+    }
+
+    /** This node's leader has led, and has stopped. If another voter runs, it is the successor. */
+    public Candidacy resigned(Sight sight) {
+        return sight.before() > 0 ? stopped(sight.nowMillis()) : this;
     }
 
     /** A leader that this node started has ended, because its replica is not fit for one. */

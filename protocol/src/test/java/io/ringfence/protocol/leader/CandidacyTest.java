@@ -6,7 +6,6 @@ import static io.ringfence.protocol.Replicas.R3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.Term;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,15 +21,13 @@ class CandidacyTest {
     private long now;
     private long chance;
     private OptionalLong heardAt = OptionalLong.of(0);
-    private long term = 3;
-    private long leaderTerm = 3;
+    private long awaitedUntil;
     private int before;
     private boolean founded = true;
     private Candidacy candidacy = Candidacy.begin(TIMES, sight());
 
     private Candidacy.Sight sight() {
-        return new Candidacy.Sight(
-                now, chance, heardAt, Term.of(term), Term.of(leaderTerm), before, founded);
+        return new Candidacy.Sight(now, chance, heardAt, awaitedUntil, before, founded);
     }
 
     /** Until that many milliseconds after the beginning. */
@@ -111,42 +108,47 @@ class CandidacyTest {
     }
 
     @Test
-    void oneThatStoppedLeavesItsSuccessorATurn() {
+    void aLeaderThatStoppedLeavesItsSuccessorAnElectionTimeout() {
         looking(500);
         heardAt = OptionalLong.empty();
         candidacy = candidacy.stopped(now).on(sight());
-        assertThat(looking(600).isDue()).isFalse();
-        assertThat(looking(700).isDue()).isTrue();
+        assertThat(looking(1_200).isDue()).isFalse();
+        assertThat(looking(1_300).isDue()).isTrue();
     }
 
     @Test
-    void whoGotTheVoteIsGivenTimeOnce() {
+    void theNodeOfThatLeaderWaitsTooUnlessNoOtherVoterRuns() {
+        looking(500);
+        heardAt = OptionalLong.empty();
+        Candidacy alone = candidacy.endedInVain(sight()).resigned(sight()).on(sight());
+        before = 2;
+        candidacy = candidacy.endedInVain(sight()).resigned(sight());
+        assertThat(looking(1_600).isDue()).isFalse();
+        assertThat(looking(1_700).isDue()).isTrue();
+        before = 0;
+        now = 600;
+        assertThat(alone.isDue(sight())).isTrue();
+    }
+
+    @Test
+    void turnsBeginOnlyWhenNoCandidateMakesProgress() {
         before = 1;
         looking(1_000);
-        term = 4;
-        assertThat(looking(1_100).isDue()).isFalse();
-        term = 5;
-        assertThat(looking(2_000).isDue()).isFalse();
-        assertThat(looking(2_100).isDue()).isTrue();
+        awaitedUntil = 1_800;
+        assertThat(looking(1_900).isDue()).isFalse();
+        assertThat(looking(2_000).isDue()).isTrue();
     }
 
     @Test
-    void thatTheOldLeaderStoppedTakesNoTimeFromACandidate() {
-        looking(1_000);
-        term = 4;
-        looking(1_100);
-        candidacy = candidacy.stopped(now);
-        assertThat(looking(1_800).isDue()).isFalse();
-        assertThat(looking(1_900).isDue()).isTrue();
-    }
-
-    @Test
-    void aLeaderThatIsLostSoonAfterItsElectionIsNoCandidateAnyMore() {
+    void lateNewsOfTheOldLeaderTakesNoTimeFromACandidate() {
         looking(500);
-        term = 4;
-        leaderTerm = 4;
         lose();
-        assertThat(isDue()).isTrue();
+        awaitedUntil = 1_300;
+        looking(600);
+        lose();
+        candidacy = candidacy.stopped(now);
+        assertThat(looking(1_200).isDue()).isFalse();
+        assertThat(looking(1_300).isDue()).isTrue();
     }
 
     @Test

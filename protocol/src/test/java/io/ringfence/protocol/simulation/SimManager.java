@@ -4,9 +4,11 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.leader.Candidacy;
+import io.ringfence.protocol.leader.Candidates;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Successors;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Message;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -27,6 +29,7 @@ final class SimManager {
     private final Candidacy.Times times;
     private final Set<ReplicaId> gone = new TreeSet<>();
     private Optional<Candidacy> candidacy = Optional.empty();
+    private Candidates candidates = Candidates.NONE;
     private Optional<Heard> heard = Optional.empty();
     private boolean heardIsGone;
     private long heardAtMillis;
@@ -51,6 +54,7 @@ final class SimManager {
         gone.addAll(turns.world().roster().voters());
         gone.remove(node.id);
         candidacy = Optional.empty();
+        candidates = Candidates.NONE;
         heard = Optional.empty();
         heardIsGone = false;
         heardAtMillis = 0;
@@ -103,8 +107,7 @@ final class SimManager {
                 turns.time().millis(),
                 turns.chance().nextLong(),
                 heardAny ? OptionalLong.of(heardAtMillis) : OptionalLong.empty(),
-                node.state.term(),
-                node.volatileState.term(),
+                candidates.awaitedUntilMillis(node.id, present()),
                 Candidacy.before(
                         node.id,
                         turns.world().roster().voters(),
@@ -137,6 +140,18 @@ final class SimManager {
         Set<ReplicaId> present = new TreeSet<>(turns.world().roster().voters());
         present.removeAll(gone);
         return present;
+    }
+
+    /** As {@code ReplicaActor} reports it: before the write that precedes the answer, and after. */
+    void onAnswer(Message.Answer answer, boolean sent) {
+        candidates = candidates.after(answer, sent, turns.time().millis(), times.election());
+    }
+
+    /** Whether the leader here ends instead of handling the message. */
+    boolean givesWay(Message next) {
+        boolean behind = node.leading && candidates.end(node.leader, next).isPresent();
+        ends |= behind;
+        return behind;
     }
 
     void onNodeLost(ReplicaId lost) {
@@ -192,6 +207,7 @@ final class SimManager {
         Candidacy.Sight sight = sight();
         Candidacy before = candidacy.orElseGet(() -> Candidacy.begin(times, sight));
         candidacy = Optional.of(unfit ? before.endedUnfit(sight) : before.endedInVain(sight));
+        if (own && !unfit) candidacy = candidacy.map(c -> c.resigned(sight));
         look();
     }
 

@@ -3,6 +3,7 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.leader.Candidacy;
+import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,6 +38,8 @@ final class SimTurns extends SimOperations implements SimPlacement {
     private final Map<LeaderId, Integer> runs = new HashMap<>();
     private final Map<ReplicaId, Long> pausedUntil = new HashMap<>();
     private final Map<ReplicaId, Long> strangerUntil = new HashMap<>();
+    private final Map<ReplicaId, SimSlowness> slowness = new HashMap<>();
+    private final Map<ReplicaId, Long> writingUntil = new HashMap<>();
     private final Map<String, Long> arrivals = new HashMap<>();
     private int underWay;
     private int lossPercent;
@@ -140,6 +143,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
     }
 
     private void tick(SimNode n) {
+        if (n.leading && manager(n).givesWay(new Message.Tick(time.millis(), 0, 0))) return;
         long millis = time.millis() - n.nowMillis;
         long bits = chance.nextLong();
         recorded("tick", n, millis, 0, bits);
@@ -166,6 +170,15 @@ final class SimTurns extends SimOperations implements SimPlacement {
     /** The whole process stands still for so long at least. */
     void pause(SimNode n, long millis) {
         pausedUntil.merge(n.id, time.millis() + millis, Math::max);
+    }
+
+    /** From now on the process is slow at whatever it does for the first time. */
+    void slowDown(SimNode n, int stepMillisMax) {
+        slowness.put(n.id, new SimSlowness(chance, stepMillisMax));
+    }
+
+    private long writeLeftMillis(ReplicaId replica) {
+        return Math.max(0, writingUntil.getOrDefault(replica, 0L) - time.millis());
     }
 
     long pauseLeftMillis(SimNode n) {
@@ -211,11 +224,22 @@ final class SimTurns extends SimOperations implements SimPlacement {
             World.Packet p = network.get(underWay);
             String link = p.from() + ">" + p.to() + p.toLeader();
             long arrival = time.millis() + latency(p.from().equals(p.to()));
+            if (p.message() instanceof Message.Answer answer) {
+                arrival += writeLeftMillis(p.from());
+                answered(world.node(p.from()), answer);
+            }
             // One link delivers in order.
             arrival = Math.max(arrival, arrivals.getOrDefault(link, 0L));
             arrivals.put(link, arrival);
             time.in(arrival - time.millis(), () -> arrive(p));
         }
+    }
+
+    private void answered(SimNode n, Message.Answer answer) {
+        manager(n).onAnswer(answer, false);
+        long writing = writeLeftMillis(n.id);
+        if (writing == 0) manager(n).onAnswer(answer, true);
+        else at(n, writing, () -> manager(n).onAnswer(answer, true));
     }
 
     /** With the time that a write takes. */
@@ -232,7 +256,9 @@ final class SimTurns extends SimOperations implements SimPlacement {
 
     private void arrive(World.Packet p) {
         SimNode to = world.node(p.to());
-        long rest = pauseLeftMillis(to);
+        SimSlowness slow = slowness.get(to.id);
+        if (slow != null && waitMillis(p) == 0) pause(to, slow.loadMillis(p.message()));
+        long rest = waitMillis(p);
         if (to.up && rest > 0) {
             time.in(rest, () -> arrive(p));
         } else if (to.up && to.hangs && !p.toLeader()) {
@@ -241,10 +267,21 @@ final class SimTurns extends SimOperations implements SimPlacement {
             underWay--;
             boolean local = p.from().equals(p.to());
             boolean lost = !local && chance.nextInt(100) < lossPercent;
+            lost |= to.up && p.toLeader() && manager(to).givesWay(p.message());
+            int written = to.journal.size();
             if (lost || !reach(world.node(p.from()), to)) lose(position(p));
             else deliver(position(p));
+            if (slow != null && to.journal.size() > written) {
+                writingUntil.put(to.id, time.millis() + slow.writeMillis());
+            }
             stepped(to);
         }
+    }
+
+    /** A replica handles no message while it writes. */
+    private long waitMillis(World.Packet p) {
+        long writing = p.toLeader() ? 0 : writeLeftMillis(p.to());
+        return Math.max(pauseLeftMillis(world.node(p.to())), writing);
     }
 
     /** A word from one process to another, which a cut link loses. */

@@ -1,0 +1,299 @@
+package io.ringfence.internal.leader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.ActorIdentity;
+import akka.actor.Identify;
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Join;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.Counter;
+import io.ringfence.Disk;
+import io.ringfence.RingfenceConfig;
+import io.ringfence.Settings;
+import io.ringfence.TestNode;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.GroupMetrics;
+import io.ringfence.internal.context.LeaderDecisions;
+import io.ringfence.internal.context.PublishedState;
+import io.ringfence.internal.context.Timers;
+import io.ringfence.internal.message.GroupActorMessage;
+import io.ringfence.internal.message.LeaderMessage;
+import io.ringfence.internal.message.LeadershipTransferMessage;
+import io.ringfence.internal.message.LeadershipTransferMessage.LeaderHeard;
+import io.ringfence.internal.message.LeadershipTransferMessage.NodeLost;
+import io.ringfence.internal.message.LeadershipTransferMessage.TakeOver;
+import io.ringfence.internal.message.LeadershipTransferMessage.Transfer;
+import io.ringfence.internal.message.LeadershipTransferMessage.Transferred;
+import io.ringfence.internal.message.ReplicaMessage;
+import io.ringfence.internal.replica.ChangeHistory;
+import io.ringfence.internal.replica.Machine;
+import io.ringfence.internal.replica.ReplicaActor;
+import io.ringfence.internal.replica.Storage;
+import io.ringfence.persistence.MemoryChunks;
+import io.ringfence.persistence.Ownership;
+import io.ringfence.protocol.Founding;
+import io.ringfence.protocol.GroupId;
+import io.ringfence.protocol.Incarnation;
+import io.ringfence.protocol.LeaderId;
+import io.ringfence.protocol.Nonce;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
+import io.ringfence.protocol.StreamId;
+import io.ringfence.protocol.Term;
+import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.replica.Event;
+import java.time.Duration;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * When the node of r3 starts a leader, in virtual time. Its replica and its manager are real. The
+ * test plays the leader on r1, which is lost, and a candidate on r2, whose turn is the first.
+ */
+class LeaderManagerActorTest {
+    private static final Roster ROSTER = Roster.of("g", "r1", "r2", "r3");
+    private static final ReplicaId R1 = ReplicaId.of("r1");
+    private static final ReplicaId R2 = ReplicaId.of("r2");
+    private static final ReplicaId R3 = ReplicaId.of("r3");
+    private static final LeaderId L1 = new LeaderId(R1, "L1");
+    private static final LeaderId L2 = new LeaderId(R2, "L2");
+
+    // Of the profile "fast".
+    private static final long TICK_MILLIS = 20;
+    private static final long TURN_MILLIS = 200;
+    private static final long ELECTION_MILLIS = 800;
+
+    private static final Disk DISK = Disk.empty();
+    private static ActorTestKit kit;
+    private static int tests;
+
+    private final AtomicLong nowMillis = new AtomicLong();
+    private final TestProbe<LeaderMessage> remote = kit.createTestProbe();
+    private final TestProbe<Transferred> refusals = kit.createTestProbe();
+    private final TestProbe<ActorIdentity> identities = kit.createTestProbe();
+    private ActorRef<ReplicaMessage> replica;
+    private ActorRef<LeadershipTransferMessage> manager;
+    private GroupContext shared;
+
+    /** The only member has the role of r2 too, so that r2's process counts as running. */
+    @BeforeAll
+    static void startCluster() {
+        String settings =
+                """
+                ringfence { profile = fast, replica = r3, chunk-store.disk = "%1$s" }
+                test.journal { class = io.ringfence.DiskJournal, disk = "%1$s" }
+                test.snapshots = ${akka.persistence.no-snapshot-store}
+                akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
+                akka.coordinated-shutdown.run-by-actor-system-terminate = off
+                """
+                        .formatted(DISK.name());
+        String roles =
+                "akka.cluster { roles = [%s, %s, %s], downing-provider-class = \"\" }"
+                        .formatted(
+                                RingfenceConfig.roleOf(R2),
+                                RingfenceConfig.roleOf(R3),
+                                RingfenceConfig.MOVES_LEADERS);
+        kit =
+                ActorTestKit.create(
+                        "test",
+                        ManualTime.config()
+                                .withFallback(ConfigFactory.parseString(roles))
+                                .withFallback(
+                                        RingfenceConfig.load(ConfigFactory.parseString(settings))));
+        Cluster cluster = Cluster.get(kit.system());
+        cluster.manager().tell(Join.create(cluster.selfMember().address()));
+        await(() -> assertThat(cluster.state().getMembers()).hasSize(1));
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        kit.shutdownTestKit();
+    }
+
+    @BeforeEach
+    void followTheLeaderOfR1() {
+        Config config = kit.system().settings().config();
+        shared =
+                new GroupContext(
+                        ROSTER,
+                        Settings.of(config),
+                        new Clock(nowMillis),
+                        new PublishedState(),
+                        GroupMetrics.none());
+        ActorRef<GroupActorMessage> group = kit.spawn(Behaviors.ignore());
+        replica = spawnReplica(config, group);
+        Term term = Term.of(1);
+        TreeMap<ReplicaId, Incarnation> voters = new TreeMap<>();
+        for (ReplicaId voter : ROSTER.voters()) voters.put(voter, Incarnation.first(voter.name()));
+        voters.put(R3, say(new Message.RequestVote(term, L1, ROSTER)).from().incarnation());
+        Founding founding = new Founding(new GroupId("g", "first"), term, voters);
+        say(new Message.OpenStream(term, L1, new StreamId(1), founding));
+        // The replica has published its state when it handles the next message.
+        probe(L2);
+        manager = kit.spawn(LeaderManagerActor.create(shared, replica, group));
+        manager.tell(new LeaderHeard(L1, term, remote.getRef()));
+        assertThat(hasLeader()).isFalse();
+    }
+
+    private ActorRef<ReplicaMessage> spawnReplica(
+            Config config, ActorRef<GroupActorMessage> group) {
+        String id = "g" + ++tests;
+        Ownership ownership = Ownership.BY_DIRECTORY;
+        Counter counter = new Counter();
+        return kit.spawn(
+                ReplicaActor.create(
+                        shared,
+                        new Machine<>(
+                                counter,
+                                1_000,
+                                new ChangeHistory<>(counter.codec(), 1_000, () -> 0),
+                                LeaderDecisions.none()),
+                        new Storage(
+                                "ringfence|" + id + "|r3",
+                                "test.journal",
+                                "test.snapshots",
+                                () -> new MemoryChunks(config).open(id, R3, ownership),
+                                ownership),
+                        new ReplicaActor.Siblings(kit.spawn(Behaviors.ignore()), group)));
+    }
+
+    @AfterEach
+    void stopActors() {
+        DISK.heal();
+        kit.stop(manager, TestNode.PATIENCE);
+        kit.stop(replica, TestNode.PATIENCE);
+    }
+
+    @Test
+    void withoutACandidateTheNodeStartsInItsTurn() {
+        loseR1();
+        assertStartsAfter(TURN_MILLIS);
+    }
+
+    @Test
+    void aSlowCandidateIsLeftAloneUntilItMakesNoMoreProgress() {
+        loseR1();
+        probe(L2);
+        assertNoLeaderFor(ELECTION_MILLIS - TICK_MILLIS);
+
+        DISK.hold(Event.VoteGranted.class);
+        tell(new Message.RequestVote(Term.of(2), L2, ROSTER));
+        await(() -> assertThat(DISK.isWriting()).isTrue());
+        assertNoLeaderFor(ELECTION_MILLIS - TICK_MILLIS);
+        DISK.heal();
+        assertThat(answer()).isInstanceOf(Message.Granted.class);
+
+        // The cluster removes the node whose process had ended.
+        loseR1();
+        assertStartsAfter(ELECTION_MILLIS + TURN_MILLIS);
+    }
+
+    @Test
+    void aCandidateThatOnlyProbesAgainIsReplaced() {
+        loseR1();
+        probe(L2);
+        assertNoLeaderFor(ELECTION_MILLIS);
+        probe(new LeaderId(R2, "L2-again"));
+        assertStartsAfter(TURN_MILLIS);
+    }
+
+    @Test
+    void aLeaderThatHasStartedGivesWayToAnEarlierCandidate() {
+        loseR1();
+        probe(L2);
+        manager.tell(new TakeOver(L1));
+        awaitManager();
+        await(() -> assertThat(hasLeader()).isFalse());
+        assertThat(probe(L2).term()).isEqualTo(Term.of(1));
+    }
+
+    private void loseR1() {
+        manager.tell(new NodeLost(R1));
+        awaitManager();
+    }
+
+    private Message.Answer probe(LeaderId by) {
+        return say(new Message.Probe(new Nonce(1), by, ROSTER));
+    }
+
+    private Message.Answer say(Message message) {
+        tell(message);
+        return answer();
+    }
+
+    private void tell(Message message) {
+        replica.tell(new ReplicaMessage.Deliver(remote.getRef(), message));
+    }
+
+    private Message.Answer answer() {
+        return remote.expectMessageClass(LeaderMessage.Answered.class, TestNode.PATIENCE).answer();
+    }
+
+    private void assertStartsAfter(long millis) {
+        assertNoLeaderFor(millis - TICK_MILLIS);
+        tick();
+        assertThat(hasLeader()).as("a leader after %d ms", millis).isTrue();
+    }
+
+    private void assertNoLeaderFor(long millis) {
+        for (long passed = TICK_MILLIS; passed <= millis; passed += TICK_MILLIS) {
+            tick();
+            assertThat(hasLeader()).as("a leader after %d ms", passed).isFalse();
+        }
+    }
+
+    private void tick() {
+        nowMillis.addAndGet(TICK_MILLIS);
+        ManualTime.get(kit.system()).timePasses(Duration.ofMillis(TICK_MILLIS));
+    }
+
+    /** The manager has handled all earlier messages when it rejects this one. */
+    private void awaitManager() {
+        manager.tell(new Transfer(ReplicaId.of("r9"), 1, refusals.getRef()));
+        refusals.receiveMessage(TestNode.PATIENCE);
+    }
+
+    private boolean hasLeader() {
+        awaitManager();
+        Adapter.toClassic(kit.system())
+                .actorSelection(manager.path().child("leader"))
+                .tell(new Identify(1), Adapter.toClassic(identities.getRef()));
+        return identities.receiveMessage(TestNode.PATIENCE).getActorRef().isPresent();
+    }
+
+    private static void await(Runnable assertion) {
+        kit.createTestProbe()
+                .awaitAssert(
+                        TestNode.PATIENCE,
+                        Duration.ofMillis(10),
+                        () -> {
+                            assertion.run();
+                            return null;
+                        });
+    }
+
+    private record Clock(AtomicLong millis) implements Timers {
+        @Override
+        public Message.Tick tick() {
+            return new Message.Tick(nowMillis(), nowMillis(), 0);
+        }
+
+        @Override
+        public long nowMillis() {
+            return millis.get();
+        }
+    }
+}

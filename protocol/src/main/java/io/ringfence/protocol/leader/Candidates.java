@@ -1,0 +1,140 @@
+package io.ringfence.protocol.leader;
+
+import io.ringfence.protocol.LeaderPhase;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.Term;
+import io.ringfence.protocol.message.Message;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The progress of the candidates that a replica has answered since it last acknowledged a leader. A
+ * node leaves a candidate alone for an election timeout after each new step. A step that the same
+ * node has reached before does not count, so a candidate that is stuck, or starts again and again,
+ * delays the others for a bounded time.
+ *
+ * <p>This is only a hint about when to campaign. Votes decide who leads.
+ *
+ * @param term of the replica's last answer
+ * @param led whose node had the leader that the replica acknowledged last
+ * @param steps the furthest step of each node's candidates
+ */
+public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId, Step> steps) {
+    public static final Candidates NONE =
+            new Candidates(Term.ZERO, Optional.empty(), Collections.emptySortedMap());
+
+    private static final long NO_STEP = -1;
+    private static final long PRE_VOTE = 0;
+    private static final long VOTE = 1;
+    private static final long BOOTSTRAP = 2;
+
+    /** The index of the entries that are fetched is added. */
+    private static final long FETCH = 3;
+
+    /**
+     * @param rank higher for later steps of an election
+     * @param untilMillis when the candidate no longer counts as making progress
+     */
+    public record Step(long rank, long untilMillis) {}
+
+    /**
+     * The replica has decided on an answer. The write that precedes the answer may take long, so
+     * its start and its end are two steps.
+     *
+     * @param sent false before that write, true after it
+     * @param timeoutMillis the election timeout
+     */
+    public Candidates after(
+            Message.Answer answer, boolean sent, long nowMillis, long timeoutMillis) {
+        ReplicaId here = answer.from().replica();
+        ReplicaId candidate = answer.leader().replica();
+        if (answer instanceof Message.Appended) return ledBy(candidate, answer.term());
+        long stage = stage(answer);
+        long rank = 2 * stage + (sent ? 1 : 0);
+        Step last = steps.get(candidate);
+        boolean repeated = last != null && rank <= last.rank() && !candidate.equals(here);
+        if (stage == NO_STEP || repeated) return new Candidates(answer.term(), led, steps);
+        boolean yields = stage == PRE_VOTE && hasToYield(candidate, here, nowMillis);
+        SortedMap<ReplicaId, Step> next = new TreeMap<>(steps);
+        next.put(candidate, new Step(rank, yields ? nowMillis : nowMillis + timeoutMillis));
+        return new Candidates(answer.term(), led, Collections.unmodifiableSortedMap(next));
+    }
+
+    private static long stage(Message.Answer answer) {
+        if (answer instanceof Message.ProbeAnswer m) {
+            // A probe that is told of a live leader leads to no campaign. The local one may be
+            // repeated until a lease is over, and keeps its place meanwhile.
+            boolean local = m.leader().replica().equals(m.from().replica());
+            return local || m.hears().isEmpty() ? PRE_VOTE : NO_STEP;
+        }
+        if (answer instanceof Message.Granted) return VOTE;
+        if (answer instanceof Message.FoundAccepted) return BOOTSTRAP;
+        if (answer instanceof Message.LogFetched m) return FETCH + m.after().index().value();
+        return NO_STEP;
+    }
+
+    /** Allocates nothing on the way of a write. */
+    private Candidates ledBy(ReplicaId replica, Term now) {
+        boolean known = steps.isEmpty() && now.equals(term) && hasLed(replica);
+        return known ? this : new Candidates(now, Optional.of(replica), NONE.steps);
+    }
+
+    private boolean hasLed(ReplicaId replica) {
+        return led.isPresent() && led.get().equals(replica);
+    }
+
+    /**
+     * Of two candidates that probe at the same time, the one with the earlier turn continues. The
+     * lost leader's node is not awaited until it gets a vote: it may be cut off in one direction.
+     */
+    private boolean hasToYield(ReplicaId candidate, ReplicaId here, long nowMillis) {
+        if (hasLed(candidate)) return true;
+        Step own = steps.get(here);
+        boolean probes = own != null && nowMillis < own.untilMillis();
+        return probes && !hasLed(here) && here.compareTo(candidate) < 0;
+    }
+
+    /**
+     * Until when the node of {@code here} leaves other candidates alone; 0 if there was none.
+     *
+     * @param alive the replicas whose processes are not known to have ended
+     */
+    public long awaitedUntilMillis(ReplicaId here, Collection<ReplicaId> alive) {
+        long until = 0;
+        for (ReplicaId other : alive) {
+            Step last = other.equals(here) ? null : steps.get(other);
+            if (last != null) until = Math.max(until, last.untilMillis());
+        }
+        return until;
+    }
+
+    /**
+     * Ends the leader on the replica's node before it handles the message, if its campaign would
+     * supersede another candidate. A leader that has asked for votes continues.
+     */
+    public Optional<LeaderAction.End> end(LeaderState leader, Message next) {
+        if (!isAboutToCampaign(leader, next)) return Optional.empty();
+        ReplicaId here = leader.seat().localReplica();
+        long now = next instanceof Message.Tick m ? m.nowMillis() : leader.clock().nowMillis();
+        Message.ProbeAnswer local = leader.election().probed().get(here);
+        boolean outdated =
+                leader.phase() == LeaderPhase.PROBING
+                        && local != null
+                        && local.term().isBefore(term);
+        return outdated || now < awaitedUntilMillis(here, leader.present())
+                ? Optional.of(new LeaderAction.End("another candidate is ahead"))
+                : Optional.empty();
+    }
+
+    private static boolean isAboutToCampaign(LeaderState leader, Message next) {
+        if (leader.phase() == LeaderPhase.PROBING) return next instanceof Message.ProbeAnswer;
+        return leader.phase() == LeaderPhase.WAITING
+                && next instanceof Message.Tick m
+                && m.nowMillis() >= leader.wakeAtMillis()
+                && !(leader.serving() instanceof ServingState.Poisoned);
+    }
+}

@@ -1,0 +1,170 @@
+package io.ringfence.protocol.leader;
+
+import static io.ringfence.protocol.Replicas.R1;
+import static io.ringfence.protocol.Replicas.R2;
+import static io.ringfence.protocol.Replicas.R3;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Incarnation;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.LeaderId;
+import io.ringfence.protocol.LeaderSettings;
+import io.ringfence.protocol.Nonce;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
+import io.ringfence.protocol.Round;
+import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.StreamId;
+import io.ringfence.protocol.Term;
+import io.ringfence.protocol.message.Message;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** What the node of r2 concludes from the answers of its replica. */
+class CandidatesTest {
+    private static final long TIMEOUT = 800;
+    private static final List<ReplicaId> ALL = List.of(R1, R2, R3);
+    private static final Standing HERE =
+            new Standing(R2, Incarnation.first("i"), Standing.Kind.VOTER);
+
+    private Candidates candidates = Candidates.NONE;
+    private long now = 1_000;
+    private Term term = Term.of(1);
+
+    /** Each call names another campaign. */
+    private LeaderId on(ReplicaId node) {
+        return new LeaderId(node, node + "-" + now);
+    }
+
+    private Message.ProbeAnswer probed(ReplicaId by, Optional<LeaderId> hears) {
+        Nonce nonce = new Nonce(0);
+        return new Message.ProbeAnswer(
+                HERE, term, on(by), nonce, EntryId.ZERO, hears, Optional.empty(), Optional.empty());
+    }
+
+    private Message.ProbeAnswer probed(ReplicaId by) {
+        return probed(by, Optional.empty());
+    }
+
+    private Message.Answer granted(ReplicaId to) {
+        term = term.next();
+        return new Message.Granted(
+                HERE,
+                term,
+                on(to),
+                EntryId.ZERO,
+                Optional.empty(),
+                Index.ZERO,
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    private Message.Answer fetched(ReplicaId by, long after) {
+        return new Message.LogFetched(HERE, term, on(by), EntryId.of(1, after), List.of());
+    }
+
+    private Message.Answer appended(ReplicaId by) {
+        return new Message.Appended(HERE, term, on(by), new StreamId(1), Index.ZERO, Round.ZERO);
+    }
+
+    /** Sends the answer a moment later. Returns whether that gave its candidate a new timeout. */
+    private boolean isProgress(Message.Answer answer) {
+        return isProgress(answer, true);
+    }
+
+    private boolean isProgress(Message.Answer answer, boolean sent) {
+        now += 100;
+        candidates = candidates.after(answer, sent, now, TIMEOUT);
+        return candidates.awaitedUntilMillis(R2, ALL) == now + TIMEOUT;
+    }
+
+    @Test
+    void eachNewStepIsProgress() {
+        assertThat(isProgress(probed(R3))).isTrue();
+        Message.Answer vote = granted(R3);
+        assertThat(isProgress(vote, false)).isTrue();
+        assertThat(isProgress(vote, true)).isTrue();
+        assertThat(isProgress(fetched(R3, 10))).isTrue();
+        assertThat(isProgress(fetched(R3, 20))).isTrue();
+    }
+
+    @Test
+    void aStepThatTheNodeHasReachedBeforeIsNone() {
+        isProgress(probed(R3));
+        assertThat(isProgress(probed(R3))).isFalse();
+        isProgress(granted(R3));
+        assertThat(isProgress(probed(R3))).isFalse();
+        assertThat(isProgress(granted(R3))).isFalse();
+        assertThat(isProgress(probed(R1))).isTrue();
+    }
+
+    @Test
+    void aLeaderEndsTheElection() {
+        isProgress(granted(R3));
+        isProgress(appended(R1));
+        assertThat(candidates.awaitedUntilMillis(R2, ALL)).isZero();
+        assertThat(candidates.after(appended(R1), true, now, TIMEOUT)).isSameAs(candidates);
+        assertThat(isProgress(probed(R3))).isTrue();
+    }
+
+    @Test
+    void aProbeThatFindsALeaderIsNotAwaited() {
+        assertThat(isProgress(probed(R3, Optional.of(on(R1))))).isFalse();
+    }
+
+    @Test
+    void aCandidateWhoseProcessHasEndedIsNotAwaited() {
+        isProgress(granted(R3));
+        assertThat(candidates.awaitedUntilMillis(R2, List.of(R1, R2))).isZero();
+    }
+
+    @Test
+    void ofCandidatesThatProbeAtOnceTheFirstByNameContinues() {
+        isProgress(probed(R2, Optional.of(LeaderId.SPENT)));
+        assertThat(isProgress(probed(R3))).isFalse();
+        assertThat(isProgress(probed(R1))).isTrue();
+        assertThat(isProgress(granted(R3))).isTrue();
+    }
+
+    @Test
+    void theLostLeadersNodeIsTheLast() {
+        isProgress(appended(R1));
+        assertThat(isProgress(probed(R1))).isFalse();
+        assertThat(isProgress(granted(R1))).isTrue();
+
+        isProgress(appended(R2));
+        isProgress(probed(R2));
+        assertThat(isProgress(probed(R3))).isTrue();
+    }
+
+    private static LeaderState starting() {
+        return LeaderState.blank(Roster.of("g", "r1", "r2", "r3"), R2, LeaderSettings.standard())
+                .with(new TreeSet<>(ALL));
+    }
+
+    private Message.Tick tick() {
+        return new Message.Tick(now, now, 0);
+    }
+
+    @Test
+    void aLeaderDoesNotProbeWhileAnotherCandidateIsAwaited() {
+        isProgress(probed(R3));
+        assertThat(candidates.end(starting(), tick())).isPresent();
+        now += TIMEOUT;
+        assertThat(candidates.end(starting(), tick())).isEmpty();
+    }
+
+    @Test
+    void aLeaderDoesNotCampaignOnAnswersFromBeforeAnotherElection() {
+        LeaderState probing = LeaderRules.standard().on(starting(), tick()).state();
+        probing = probing.with(probing.election().probed(probed(R2)));
+        isProgress(probed(R2));
+        assertThat(candidates.end(probing, probed(R2))).isEmpty();
+        isProgress(granted(R3));
+        isProgress(appended(R3));
+        assertThat(candidates.end(probing, probed(R2))).isPresent();
+    }
+}
