@@ -80,6 +80,9 @@
                 <configuration>
                     <!-- A simulation has one thread. -->
                     <forkCount>2</forkCount>
+                    <systemPropertyVariables>
+                        <akka.actor.testkit.typed.single-expect-default>20s</akka.actor.testkit.typed.single-expect-default>
+                    </systemPropertyVariables>
                 </configuration>
             </plugin>
             <plugin>

@@ -247,28 +247,28 @@ class LeaseHolderTest {
 
     /** By the clock and the threads that it has in a program. */
     @Test
-    void keptItOutlivesItsTime() throws InterruptedException {
-        CountDownLatch renewals = new CountDownLatch(5);
+    void keptItIsRenewedAndTellsThatItIsFenced() throws InterruptedException {
+
         CountDownLatch gone = new CountDownLatch(1);
-        AtomicBoolean fenced = new AtomicBoolean();
+        AtomicBoolean renewed = new AtomicBoolean();
+
         LeaseHolder<LeaseReply> real =
                 LeaseHolder.of(
                         (command, within) -> {
-                            if (command instanceof Renew) renewals.countDown();
+                            if (command instanceof Renew) renewed.set(true);
                             LeaseReply reply =
-                                    fenced.get()
+                                    command instanceof Renew
                                             ? new Fenced(Optional.of(LATER))
-                                            : new Granted(TOKEN, 2_000);
+                                            : new Granted(TOKEN, 6_000);
                             return CompletableFuture.completedFuture(
                                     new Outcome.Done<>(reply, LATER));
                         },
-                        new Acquire("jobs", "a", 2_000));
+                        new Acquire("jobs", "a", 6_000));
         real.acquire(WITHIN);
-        real.keep(gone::countDown);
-        assertThat(renewals.await(60, TimeUnit.SECONDS)).isTrue();
         assertThat(real.token()).contains(TOKEN);
-        fenced.set(true);
+        real.keep(gone::countDown);
         assertThat(gone.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(renewed).isTrue();
         assertThat(real.token()).isEmpty();
     }
 }

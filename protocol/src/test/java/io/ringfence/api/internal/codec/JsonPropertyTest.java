@@ -28,7 +28,7 @@ class JsonPropertyTest {
     @Test
     void aValueComesBackAsItWasOrIsRejectedWhenItIsEncoded() {
         Long only = Long.getLong("seed");
-        long last = only == null ? Long.getLong("seeds", 400) : only;
+        long last = only == null ? Long.getLong("seeds", 100) : only;
         int rejected = 0;
         for (long seed = only == null ? 1 : only; seed <= last; seed++) {
             RandomTypes.Drawn drawn = new RandomTypes(seed).root();

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ class JsonSnapshotsTest {
     }
 
     @Test
+    @Tag("ci")
     void aStateOf200MegabytesIsWrittenVerifiedAndReadInAHeapOf300(@TempDir Path directory)
             throws Exception {
         Path output = directory.resolve("output");
