@@ -17,6 +17,7 @@ class ImportLawsTest {
     private static final JavaClasses MODULE =
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
+                    .withImportOption(location -> !location.contains("/persistence/proto/"))
                     .importPackages("io.ringfence.persistence");
     private static final ArchRule NO_RULE =
             ImportLaws.knowsNoRule(

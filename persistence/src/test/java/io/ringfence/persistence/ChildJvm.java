@@ -21,7 +21,11 @@ final class ChildJvm implements AutoCloseable {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.addAll(
-                List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+                List.of(
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        System.getProperty("java.class.path")));
         words.addAll(List.of(options));
         words.addAll(List.of(ChildNode.class.getName(), directory.toString(), replica, reach));
         return new ChildJvm(new ProcessBuilder(words).redirectErrorStream(true).start());

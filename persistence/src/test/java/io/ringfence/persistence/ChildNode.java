@@ -1,5 +1,6 @@
 package io.ringfence.persistence;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.persistence.snapshot.DatabaseChunkStore;
 import io.ringfence.persistence.snapshot.SnapshotWriter;
@@ -35,7 +36,8 @@ final class ChildNode {
     private static String writing(Database database, ReplicaId replica)
             throws InterruptedException {
         Schema.prepare(database);
-        ChunkStore store = DatabaseChunkStore.open(database, ConfigFactory.load(), "g", replica);
+        Config config = Timeouts.GENEROUS.withFallback(ConfigFactory.load());
+        ChunkStore store = DatabaseChunkStore.open(database, config, "g", replica);
         ChunkedSnapshot named =
                 ChunkScene.write(store, ChunkScene.OLD, ChunkScene.records(2000, 1));
         CountDownLatch begun = new CountDownLatch(1000);

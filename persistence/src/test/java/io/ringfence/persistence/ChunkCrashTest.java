@@ -34,7 +34,7 @@ class ChunkCrashTest {
             try (ChunkStore store =
                     DatabaseChunkStore.open(
                             server.database(),
-                            ConfigFactory.load(),
+                            Timeouts.GENEROUS.withFallback(ConfigFactory.load()),
                             ChunkScene.GROUP,
                             ChunkScene.R1)) {
                 assertThat(done(store.list()))

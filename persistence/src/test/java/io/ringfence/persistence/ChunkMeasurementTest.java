@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @EnabledIfSystemProperty(named = "chunks.megabytes", matches = "\\d+")
 class ChunkMeasurementTest {
-    @RegisterExtension static final SharedServer SERVER = new SharedServer();
+    @RegisterExtension static final SharedServer SERVER = SharedServer.withDefaults();
 
     private static final int MEGABYTES = Integer.getInteger("chunks.megabytes", 200);
     private static final int CYCLES = Integer.getInteger("chunks.cycles", 3);

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Stores of r1 in a database of its own, and what is written to them. */
 public final class ChunkScene {
@@ -29,12 +30,12 @@ public final class ChunkScene {
     static final int CHUNK_BYTES = 1000;
     static final Executor HERE = Runnable::run;
 
-    // A machine that is busy with other tests is no database that is away.
     private static final Config SMALL =
             ConfigFactory.parseString(
-                            "ringfence.chunk-store { chunk-bytes = 1000, piece-chunks = 4,"
-                                    + " connection-timeout = 5 s }")
+                            "ringfence.chunk-store { chunk-bytes = 1000, piece-chunks = 4 }")
                     .withFallback(ConfigFactory.load());
+
+    private static final AtomicInteger FOLDERS = new AtomicInteger();
 
     public final Database database;
 
@@ -51,13 +52,14 @@ public final class ChunkScene {
     /** The same, whose chunks are in files, as those of an embedded server are. */
     public static ChunkScene inFiles(SharedServer server) throws Exception {
         Database database = in(server).database;
-        String name = database.jdbcUrl().replaceFirst("^.*/", "");
+
         return new ChunkScene(
                 new Database(
                         database.jdbcUrl(),
                         database.user(),
                         database.password(),
-                        Optional.of(server.files().resolve("chunks_of_" + name))));
+                        Optional.of(
+                                server.files().resolve("chunks_" + FOLDERS.incrementAndGet()))));
     }
 
     public DatabaseChunkStore open() {
@@ -65,7 +67,7 @@ public final class ChunkScene {
     }
 
     public DatabaseChunkStore open(Config config) {
-        return DatabaseChunkStore.open(database, config, GROUP, R1);
+        return DatabaseChunkStore.open(database, Timeouts.GENEROUS.withFallback(config), GROUP, R1);
     }
 
     /** Records of up to three chunks each, equal for equal seeds. */

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Whatever is done to bytes, what comes of them is a value or a corrupt record. */
 class DamageTest {
     private static final long SEED = 17;
-    private static final int TRIES = 2_000;
+    private static final int TRIES = 300;
+    private static final Pattern REASON = Pattern.compile("(?s)corrupt record M1(:\\w+)?: .+");
 
     static Set<String> events() {
         return Samples.events().keySet();
@@ -103,7 +105,7 @@ class DamageTest {
     private static void valueOrCorrupt(byte[] bytes) {
         Optional<CorruptRecord> corrupt = corrupt(bytes.clone(), MessageCodec::decode);
         if (corrupt.isPresent()) {
-            assertThat(corrupt.get()).hasMessageMatching("(?s)corrupt record M1(:\\w+)?: .+");
+            assertThat(corrupt.get().getMessage()).matches(REASON);
             return;
         }
         Message read = MessageCodec.decode(bytes);

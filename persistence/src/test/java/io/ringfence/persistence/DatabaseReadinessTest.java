@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 class DatabaseReadinessTest {
     @RegisterExtension static final SharedServer SERVER = new SharedServer();
 
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 

@@ -32,8 +32,7 @@ class DiskRotTest {
     /** Chunks as large as that do not lie in their rows, as those of a node do not. */
     private static final Config LARGE =
             ConfigFactory.parseString(
-                            "ringfence.chunk-store { chunk-bytes = 20000, piece-chunks = 4,"
-                                    + " connection-timeout = 5 s }")
+                            "ringfence.chunk-store { chunk-bytes = 20000, piece-chunks = 4 }")
                     .withFallback(ConfigFactory.load());
 
     private static final List<byte[]> STATE = ChunkScene.records(100, 1);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -106,8 +107,8 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void itIsDurableAndThisMachineOnlyCanConnect() throws Exception {
-        Database database = EmbeddedPostgres.start(directory).database();
+    void itIsDurableWhateverIsSetAndThisMachineOnlyCanConnect() throws Exception {
+        Database database = EmbeddedPostgres.start(directory, settings("fsync", "off")).database();
         assertThat(List.of("fsync", "synchronous_commit", "full_page_writes", "data_checksums"))
                 .allSatisfy(setting -> assertThat(setting(database, setting)).isEqualTo("on"));
         assertThat(setting(database, "listen_addresses")).isEqualTo("127.0.0.1");
@@ -115,13 +116,6 @@ class EmbeddedPostgresTest {
 
         Database stranger = new Database(database.jdbcUrl(), database.user(), "guess");
         assertThatThrownBy(() -> stranger.connect(LIMIT).close()).hasMessageContaining("password");
-    }
-
-    @Test
-    void durabilityCannotBeChosenAway() throws Exception {
-        Config careless = settings("fsync", "off");
-        assertThat(setting(EmbeddedPostgres.start(directory, careless).database(), "fsync"))
-                .isEqualTo("on");
     }
 
     @Test
@@ -188,6 +182,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
+    @Tag("ci")
     void aLeftoverThatHangsIsReplaced() throws Exception {
         EmbeddedPostgres first = EmbeddedPostgres.start(directory);
         write(first.database(), 7);
@@ -204,6 +199,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
+    @Tag("ci")
     void aJvmKilledWhileItsServerStartsLeavesOneServerAtMost() throws Exception {
         directory.close();
         // Among them may be one that pg_ctl has just forked, which is soon another program.
@@ -278,7 +274,7 @@ class EmbeddedPostgresTest {
 
     @Test
     void dataOfAnotherVersionIsRefused() throws Exception {
-        EmbeddedPostgres.start(directory).stop();
+        Files.createDirectory(cluster().directory());
         Files.writeString(cluster().directory().resolve("PG_VERSION"), "9\n");
         assertThatThrownBy(() -> EmbeddedPostgres.start(directory))
                 .isInstanceOf(StartupException.class)
@@ -321,6 +317,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
+    @Tag("ci")
     void nodesThatStartAtOnceUnpackTheProgramsOnce() throws Exception {
         String place =
                 "-Dringfence.embedded-postgres.binaries-directory=" + temporary.resolve("programs");

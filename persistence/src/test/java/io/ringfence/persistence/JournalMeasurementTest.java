@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What a write of a replica's event costs, one after the other; run by hand only. */
 @EnabledIfSystemProperty(named = "journal.writes", matches = "\\d+")
 class JournalMeasurementTest {
-    @RegisterExtension static final SharedServer SERVER = new SharedServer();
+    @RegisterExtension static final SharedServer SERVER = SharedServer.withDefaults();
 
     private static final int WRITES = Integer.getInteger("journal.writes", 5000);
     private static final int ROUNDS = Integer.getInteger("journal.rounds", 3);

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,11 +32,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MalformedNumberTest {
     private static final Set<String> ANY_VALUE = Set.of("nonce", "entries_max", "bytes_max");
 
+    private static final Map<String, Message> RECORDS = new TreeMap<>();
+
     /** A copy of a record with one of its numbers spoilt. */
     private record Spoilt(String path, FieldDescriptor number, Message record) {}
 
-    static Set<String> names() throws InvalidProtocolBufferException {
-        return records().keySet();
+    static Set<String> names() {
+        return RECORDS.keySet();
     }
 
     @ParameterizedTest
@@ -127,22 +130,22 @@ class MalformedNumberTest {
         assertThatThrownBy(() -> decode(s.record())).as(s.path()).isInstanceOf(CorruptRecord.class);
     }
 
-    private static Map<String, Message> records() throws InvalidProtocolBufferException {
-        Map<String, Message> all = new TreeMap<>();
+    @BeforeAll
+    static void encodeTheSamples() throws InvalidProtocolBufferException {
+
         for (Map.Entry<String, Event> e : Samples.events().entrySet()) {
             if (e.getValue() instanceof Event.Quarantined) continue;
-            all.put("E1-" + e.getKey(), Records.event(EventCodec.encode(e.getValue())));
+            RECORDS.put("E1-" + e.getKey(), Records.event(EventCodec.encode(e.getValue())));
         }
         for (Map.Entry<String, io.ringfence.protocol.message.Message> m :
                 Samples.messages().entrySet()) {
             byte[] bytes = MessageCodec.encode(m.getValue());
-            all.put("M1-" + m.getKey(), Proto.MessageRecord.parseFrom(bytes));
+            RECORDS.put("M1-" + m.getKey(), Proto.MessageRecord.parseFrom(bytes));
         }
         for (String state : Samples.states().keySet()) {
             byte[] bytes = StateCodec.encode(Samples.states().get(state));
-            all.put("S1-" + state, Records.state(bytes));
+            RECORDS.put("S1-" + state, Records.state(bytes));
         }
-        return all;
     }
 
     private static Object decode(Message record) {
@@ -166,7 +169,7 @@ class MalformedNumberTest {
             String name, BiFunction<Message, FieldDescriptor, Message.Builder> how)
             throws InvalidProtocolBufferException {
         List<Spoilt> all = new ArrayList<>();
-        spoil(name, records().get(name), how, all::add);
+        spoil(name, RECORDS.get(name), how, all::add);
         return all;
     }
 

@@ -10,7 +10,6 @@ import akka.persistence.JournalProtocol;
 import akka.persistence.Persistence;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.postgres.Deadline;
 import io.ringfence.protocol.ReplicaId;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -25,7 +24,7 @@ final class NoteSystem implements AutoCloseable {
     static final ReplicaId R2 = ReplicaId.of("r2");
 
     /** What takes so long never comes: a busy machine may need 10 s for the first answer. */
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    static final Duration LIMIT = Duration.ofSeconds(60);
 
     private static final String SERIALIZER =
             """
@@ -39,7 +38,14 @@ final class NoteSystem implements AutoCloseable {
     private final ActorSystem<Void> system;
 
     NoteSystem(Database database) {
-        Config base = ConfigFactory.parseString(SERIALIZER).withFallback(ConfigFactory.load());
+        this(database, Timeouts.GENEROUS);
+    }
+
+    NoteSystem(Database database, Config timeouts) {
+        Config base =
+                ConfigFactory.parseString(SERIALIZER)
+                        .withFallback(timeouts)
+                        .withFallback(ConfigFactory.load());
         Config both =
                 Journal.configure(
                         Journal.configure(base, database, GROUP, R1), database, GROUP, R2);
@@ -78,17 +84,13 @@ final class NoteSystem implements AutoCloseable {
                         akka.actor.ActorRef.noSender());
     }
 
-    /** Ends the system, and returns how long that took. */
-    Duration end() {
-        Deadline begun = Deadline.after(LIMIT);
-        system.terminate();
-        system.getWhenTerminated().toCompletableFuture().join();
-        return begun.elapsed();
-    }
-
     @Override
     public void close() {
-        end();
+        system.terminate();
+        system.getWhenTerminated()
+                .toCompletableFuture()
+                .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .join();
     }
 
     /** One note of this system. */

@@ -82,7 +82,9 @@ class ReplicaJournalTest {
                                 + ".class = akka.persistence.jdbc.journal.JdbcAsyncWriteJournal");
         Config config =
                 Journal.configure(
-                        Journal.configure(ConfigFactory.load(plugin), database),
+                        Journal.configure(
+                                ConfigFactory.load(plugin.withFallback(Timeouts.GENEROUS)),
+                                database),
                         database,
                         GROUP,
                         R1);

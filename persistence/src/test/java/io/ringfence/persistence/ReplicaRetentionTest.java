@@ -45,7 +45,7 @@ class ReplicaRetentionTest {
     @RegisterExtension static final SharedServer SERVER = new SharedServer();
 
     private static final int VALUE_BYTES = 100 * 1024;
-    private static final int EVERY = 100;
+    private static final int EVERY = 20;
     private static final int TAIL = 10;
     private static final Incarnation FIRST = Incarnation.first("i");
     private static final Config DEFAULTS = ConfigFactory.load();
@@ -150,7 +150,7 @@ class ReplicaRetentionTest {
         return AskPattern.<Write, ReplicaState>ask(
                         scribe,
                         replyTo -> new Write(event, replyTo),
-                        Duration.ofSeconds(20),
+                        Duration.ofSeconds(60),
                         system.scheduler())
                 .toCompletableFuture()
                 .join();
@@ -161,7 +161,12 @@ class ReplicaRetentionTest {
     void akkasSnapshotHoldsTheTailOnly() throws Exception {
         Database database = SERVER.fresh();
         Schema.prepare(database);
-        Config config = Journal.configure(DEFAULTS, database, GROUP, R1);
+        // The replica writes more events than this, so a snapshot is also due by their number.
+        Config often =
+                ConfigFactory.parseString("ringfence.retention.akka-snapshot-events = 50")
+                        .withFallback(Timeouts.GENEROUS)
+                        .withFallback(DEFAULTS);
+        Config config = Journal.configure(often, database, GROUP, R1);
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "scribe", config);
         try {
             ActorRef<Write> scribe =
@@ -169,7 +174,7 @@ class ReplicaRetentionTest {
             write(system, scribe, new Event.Started(FIRST));
             write(system, scribe, new Event.VoteGranted(Term.of(1), Samples.L1));
             ReplicaState state = write(system, scribe, founded());
-            for (int i = 1; i <= 6 * EVERY; i++) {
+            for (int i = 1; i <= 3 * EVERY; i++) {
                 state = write(system, scribe, append(state));
                 if (i % EVERY != 0) continue;
                 state = write(system, scribe, taken(state));

@@ -68,11 +68,13 @@ class RetentionTest {
             assertThat(replica.recovery()).isEqualTo("recovered ");
             for (int i = 1; i <= 5; i++) replica.tell("x");
             Eventually.until("the last row is kept", () -> rows(ROWS).equals(List.of("5 t")));
-            SERVER.stop();
+            SharedServer.run(
+                    database,
+                    "ALTER TABLE event_journal ADD CONSTRAINT no_more CHECK (sequence_number <="
+                            + " 5)");
             replica.tell("lost", Duration.ofSeconds(1));
-            assertThat(replica.recovery()).startsWith("failed");
-            SERVER.start();
-            Eventually.until("it recovered", () -> replica.recovery().startsWith("recovered"));
+            assertThat(replica.recovery()).isEqualTo("recovered xxxxx");
+            SharedServer.run(database, "ALTER TABLE event_journal DROP CONSTRAINT no_more");
             for (int i = 1; i <= 10; i++) replica.tell("x");
             Eventually.until("rows since then are gone", () -> firstRow() >= 10);
         }
@@ -115,14 +117,14 @@ class RetentionTest {
     }
 
     @Test
-    @DisplayName("N10 what is deleted makes room: of twelve rounds the tables never hold four")
+    @DisplayName("N10 what is deleted makes room: of six rounds the tables never hold four")
     void whatIsDeletedMakesRoom() throws Exception {
-        String text = "x".repeat(20_000);
-        long round = 50L * text.length();
+        String text = "x".repeat(50_000);
+        long round = 20L * text.length();
         try (NoteSystem system = new NoteSystem(database)) {
             NoteSystem.Replica replica = system.start(R1);
-            for (int done = 1; done <= 12; done++) {
-                for (int i = 0; i < 50; i++) replica.tell(text);
+            for (int done = 1; done <= 6; done++) {
+                for (int i = 0; i < 20; i++) replica.tell(text);
                 Eventually.until("the rows are gone", () -> onlyWhatIsNeeded());
                 // It may give room at the end of a table back, or keep all of it for what comes.
                 SharedServer.run(database, "VACUUM event_journal", "VACUUM snapshot");

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -23,15 +24,17 @@ class SessionLockTest {
     private static final String GROUP = "g";
     private static final ReplicaId R1 = ReplicaId.of("r1");
     private static final ReplicaId R2 = ReplicaId.of("r2");
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String END_ALL =
-            "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory'";
+            "SELECT pg_terminate_backend(pid, 30000) FROM pg_locks WHERE locktype = 'advisory'";
 
     private static final Config IMPATIENT =
             ConfigFactory.parseString("ringfence.session-lock { wait = 0 s, look = 50 ms }")
+                    .withFallback(Timeouts.GENEROUS)
                     .withFallback(ConfigFactory.load());
     private static final Config PATIENT =
-            ConfigFactory.parseString("ringfence.session-lock { wait = 20 s, look = 50 ms }")
+            ConfigFactory.parseString("ringfence.session-lock { wait = 60 s, look = 50 ms }")
+                    .withFallback(Timeouts.GENEROUS)
                     .withFallback(ConfigFactory.load());
 
     private Database database;
@@ -61,7 +64,7 @@ class SessionLockTest {
                             "SELECT pg_terminate_backend(")
                     .hasMessageNotContaining(database.password());
             assertThat(first.isHeld()).isTrue();
-            assertThat(proven(first)).succeedsWithin(SOON);
+            assertThat(proven(first)).succeedsWithin(LIMIT);
         }
     }
 
@@ -93,7 +96,7 @@ class SessionLockTest {
                 () -> SharedServer.rows(database, waiting).equals(List.of("2")));
         assertThat(second).isNotDone();
         first.close();
-        assertThat(second).succeedsWithin(SOON);
+        assertThat(second).succeedsWithin(LIMIT);
         second.join().close();
     }
 
@@ -109,16 +112,16 @@ class SessionLockTest {
     @DisplayName("F18 whose session the server has ended proves nothing, and is told of it")
     void whoIsEndedProvesNothing() throws Exception {
         try (SessionLock first = take(R1)) {
-            assertThat(proven(first)).succeedsWithin(SOON);
+            assertThat(proven(first)).succeedsWithin(LIMIT);
             SharedServer.run(database, END_ALL);
             CompletableFuture<Void> after = proven(first);
             assertThat(first.lost().toCompletableFuture())
-                    .succeedsWithin(SOON)
+                    .succeedsWithin(LIMIT)
                     .asString()
                     .contains("replica 'r1' of group 'g'", "is lost", "terminating connection");
             assertThat(after).isNotDone();
             try (SessionLock second = take(R1)) {
-                assertThat(proven(second)).succeedsWithin(SOON);
+                assertThat(proven(second)).succeedsWithin(LIMIT);
                 assertThat(first.isHeld()).isFalse();
                 assertThat(proven(first)).isNotDone();
             }
@@ -132,14 +135,14 @@ class SessionLockTest {
         try (SessionLock first = take(R1)) {
             SERVER.stop();
             CompletableFuture<Void> after = proven(first);
-            assertThat(first.lost().toCompletableFuture()).succeedsWithin(SOON);
+            assertThat(first.lost().toCompletableFuture()).succeedsWithin(LIMIT);
             assertThatThrownBy(() -> take(R1))
                     .isInstanceOf(StartupException.class)
                     .isNotInstanceOf(ReplicaTaken.class);
             SERVER.start();
             database = new Database(atItsPort(), database.user(), database.password());
             try (SessionLock again = take(R1)) {
-                assertThat(proven(again)).succeedsWithin(SOON);
+                assertThat(proven(again)).succeedsWithin(LIMIT);
                 assertThat(after).isNotDone();
             }
         }
@@ -151,12 +154,13 @@ class SessionLockTest {
     }
 
     @Test
+    @Tag("ci")
     void aServerThatDoesNotAnswerEndsTheOwnership() throws Exception {
-        try (SessionLock first = take(R1)) {
+        try (SessionLock first = taken(database, ConfigFactory.load())) {
             SERVER.signal("STOP");
             try {
                 CompletableFuture<Void> after = proven(first);
-                assertThat(first.lost().toCompletableFuture()).succeedsWithin(SOON);
+                assertThat(first.lost().toCompletableFuture()).succeedsWithin(LIMIT);
                 assertThat(after).isNotDone();
             } finally {
                 SERVER.signal("CONT");
@@ -169,7 +173,7 @@ class SessionLockTest {
         try (SessionLock lock = take(R1)) {
             List<Integer> done = new CopyOnWriteArrayList<>();
             IntStream.range(0, 1_000).forEach(i -> lock.prove(() -> done.add(i)));
-            assertThat(proven(lock)).succeedsWithin(SOON);
+            assertThat(proven(lock)).succeedsWithin(LIMIT);
             assertThat(done).isEqualTo(IntStream.range(0, 1_000).boxed().toList());
         }
     }

@@ -1,9 +1,13 @@
 package io.ringfence.persistence;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.ringfence.persistence.postgres.OsProcess;
 import io.ringfence.persistence.postgres.PostgresBinaries;
 import io.ringfence.persistence.postgres.PostgresDataDirectory;
 import io.ringfence.protocol.ReplicaId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -13,39 +17,93 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** One embedded server for the tests of a class, with a new database for each that asks. */
-public final class SharedServer implements BeforeAllCallback, AfterAllCallback {
-    private static final AtomicInteger DATABASES = new AtomicInteger();
+/** One embedded server for all tests of a JVM, with an empty database for each that asks. */
+public final class SharedServer implements BeforeAllCallback, AfterEachCallback {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String EMPTY =
+            """
+            SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity
+              WHERE datname = current_database() AND pid <> pg_backend_pid();
+            DO $$ DECLARE name text; BEGIN
+              FOR name IN SELECT nspname FROM pg_namespace
+                WHERE nspname !~ '^(pg_|information_schema)'
+              LOOP EXECUTE format('DROP SCHEMA %I CASCADE', name); END LOOP;
+            END $$;
+            CREATE SCHEMA public;
+            GRANT USAGE ON SCHEMA public TO PUBLIC
+            """;
 
-    private DataDirectory directory;
-    private EmbeddedPostgres server;
+    /** JUnit closes it after the last test. */
+    private static final class Instance implements AutoCloseable {
+        final DataDirectory directory = DataDirectory.open(temporary(), "g", ReplicaId.of("r1"));
+        EmbeddedPostgres server;
+        int databases;
+
+        private static Path temporary() {
+            try {
+                return Files.createTempDirectory("ringfence");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            Path path = directory.path();
+            directory.close();
+            EmbeddedPostgres.stopLeftover(path);
+            PostgresBinaries.delete(path);
+        }
+    }
+
+    private final String settings;
+    private Instance instance;
+    private int databasesInUse;
+
+    /** Without autovacuum, which would write while a test counts what is written. */
+    public SharedServer() {
+        this("ringfence.embedded-postgres.settings.autovacuum = off");
+    }
+
+    private SharedServer(String settings) {
+        this.settings = settings;
+    }
+
+    /** A server as a node has it, for measurements. */
+    static SharedServer withDefaults() {
+        return new SharedServer("");
+    }
 
     @Override
     public void beforeAll(ExtensionContext context) throws Exception {
-        directory =
-                DataDirectory.open(Files.createTempDirectory("ringfence"), "g", ReplicaId.of("r1"));
-        start();
+        instance =
+                context.getRoot()
+                        .getStore(ExtensionContext.Namespace.create(SharedServer.class))
+                        .getOrComputeIfAbsent(settings, any -> new Instance(), Instance.class);
+        ready();
     }
 
     @Override
-    public void afterAll(ExtensionContext context) throws Exception {
-        Path path = directory.path();
-        directory.close();
-        EmbeddedPostgres.stopLeftover(path);
-        PostgresBinaries.delete(path);
+    public void afterEach(ExtensionContext context) throws Exception {
+        ready();
+    }
+
+    private void ready() throws InterruptedException {
+        databasesInUse = 0;
+        if (instance.server == null || !instance.server.alive()) start();
     }
 
     void start() throws InterruptedException {
-        server = EmbeddedPostgres.start(directory);
+        Config config = ConfigFactory.parseString(settings).withFallback(ConfigFactory.load());
+        instance.server = EmbeddedPostgres.start(instance.directory, config);
     }
 
     void stop() {
-        server.stop();
+        instance.server.stop();
     }
 
     /**
@@ -54,32 +112,39 @@ public final class SharedServer implements BeforeAllCallback, AfterAllCallback {
      */
     void signal(String signal) {
         for (int pass = 0; pass < 2; pass++) {
-            OsProcess.signal(
-                    signal, new PostgresDataDirectory(directory.postgres()).processes().all());
+            OsProcess.signal(signal, new PostgresDataDirectory(files()).processes().all());
         }
     }
 
     /** Where it keeps its databases. */
     public Path files() {
-        return directory.postgres();
+        return instance.directory.postgres();
     }
 
     /** The server's own database. */
     Database main() {
-        return server.database();
+        return instance.server.database();
     }
 
+    /** An empty database. A later test gets the same one: emptying is faster than creating. */
     public Database fresh() throws SQLException {
-        String name = "test" + DATABASES.incrementAndGet();
-        run(main(), "CREATE DATABASE " + name);
-        return new Database(
-                main().jdbcUrl().replaceFirst("/[^/]*$", "/" + name),
-                main().user(),
-                main().password());
+        String name = "test" + ++databasesInUse;
+        Database database =
+                new Database(
+                        main().jdbcUrl().replaceFirst("/[^/]*$", "/" + name),
+                        main().user(),
+                        main().password());
+        if (databasesInUse > instance.databases) {
+            run(main(), "CREATE DATABASE " + name);
+            instance.databases++;
+        } else {
+            run(database, "ALTER DATABASE " + name + " RESET ALL", EMPTY);
+        }
+        return database;
     }
 
     public static void run(Database database, String... commands) throws SQLException {
-        try (Connection connection = database.connect(Duration.ofSeconds(10));
+        try (Connection connection = database.connect(LIMIT);
                 Statement statement = connection.createStatement()) {
             for (String command : commands) statement.execute(command);
         }
@@ -88,7 +153,7 @@ public final class SharedServer implements BeforeAllCallback, AfterAllCallback {
     /** The rows of a query, as text. */
     public static List<String> rows(Database database, String query) throws SQLException {
         List<String> rows = new ArrayList<>();
-        try (Connection connection = database.connect(Duration.ofSeconds(10));
+        try (Connection connection = database.connect(LIMIT);
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
             int columns = row.getMetaData().getColumnCount();

@@ -140,11 +140,12 @@ class TokenFenceTableTest {
         }
     }
 
-    private void awaitOneThatWaits() throws SQLException {
+    private void awaitOneThatWaits() throws Exception {
         String waiting =
                 "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()"
                         + " AND wait_event_type = 'Lock'";
-        while (!SharedServer.rows(database, waiting).equals(List.of("1"))) Thread.onSpinWait();
+        Eventually.until(
+                "one waits", () -> SharedServer.rows(database, waiting).equals(List.of("1")));
     }
 
     @Test

@@ -124,7 +124,7 @@ public final class PostgresBinaries {
     }
 
     /** Cleaners of temporary files take one by one. */
-    private static boolean isWhole(Path home) throws IOException {
+    static boolean isWhole(Path home) throws IOException {
         Path list = home.resolve(FILES);
         if (!Files.exists(list)) return false;
         for (String line : Files.readAllLines(list)) {

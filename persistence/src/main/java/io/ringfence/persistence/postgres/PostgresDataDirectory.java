@@ -101,9 +101,7 @@ public final class PostgresDataDirectory {
         if (template.filter(PostgresTemplate::exists).isPresent()) {
             template.get().copyTo(unfinished);
             binaries.privileges().own(unfinished);
-            require(
-                    binaries.execute(
-                            unfinished, "ALTER ROLE " + USER + " PASSWORD '" + password + "'"));
+
         } else {
             binaries.privileges().own(unfinished);
             require(initdb(binaries, unfinished, secret));
@@ -111,6 +109,10 @@ public final class PostgresDataDirectory {
                 require(binaries.execute(unfinished, ServerQueries.CREATE));
                 template.get().save(unfinished);
             }
+        }
+        if (template.isPresent()) {
+            String change = "ALTER ROLE " + USER + " PASSWORD '" + password + "'";
+            require(binaries.execute(unfinished, change));
         }
         DurableFile.move(secret, unfinished.resolve(passwordFile().getFileName()));
         DurableFile.move(unfinished, directory);

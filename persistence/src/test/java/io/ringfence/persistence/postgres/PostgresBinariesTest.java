@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringfence.persistence.StartupException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -22,15 +23,9 @@ class PostgresBinariesTest {
     private Path home;
 
     @BeforeEach
-    void unpack() throws Exception {
+    void copyThePrograms() throws Exception {
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
-        unpackAgain();
-        try (Stream<Path> homes = Files.list(temporary)) {
-            home =
-                    homes.filter(p -> p.getFileName().toString().startsWith("postgres-"))
-                            .findAny()
-                            .orElseThrow();
-        }
+        home = CopiedBinaries.into(temporary);
     }
 
     private PostgresBinaries unpackAgain() throws InterruptedException {
@@ -53,34 +48,12 @@ class PostgresBinariesTest {
         assertThat(place).doesNotExist();
     }
 
-    @Test
-    void aProgramThatACleanerTookIsThereAgain() throws Exception {
-        Files.delete(home.resolve("bin/initdb"));
-        assertRuns(unpackAgain(), "initdb");
-    }
-
-    @Test
-    void whatAPowerLossLeftEmptyIsWholeAgain() throws Exception {
-        Path library = aLibrary();
-        long bytes = Files.size(library);
-        Files.write(library, new byte[0]);
-        Files.write(home.resolve("bin/pg_ctl"), new byte[0]);
-        assertRuns(unpackAgain(), "pg_ctl");
-        assertThat(library).hasSize(bytes);
-    }
-
     private Path aLibrary() throws IOException {
         try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
-            return files.filter(Files::isRegularFile).findFirst().orElseThrow();
+            return files.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                    .findFirst()
+                    .orElseThrow();
         }
-    }
-
-    @Test
-    void programsThatRunStayAsTheyAre() throws Exception {
-        Object running = Files.getAttribute(home.resolve("bin/postgres"), "unix:ino");
-        Files.delete(home.resolve("bin/initdb"));
-        unpackAgain();
-        assertThat(Files.getAttribute(home.resolve("bin/postgres"), "unix:ino")).isEqualTo(running);
     }
 
     @Test
@@ -91,14 +64,42 @@ class PostgresBinariesTest {
         assertThat(Files.getAttribute(list, "unix:ino")).isEqualTo(written);
     }
 
+    /** A cleaner of temporary files removes them one by one, and a power loss leaves empty ones. */
     @Test
-    void aLinkThatACleanerTookIsThereAgain() throws Exception {
-        Path link;
-        try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
-            link = files.filter(Files::isSymbolicLink).findFirst().orElseThrow();
+    void eachKindOfDamageIsNoticed() throws Exception {
+        Path aside = temporary.resolve("aside");
+        for (Path file : List.of(home.resolve("bin/initdb"), aLink(), aLibrary())) {
+            Files.move(file, aside);
+            assertThat(PostgresBinaries.isWhole(home)).as("without %s", file).isFalse();
+            Files.move(aside, file);
+            assertThat(PostgresBinaries.isWhole(home)).isTrue();
         }
+        Files.write(aLibrary(), new byte[0]);
+        assertThat(PostgresBinaries.isWhole(home)).isFalse();
+    }
+
+    @Test
+    void damagedFilesAreUnpackedAgainAndProgramsThatRunStay() throws Exception {
+        Object running = Files.getAttribute(home.resolve("bin/postgres"), "unix:ino");
+        Path link = aLink();
+        Path library = aLibrary();
+        long bytes = Files.size(library);
         Files.delete(link);
-        unpackAgain();
+        Files.delete(home.resolve("bin/initdb"));
+        Files.write(library, new byte[0]);
+        Files.write(home.resolve("bin/pg_ctl"), new byte[0]);
+
+        PostgresBinaries repaired = unpackAgain();
+        assertRuns(repaired, "initdb");
+        assertRuns(repaired, "pg_ctl");
+        assertThat(library).hasSize(bytes);
         assertThat(link).isSymbolicLink();
+        assertThat(Files.getAttribute(home.resolve("bin/postgres"), "unix:ino")).isEqualTo(running);
+    }
+
+    private Path aLink() throws IOException {
+        try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
+            return files.filter(Files::isSymbolicLink).findFirst().orElseThrow();
+        }
     }
 }

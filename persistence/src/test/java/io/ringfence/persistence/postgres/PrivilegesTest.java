@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,14 +25,16 @@ class PrivilegesTest {
     @Test
     void whoeverWeAreTheServerIsNotRoot() throws Exception {
         List<String> who = Privileges.detect(temporary).command(List.of("id", "-u"));
-        assertThat(Command.run(who, temporary, Duration.ofSeconds(10)).output()).isNotEqualTo("0");
+        assertThat(Command.run(who, temporary, Duration.ofSeconds(60)).output()).isNotEqualTo("0");
     }
 
     /** Root in a container has no user namespaces, and may have them after the next upgrade. */
     @Test
+    @Tag("ci")
     void rootCanStartTheServerInEitherWayOnTheSameData() throws Exception {
         assumeFalse(Privileges.detect(temporary).equals(Privileges.ORDINARY), "not root");
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
+        CopiedBinaries.into(temporary.resolve("programs"));
         try (DataDirectory directory =
                 DataDirectory.open(temporary.resolve("d"), "g", ReplicaId.of("r1"))) {
             SharedServer.run(
@@ -50,8 +53,12 @@ class PrivilegesTest {
     private Database start(DataDirectory directory, Privileges privileges)
             throws InterruptedException {
         PostgresDataDirectory dataDirectory = new PostgresDataDirectory(directory.postgres());
-        PostgresStopper.stop(dataDirectory, Duration.ofSeconds(10));
-        PostgresSettings settings = PostgresSettings.of(ConfigFactory.load());
+        PostgresStopper.stop(dataDirectory, Duration.ofSeconds(60));
+        PostgresSettings settings =
+                PostgresSettings.of(
+                        ConfigFactory.parseString(
+                                        "ringfence.embedded-postgres.template-directory = \"\"")
+                                .withFallback(ConfigFactory.load()));
         PostgresBinaries binaries =
                 PostgresBinaries.ready(Optional.of(temporary.resolve("programs")), privileges);
         return new PostgresLauncher(dataDirectory, settings, binaries).launch().database();
