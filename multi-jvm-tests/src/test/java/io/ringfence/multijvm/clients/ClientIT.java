@@ -14,17 +14,15 @@ import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 class ClientIT {
     private static final int WRITES = 2_000;
     private static final int BEFORE = 200;
-    private static final Duration OUTCOMES = Duration.ofSeconds(90);
+    private static final Duration OUTCOMES = TestCluster.FORMING;
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.PATIENT);
 
     @Test
     @DisplayName(

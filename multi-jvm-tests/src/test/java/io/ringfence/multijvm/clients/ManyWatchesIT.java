@@ -7,7 +7,6 @@ import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.parallel.Isolated;
  * none of them hangs up.
  */
 @Isolated("its clients need the processors")
-@SharesCluster
 @Tag("release")
 class ManyWatchesIT {
     private static final int CLIENTS = 4_200;
@@ -43,7 +41,8 @@ class ManyWatchesIT {
     private static final String WATCH = "GET /v1/watch HTTP/1.1\r\nHost: localhost\r\n\r\n";
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.one("watches"));
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(ClusterPlan.one("watches").patient());
 
     @Test
     @DisplayName("4,200 idle watches leave a node room for its health, for reads and for writes")
@@ -72,7 +71,7 @@ class ManyWatchesIT {
 
     /** The status. Who is refused is also disconnected. */
     private static String answer(Socket client) throws IOException {
-        client.setSoTimeout(20_000);
+        client.setSoTimeout(120_000);
         BufferedReader lines =
                 new BufferedReader(new InputStreamReader(client.getInputStream(), US_ASCII));
         String status = lines.readLine();

@@ -10,7 +10,6 @@ import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharedClasses;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.Ticket;
 import io.ringfence.multijvm.harness.load.Attempt;
@@ -22,13 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Replicas keep 50 entries behind a snapshot, which they take every 200. */
-@Tag("promise")
-@SharesCluster
 class SessionIT {
     private static final int CLIENTS = 16;
     private static final int KILLS_MAX = 30;
@@ -39,9 +35,7 @@ class SessionIT {
     @RegisterExtension
     static final ClusterExtension CLUSTER =
             new ClusterExtension(
-                    ClusterPlan.three("session")
-                            .withProfile("default")
-                            .withConfig("short-log.conf"));
+                    ClusterPlan.three("session").patient().withConfig("short-log.conf"));
 
     @Test
     @DisplayName(
@@ -126,6 +120,7 @@ class SessionIT {
         for (Node node : cluster.nodes()) {
             List<String> words = new ArrayList<>(SharedClasses.options());
             words.addAll(List.of(jvm));
+            ClusterPlan.patientSettings().forEach(setting -> words.add("-D" + setting));
             node.start(cluster.arguments(node), words);
         }
         cluster.awaitLevel(TestCluster.FORMING);

@@ -17,17 +17,15 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("promise")
 @SharesCluster
 class WatchIT {
-    private static final Duration TOLD = Duration.ofSeconds(30);
+    private static final Duration TOLD = TestCluster.FORMING;
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.PATIENT);
 
     @Test
     @DisplayName(

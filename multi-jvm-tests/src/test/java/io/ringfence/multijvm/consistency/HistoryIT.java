@@ -6,7 +6,6 @@ import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.ReplicaView;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Door;
 import io.ringfence.multijvm.harness.load.HistoryLoad;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What concurrent clients are told through all faults can be explained. */
-@SharesCluster
 class HistoryIT {
     private static final int CLIENTS = 8;
     private static final int STUBBORN = 2;
@@ -31,10 +29,9 @@ class HistoryIT {
 
     @RegisterExtension
     static final ClusterExtension CLUSTER =
-            new ClusterExtension(ClusterPlan.three("network").withNetwork());
+            new ClusterExtension(ClusterPlan.three("history").withProfile("default").withNetwork());
 
     @Test
-    @Tag("promise")
     @DisplayName(
             "C5 F12 kills, pauses and partitions of the leader, two singletons at once among them:"
                     + " the history is linearizable")

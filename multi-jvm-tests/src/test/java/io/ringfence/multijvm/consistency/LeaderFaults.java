@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /** What befalls the leader, once each, while clients get on without it, and then with it again. */
 record LeaderFaults(TestCluster cluster, HistoryLoad load) {
-    private static final int ANSWERS_BETWEEN = 400;
+    private static final int ANSWERS_BETWEEN = 250;
     private static final Duration AT_MOST = TestCluster.FAILOVER;
 
     /** It is killed, and started again. */

@@ -11,7 +11,6 @@ import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.Registry.Value;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Door;
 import io.ringfence.multijvm.harness.load.HistoryLoad;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Leaders that answer reads by themselves for a second after a majority confirmed them. */
-@SharesCluster
 class LeaseReadsIT {
     private static final String LEASE = "lease";
     private static final int CLIENTS = 8;
@@ -40,7 +38,9 @@ class LeaseReadsIT {
     @RegisterExtension
     static final ClusterExtension CLUSTER =
             new ClusterExtension(
-                    ClusterPlan.three("lease-reads").withJvm("-Dringfence.read-lease=1s"));
+                    ClusterPlan.three("lease-reads")
+                            .withProfile("default")
+                            .withJvm("-Dringfence.read-lease=1s"));
 
     @Test
     @Tag("release")

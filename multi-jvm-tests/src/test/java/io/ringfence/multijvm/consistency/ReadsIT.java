@@ -20,20 +20,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Reads that a node's own replica answers. */
-@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 class ReadsIT {
     private static final int WRITES = 50;
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
-    /** What a question to the leader may take on a busy machine. */
-    private static final Duration SLOW = Duration.ofSeconds(10);
-
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.PATIENT);
 
     /** A number that was written, and when that was known. */
     private record Known(long number, long atNanos) {}
@@ -54,10 +49,10 @@ class ReadsIT {
     }
 
     @Test
-    @DisplayName("C6 an entry of another history is a clear error, at once")
+    @DisplayName("C6 an entry of another history is a clear error")
     void anEntryOfAnotherHistoryIsAnError(TestCluster cluster) {
         ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
-        NodeClient follower = cluster.others(leader.replica()).get(0).client().within(PAUSE);
+        NodeClient follower = cluster.others(leader.replica()).get(0).client();
         Written written = follower.put("c6", "here").done();
         for (String wanted :
                 List.of("&index=1000000000", "&epoch=999999&index=" + written.index())) {
@@ -87,11 +82,12 @@ class ReadsIT {
         long resumeAt = System.nanoTime() + PAUSE.toNanos();
         while (System.nanoTime() < resumeAt) write(home, known);
         cluster.resume(asked.replica());
-        // It was taken for dead meanwhile, and may be on its way back into the cluster.
+
         for (int i = 0; i < WRITES; i++) trueAge(asked, known);
 
         // Who is left alone has no leader, and answers; its state only grows older.
         cluster.awaitLevel(TestCluster.FORMING);
+        long fresh = System.nanoTime();
         // After a start it knows no more than when its last entry was written, until it has asked.
         cluster.await(
                 "it has asked the leader",
@@ -99,13 +95,15 @@ class ReadsIT {
                 () -> trueAge(asked, known).filter(a -> a < PAUSE.toMillis()).isPresent());
         cluster.kill(others.get(1).replica());
         cluster.kill(leader.replica());
-        long alone = System.nanoTime();
+
         cluster.await(
                 "a local read is as old as its node is alone",
                 TestCluster.FAILOVER,
                 () -> trueAge(asked, known).filter(a -> a > PAUSE.toMillis()).isPresent());
-        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - alone);
-        assertThat(trueAge(asked, known).orElseThrow()).isLessThan(millis + SLOW.toMillis());
+        // The state was younger than the pause at some moment since then, however slow all is.
+        long age = trueAge(asked, known).orElseThrow();
+        long since = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - fresh);
+        assertThat(age).isLessThanOrEqualTo(since + 2 * PAUSE.toMillis());
     }
 
     private static Written write(NodeClient home, List<Known> known) {

@@ -18,10 +18,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** The same of clients of the actor API, at the keys that others ask for over HTTP. */
-@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 @Tag("release")
 class ServiceHistoryIT {
@@ -31,7 +29,7 @@ class ServiceHistoryIT {
     private static final int SERVED_MIN = 50;
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.DEFAULT);
 
     @Test
     @DisplayName("C5 a service's requests by the actor API and others over HTTP are linearizable")

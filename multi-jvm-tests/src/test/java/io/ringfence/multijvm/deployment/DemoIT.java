@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The README's first command, as a newcomer uses it. */
 class DemoIT {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration STOP = Duration.ofSeconds(60);
+    private static final Duration STOP = TestCluster.FORMING;
     private static final int SIGTERM = 128 + 15;
 
     @TempDir Path root;
@@ -48,7 +48,7 @@ class DemoIT {
         start();
         JsonNode ready = await("ready");
         JsonNode leader = node(ready, true);
-        client(leader).put("greeting", "hello").done();
+        Await.done("it takes a write", () -> client(leader).put("greeting", "hello"));
 
         ProcessHandle.of(leader.path("pid").asLong()).ifPresent(Signal.KILL::send);
         NodeClient other = client(node(ready, false));
@@ -60,8 +60,8 @@ class DemoIT {
         stop();
 
         start();
-        assertThat(client(node(await("ready"), true)).get("greeting").done().text())
-                .isEqualTo("again");
+        NodeClient again = client(node(await("ready"), true));
+        assertThat(Await.done("it is read", () -> again.get("greeting")).text()).isEqualTo("again");
         stop();
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.MemberRequests;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.TestCluster;
@@ -42,15 +43,15 @@ class DeploymentIT {
         try (Pods pods = new Pods(MANIFEST, five, root)) {
             three.forEach(pods::start);
             three.forEach(pods::awaitReady);
-            pods.client("ringfence-1").put("k", "v").done();
-            assertThat(pods.client("ringfence-2").get("k").done().text()).isEqualTo("v");
+            Await.done("k is written", () -> pods.client("ringfence-1").put("k", "v"));
+            assertThat(read(pods, "ringfence-2", "linearizable")).isEqualTo("v");
 
             MemberRequests members = new MemberRequests(() -> pods.client("ringfence-0"));
             further.forEach(pods::start);
             assertThat(members.change("add", changed)).isEqualTo(three);
             assertThat(members.change("promote", changed)).isEqualTo(five);
             further.forEach(pods::awaitReady);
-            assertThat(pods.client("ringfence-4").get("k", "local").done().text()).isEqualTo("v");
+            assertThat(read(pods, "ringfence-4", "local")).isEqualTo("v");
 
             assertThat(members.change("remove", changed)).isEqualTo(three);
             for (String pod : further) {
@@ -61,9 +62,13 @@ class DeploymentIT {
             further.forEach(pods::awaitAlive);
             pods.delete(further);
             assertThat(members.change("remove", changed)).isEqualTo(three);
-            assertThat(pods.client("ringfence-2").get("k").done().text()).isEqualTo("v");
+            assertThat(read(pods, "ringfence-2", "linearizable")).isEqualTo("v");
             pods.delete(three);
         }
+    }
+
+    private static String read(Pods pods, String pod, String consistency) {
+        return Await.done("k is read", () -> pods.client(pod).get("k", consistency)).text();
     }
 
     @Test

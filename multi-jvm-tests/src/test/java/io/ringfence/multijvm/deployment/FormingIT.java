@@ -33,7 +33,7 @@ class FormingIT {
     @Test
     @DisplayName("nodes without seeds form one cluster, in whatever order they are started")
     void nodesWithoutSeedsFormOneCluster() {
-        cluster = TestCluster.prepare(ClusterPlan.three("forming"));
+        cluster = TestCluster.prepare(ClusterPlan.three("forming").withProfile("default"));
         try {
             start("r3", "r2", "r1");
             ReplicaView first = cluster.awaitLevel(TestCluster.FORMING);

@@ -24,10 +24,15 @@ record Jdk(Path home, int version) {
                     Path.of(System.getProperty("user.home"), ".sdkman/candidates/java"),
                     Path.of(System.getProperty("user.home"), ".jdks"));
 
+    /** The one that runs this test. */
+    static Jdk own() {
+        return new Jdk(OWN, Runtime.version().feature());
+    }
+
     /** One of each version, the oldest first. */
     static List<Jdk> all() {
         TreeMap<Integer, Jdk> found = new TreeMap<>();
-        found.put(Runtime.version().feature(), new Jdk(OWN, Runtime.version().feature()));
+        found.put(own().version(), own());
         PLACES.stream()
                 .flatMap(Jdk::below)
                 .sorted(Comparator.comparing(Jdk::home))

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code ./ringfence} with each JDK that is here. */
-@Tag("promise")
 class LauncherIT {
     /** How long a command waits for its answer, with its {@code --timeout} of 100 ms. */
     private static final Duration ANSWER = Duration.ofMillis(5_100);
@@ -48,19 +48,29 @@ class LauncherIT {
         Files.delete(clone.resolve("node/target/ringfence.jar"));
     }
 
-    private static List<Jdk> jdks() {
-        return Jdk.all();
-    }
-
     private Terminal run(Jdk jdk, String name, String arguments) {
         Map<String, String> java = Map.of("JAVA_HOME", jdk.home().toString());
         return Terminal.run("bash ./ringfence " + arguments, java, clone, name);
     }
 
-    @ParameterizedTest
-    @MethodSource("jdks")
+    @Test
     @DisplayName("a node starts and is backed up, a watch goes on, and the JVM warns of nothing")
-    void aNodeAndItsCommandsWork(Jdk jdk) {
+    void aNodeAndItsCommandsWork() {
+        verify(Jdk.own());
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("otherJdks")
+    @Tag("release")
+    void theyWorkWithEveryOtherJdk(Jdk jdk) {
+        verify(jdk);
+    }
+
+    private static List<Jdk> otherJdks() {
+        return Jdk.all().stream().filter(jdk -> !jdk.equals(Jdk.own())).toList();
+    }
+
+    private void verify(Jdk jdk) {
         String at = "127.0.0.1:" + port;
         String own = " --replica r1 --voters r1 --seeds " + at + " --port " + port;
         String data = " --http-port " + (port + 1) + " --data-dir " + clone.resolve("data");
@@ -70,13 +80,13 @@ class LauncherIT {
         Await.until(
                 "a node with " + jdk + " takes a write",
                 TestCluster.FORMING,
-                () -> client.put("k", "v").isDone(),
+                () -> client.within(Duration.ofSeconds(30)).put("k", "v").isDone(),
                 node::said);
 
         Terminal watch = run(jdk, "watch", "watch --from 1" + url);
         assertThat(watch.answer()).endsWith("k  v");
         Await.holds(ANSWER.plusSeconds(1), () -> false);
-        client.put("k", "w").done();
+        client.within(Duration.ofSeconds(30)).put("k", "w").done();
         assertThat(watch.answer()).endsWith("k  w");
         watch.end();
 

@@ -8,6 +8,7 @@ import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -69,7 +70,11 @@ final class Pods implements AutoCloseable {
         variables.replace("RINGFENCE_HTTP_PORT", http.get(pod).toString());
         variables.replace("RINGFENCE_HTTP_TOKEN_FILE", token.toString());
         variables.replace("RINGFENCE_DATA_DIR", dataDirectory(pod).toString());
-        List<String> words = Stream.of("-jar", NodeProcess.jar().toString(), argument()).toList();
+        List<String> words =
+                Stream.concat(
+                                SharedClasses.options().stream(),
+                                Stream.of("-jar", NodeProcess.jar().toString(), argument()))
+                        .toList();
         processes.put(pod, NodeProcess.launch(words, variables, root.resolve("logs"), pod));
     }
 

@@ -9,7 +9,6 @@ import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.SharedClasses;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,27 +25,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One node, a group of its own, beside which others are started that must not run. */
-@SharesCluster
 class StartupIT {
-    private static final Duration END = Duration.ofSeconds(40);
+    private static final Duration END = TestCluster.FORMING;
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.one("startup"));
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(ClusterPlan.one("startup").patient());
 
     private static int started;
 
+    /** {@code CommandLineTest} has more options, without a JVM for each. */
     @ParameterizedTest(name = "{0} {1}")
     @CsvSource({
         "--colour, blue, --colour",
-        "--port, 99999, 99999",
         "--port, many, many",
-        "--http-port, -1, -1",
-        "--seeds, nonsense, nonsense",
-        "--profile, slow, slow",
         "--voters, 'r2,r3', r1",
-        "--voters, 'r1,r1', r1",
-        "--replica, '', replica",
-        "--jdbc-url, postgres://db --jdbc-user u, postgres://db"
+        "--replica, '', replica"
     })
     @DisplayName("an option that makes no sense is named in one line, and nothing runs")
     void anOptionThatMakesNoSenseIsNamed(
@@ -227,7 +221,7 @@ class StartupIT {
             // The database takes 20 connections, and each try has two.
             Await.until(
                     "it has tried 15 times",
-                    END.multipliedBy(3),
+                    END.multipliedBy(2),
                     () -> count(process, "joining the cluster again") >= 15 || !process.isAlive());
             assertThat(process.isAlive()).isTrue();
             assertThat(count(process, "too many clients")).isZero();

@@ -13,6 +13,7 @@ import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -20,12 +21,12 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** What the profile promises that every node has unless told otherwise. */
 @Isolated("other JVMs would lengthen the pause")
 @SharesCluster
+@Tag("release")
 class DefaultProfileIT {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER =
-            new ClusterExtension(ClusterPlan.three("default-profile").withProfile("default"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.DEFAULT);
 
     @Test
     @DisplayName("a leader whose process is paused for 2 s goes on leading")

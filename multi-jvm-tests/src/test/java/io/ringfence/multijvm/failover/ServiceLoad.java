@@ -76,14 +76,15 @@ final class ServiceLoad implements AutoCloseable {
                         .orElseThrow());
     }
 
-    /** No further write begins. */
+    /** Waits until one more write is acknowledged, and begins no further write. */
     void stop() {
+        outageSince(System.nanoTime());
         pace.shutdownNow();
     }
 
     @Override
     public void close() {
-        stop();
+        pace.shutdownNow();
         writers.shutdown();
         door.close();
     }

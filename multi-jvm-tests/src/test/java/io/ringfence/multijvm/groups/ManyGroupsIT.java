@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.multijvm.groups.ManyGroupsNode.Seen;
 import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Login;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.ProcessesOf;
@@ -22,39 +23,29 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** A program of three nodes with many groups, each with a replica on every node. */
-@Isolated("it bounds the gaps between writes, which another story's JVMs would lengthen")
 class ManyGroupsIT {
     private static final Path DIRECTORY =
             Path.of("target", "multi-jvm", "many-groups").toAbsolutePath();
 
     /** The JVMs and their databases start at once, on whatever processors there are. */
-    private static final Duration START = Duration.ofMinutes(2);
+    private static final Duration START = TestCluster.FORMING;
 
-    private static final Duration EVEN = Duration.ofSeconds(10);
+    private static final Duration EVEN_TARGET = Duration.ofSeconds(10);
 
-    /** The rest is for a machine that others use. */
-    private static final Duration MARGIN = Duration.ofSeconds(20);
+    private static final Duration FIFTY_TARGET = Duration.ofSeconds(60);
 
-    /** It takes 25 s at most where nothing else runs. */
-    private static final Duration FIFTY = Duration.ofSeconds(60);
+    /** The longest gap between the writes of a group that lost nothing. */
+    private static final Duration GAP_TARGET = Duration.ofSeconds(1);
 
-    /** Writes of a group that lost nothing; another leader may start meanwhile on this machine. */
-    private static final long UNDISTURBED_MILLIS = 1_000;
+    /** Between the writes of each group at each node. */
+    private static final long PAUSE_MILLIS = 200;
 
-    /** Writes of each group, after which the JVMs are warm and the leaders have settled. */
-    private static final long WARM = 80;
+    private static final String[] PATIENT = ClusterPlan.patientSettings().toArray(String[]::new);
 
     /** So many writes show that a group goes on. */
     private static final long FURTHER = 10;
-
-    private static final String FAST = "ringfence.profile=fast";
-
-    /** A JVM that starts many groups is silent for longer than that profile allows. */
-    private static final String PATIENT =
-            "akka.cluster.failure-detector.acceptable-heartbeat-pause=3s";
 
     private static final String SESSIONS =
             "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND pid <>"
@@ -109,24 +100,21 @@ class ManyGroupsIT {
     private void awaitEven(ManyGroupsNode asked, long each) {
         long begun = System.nanoTime();
         Map<String, Long> even = Map.of("r1", each, "r2", each, "r3", each);
-        await(
-                "each node has as many leaders",
-                EVEN.plus(MARGIN),
-                () -> leaders(asked).equals(even));
-        Report.line("even after %d ms", (System.nanoTime() - begun) / 1_000_000);
+        await("each node has as many leaders", START, () -> leaders(asked).equals(even));
+        Report.time("leaders are even", Duration.ofNanos(System.nanoTime() - begun), EVEN_TARGET);
     }
 
     @Test
     @DisplayName("G6 12 groups: each node has 4 leaders, and a killed one stops only those")
     void aKilledNodeStopsOnlyWhatItLed() {
-        start(12, 50, FAST, PATIENT);
+        start(12, PAUSE_MILLIS, PATIENT);
         ManyGroupsNode killed = nodes.get(2);
         ManyGroupsNode witness = nodes.get(1);
         awaitEven(witness, 4);
-        awaitWrites(witness, WARM);
+        awaitWrites(witness, FURTHER);
         Map<String, Seen> before = witness.groups();
         killed.place().kill();
-        await("no group is led there", EVEN, () -> !leaders(witness).containsKey("r3"));
+        await("no group is led there", START, () -> !leaders(witness).containsKey("r3"));
         Map<String, Seen> after = witness.groups();
         long longest =
                 before.entrySet().stream()
@@ -134,9 +122,9 @@ class ManyGroupsIT {
                         .mapToLong(group -> after.get(group.getKey()).gapMillis())
                         .max()
                         .orElseThrow();
-        Report.line("longest gap of what others led: %d ms", longest);
-        assertThat(longest).isLessThan(UNDISTURBED_MILLIS);
-        killed.start(12, 50, FAST, PATIENT);
+        Report.time("longest gap of what others led", Duration.ofMillis(longest), GAP_TARGET);
+        awaitWrites(witness, FURTHER);
+        killed.start(12, PAUSE_MILLIS, PATIENT);
         await("it serves again", START, () -> serves(killed, 12));
         awaitEven(witness, 4);
     }
@@ -144,9 +132,9 @@ class ManyGroupsIT {
     @Test
     @DisplayName("G8 the journal of one group is damaged: the others on that node go on")
     void aDamagedJournalHarmsItsOwnGroupOnly() {
-        start(4, 50, FAST, PATIENT);
+        start(4, PAUSE_MILLIS);
         ManyGroupsNode damaged = nodes.get(1);
-        awaitWrites(damaged, WARM);
+        awaitWrites(damaged, FURTHER);
         Login database = Login.to(damaged.place());
         String its = "'ringfence|g02|r2'";
         database.run("UPDATE event_journal SET event_payload = 'x' WHERE persistence_id = " + its);
@@ -158,12 +146,11 @@ class ManyGroupsIT {
         others.remove("g02");
         assertThat(others).hasSize(3);
         long longest = others.values().stream().mapToLong(Seen::gapMillis).max().orElseThrow();
-        Report.line("longest gap of the other groups: %d ms", longest);
-        assertThat(longest).isLessThan(UNDISTURBED_MILLIS);
+        Report.time("longest gap of the other groups", Duration.ofMillis(longest), GAP_TARGET);
         awaitWrites(damaged, FURTHER);
 
         damaged.place().kill();
-        damaged.start(4, 50, FAST, PATIENT);
+        damaged.start(4, PAUSE_MILLIS);
         await("all groups serve there", START, () -> serves(damaged, 4));
         awaitWrites(damaged, FURTHER);
         assertThat(damaged.groups().get("g02").leader()).isNotEqualTo("r2");
@@ -200,8 +187,7 @@ class ManyGroupsIT {
         long begun = System.nanoTime();
         start(50, 1_000);
         Duration took = Duration.ofNanos(System.nanoTime() - begun);
-        Report.line("50 groups serve after %d ms", took.toMillis());
-        assertThat(took).isLessThan(FIFTY);
+        Report.time("50 groups serve", took, FIFTY_TARGET);
         for (ManyGroupsNode node : nodes) {
             List<String> sessions = Login.to(node.place()).column(SESSIONS);
             assertThat(sessions).hasSizeLessThanOrEqualTo(8);

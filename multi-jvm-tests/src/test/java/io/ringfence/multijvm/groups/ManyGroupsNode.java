@@ -20,7 +20,7 @@ import java.util.TreeMap;
 
 /** A node of a program with many groups ({@link ManyGroups}), and what it says of them. */
 final class ManyGroupsNode {
-    private static final Duration ANSWER = Duration.ofSeconds(20);
+    private static final Duration ANSWER = Duration.ofMinutes(1);
 
     private final Node place;
     private final List<Node> seeds;

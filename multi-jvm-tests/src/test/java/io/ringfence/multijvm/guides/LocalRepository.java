@@ -33,7 +33,7 @@ final class LocalRepository {
     /** The build that runs these tests compiles the sources, and checks their layout. */
     private static final String COMPILED_BEFORE = " -Dmaven.main.skip -Dspotless.check.skip";
 
-    private static final Duration BUILD = Duration.ofMinutes(5);
+    private static final Duration BUILD = Duration.ofMinutes(15);
 
     private static boolean made;
 

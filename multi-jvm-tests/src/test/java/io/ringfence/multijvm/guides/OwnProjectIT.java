@@ -3,9 +3,13 @@ package io.ringfence.multijvm.guides;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.ClientAccess;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.Terminal;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 class OwnProjectIT {
     private static final Path SOURCES = Path.of("src", "test", "project");
     private static final Path PICTURES = Path.of("target", "status-page").toAbsolutePath();
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    private static final String PATIENT = "-D" + String.join(" -D", ClusterPlan.patientSettings());
 
     @TempDir Path root;
 
@@ -55,10 +61,12 @@ class OwnProjectIT {
 
     private void start(String replica) {
         String command =
-                "java -cp 'target/classes:target/dependency/*' workshop.Main %s %s 127.0.0.1:%d %d";
+                "java %s -cp 'target/classes:target/dependency/*' workshop.Main %s %s 127.0.0.1:%d"
+                        + " %d";
         StringBuilder line = new StringBuilder();
         line.append(
-                command.formatted(replica, replica, ports.get(replica), operators.get(replica)));
+                command.formatted(
+                        PATIENT, replica, replica, ports.get(replica), operators.get(replica)));
         for (int port : ports.values()) line.append(" 127.0.0.1:").append(port);
         nodes.put(replica, Terminal.run(line.toString(), root, replica));
     }
@@ -74,15 +82,23 @@ class OwnProjectIT {
 
     private Terminal command(String replica, String group, String words) {
         String url = " --url http://127.0.0.1:" + operators.get(replica) + "/groups/" + group;
-        String line = "java -jar " + NodeProcess.jar() + " " + words + url;
+        return run(words + " --timeout 30s" + url);
+    }
+
+    private Terminal run(String words) {
+        String options = String.join(" ", SharedClasses.options());
+        String line = "java " + options + " -jar " + NodeProcess.jar() + " " + words;
         return Terminal.run(line, root, "command-" + ++asked);
     }
 
+    /** Polls over HTTP, because each command costs a JVM. */
     private void awaitHealthy(String replica, String group) {
+        NodeClient client = NodeClient.at(operators.get(replica), ClientAccess.of(List.of()));
+        String ready = "/groups/" + group + "/health/ready";
         Await.until(
                 group + " serves at " + replica,
                 PATIENCE,
-                () -> command(replica, group, "health").exitCode() == 0,
+                () -> client.raw("GET", ready, new byte[0]).isDone(),
                 () -> nodes.get(replica).said());
     }
 
@@ -119,6 +135,7 @@ class OwnProjectIT {
             awaitHealthy(replica, "orders");
             awaitHealthy(replica, "tools");
         }
+        ringfence("r1", "orders", "health");
         assertThat(ringfence("r1", "tools", "put saw sharp")).contains("stored saw");
         assertThat(ringfence("r2", "tools", "get saw")).contains("sharp");
         assertThat(ringfence("r3", "orders", "backup orders.backup")).contains("group orders");
@@ -137,10 +154,8 @@ class OwnProjectIT {
         start(lost);
         awaitHealthy(lost, "orders");
         nodes.values().forEach(Terminal::end);
-        String restore =
-                "java -jar %s restore orders.backup --group orders --replica r1 --data-dir again"
-                        .formatted(NodeProcess.jar());
-        Terminal restored = Terminal.run(restore, root, "restore");
+        Terminal restored =
+                run("restore orders.backup --group orders --replica r1 --data-dir again");
         assertThat(restored.exitCode()).as(restored::said).isZero();
     }
 }

@@ -20,10 +20,12 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code scripts/release} makes, and a project outside of ours that depends on it. */
+@Tag("release")
 class ReleaseIT {
     private static final String VERSION = "9.8.7";
     private static final String SOURCES = "https://example.org/ringfence.git";

@@ -6,7 +6,6 @@ import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.Terminal;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -70,7 +69,7 @@ class TutorialIT {
     private void startAsAnEditorDoes(String command) {
         Terminal editor = Terminal.run(command, root, "editor");
         try {
-            assertThat(editor.exitCode(Duration.ofMinutes(1))).as(editor::said).isEqualTo(1);
+            assertThat(editor.exitCode()).as(editor::said).isEqualTo(1);
             assertThat(editor.said()).contains("ringfence.replica is not set");
         } finally {
             editor.kill();

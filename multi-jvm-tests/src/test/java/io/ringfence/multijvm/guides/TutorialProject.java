@@ -22,7 +22,7 @@ final class TutorialProject {
             Pattern.compile("<artifactId>([^<]+)</artifactId>\\s*<version>([^<]+)</version>");
 
     /** It may have to fetch plugins that our own build does without. */
-    private static final Duration BUILD = Duration.ofMinutes(5);
+    private static final Duration BUILD = Duration.ofMinutes(15);
 
     private final Path root;
 

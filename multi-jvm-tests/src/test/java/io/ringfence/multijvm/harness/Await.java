@@ -1,6 +1,7 @@
 package io.ringfence.multijvm.harness;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -39,6 +40,20 @@ public final class Await {
         return new AssertionError(
                 "waited %.1f s in vain until %s%n%s"
                         .formatted(atMost.toMillis() / 1e3, what, situation.get()));
+    }
+
+    /** Repeats a request until it is done. Only for requests that are safe to repeat. */
+    public static <T> T done(String what, Supplier<Answer<T>> request) {
+        AtomicReference<Answer<T>> last = new AtomicReference<>();
+        until(
+                what,
+                TestCluster.FORMING,
+                () -> {
+                    last.set(request.get());
+                    return last.get().isDone();
+                },
+                () -> "the last response: " + last.get());
+        return last.get().done();
     }
 
     /** Whether it became so in time. */

@@ -13,11 +13,11 @@ import org.junit.platform.launcher.TestPlan;
 
 /**
  * Runs the builds that stories need while other stories wait for timeouts. {@link ClusterOrder} has
- * those with such a build come last.
+ * those with such a build come late.
  */
 public final class BuildsAhead implements TestExecutionListener {
-    /** Begins a command that takes only the processor time that nobody else wants. */
-    public static final String WHEN_IDLE = "nice -n 19 ";
+    /** Lowers the priority of a command. At the lowest, a busy machine would starve it. */
+    public static final String WHEN_IDLE = "nice -n 5 ";
 
     /** A static method that builds something once, however often and by whom it is called. */
     @Retention(RetentionPolicy.RUNTIME)

@@ -1,5 +1,6 @@
 package io.ringfence.multijvm.harness;
 
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -7,24 +8,48 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Gives stories a cluster, settled before each of them, and puts the end of its logs into the
- * message of one that fails. Classes that want the same cluster share it, for {@link ClusterOrder}
- * has them follow one another; there is never more than one.
+ * Gives each test a settled cluster, and puts the end of its logs into the message of a test that
+ * fails. Classes with {@link SharesCluster} and equal plans use one cluster, since {@link
+ * ClusterOrder} runs them one after another. Any other class has a cluster of its own.
  */
 public final class ClusterExtension
         implements BeforeAllCallback,
                 BeforeEachCallback,
+                AfterAllCallback,
                 ParameterResolver,
                 TestExecutionExceptionHandler {
     private static final Namespace HERE = Namespace.create(ClusterExtension.class);
 
-    private static TestCluster cluster;
-    private static ClusterPlan running;
+    /** Holds at most one cluster. */
+    private static final class Slot {
+        private TestCluster cluster;
+        private ClusterPlan running;
+
+        void start(ClusterPlan plan) {
+            long began = System.nanoTime();
+            cluster = TestCluster.start(plan);
+            running = plan;
+            long millis = (System.nanoTime() - began) / 1_000_000;
+            Report.line(
+                    "%s: %d nodes formed in %d ms", plan.name(), plan.replicas().size(), millis);
+        }
+
+        void end() {
+            if (cluster != null) cluster.close();
+            cluster = null;
+            running = null;
+        }
+    }
+
+    private static final Slot SHARED = new Slot();
+
+    /** The one thread that runs all classes with {@link SharesCluster}. */
+    private static volatile Thread sharing;
 
     private final ClusterPlan plan;
+    private final Slot own = new Slot();
 
     public ClusterExtension(ClusterPlan plan) {
         this.plan = plan;
@@ -34,44 +59,44 @@ public final class ClusterExtension
         return plan;
     }
 
-    @Override
-    public void beforeAll(ExtensionContext context) {
-        if (context.getExecutionMode() != ExecutionMode.SAME_THREAD) {
-            throw new IllegalStateException(context.getDisplayName() + " lacks @SharesCluster");
-        }
-        context.getRoot().getStore(HERE).put("end", (AutoCloseable) ClusterExtension::end);
-        if (!plan.equals(running)) end();
+    private Slot slot(ExtensionContext context) {
+        return context.getRequiredTestClass().isAnnotationPresent(SharesCluster.class)
+                ? SHARED
+                : own;
     }
 
-    private static void end() {
-        if (cluster != null) cluster.close();
-        cluster = null;
-        running = null;
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        boolean shares = slot(context) == SHARED;
+        if (shares) {
+            sharing = Thread.currentThread();
+            context.getRoot().getStore(HERE).put("end", (AutoCloseable) SHARED::end);
+        }
+        boolean needed = shares && plan.equals(SHARED.running);
+        if (!needed && Thread.currentThread().equals(sharing)) SHARED.end();
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        if (cluster == null) start();
+        Slot slot = slot(context);
+        if (slot.cluster == null) slot.start(plan);
         try {
-            cluster.settle();
+            slot.cluster.settle();
         } catch (RuntimeException | AssertionError e) {
-            AssertionError told = cluster.withLogs(e);
-            end();
+            AssertionError told = slot.cluster.withLogs(e);
+            slot.end();
             throw told;
         }
     }
 
-    private void start() {
-        long began = System.nanoTime();
-        cluster = TestCluster.start(plan);
-        running = plan;
-        long millis = (System.nanoTime() - began) / 1_000_000;
-        Report.line("%s: %d nodes formed in %d ms", plan.name(), plan.replicas().size(), millis);
+    @Override
+    public void afterAll(ExtensionContext context) {
+        own.end();
     }
 
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable failure) {
-        throw cluster.withLogs(failure);
+        throw slot(context).cluster.withLogs(failure);
     }
 
     @Override
@@ -81,6 +106,6 @@ public final class ClusterExtension
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return cluster;
+        return slot(context).cluster;
     }
 }

@@ -7,14 +7,17 @@ import org.junit.jupiter.api.ClassDescriptor;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.ClassOrdererContext;
 
-/** Has classes follow one another that want the same cluster, by its name; then by their own. */
+/**
+ * Orders the classes so that those with one plan follow one another. Classes that start their own
+ * nodes come first, because they are the longest; among them, those that wait for a build are last.
+ */
 final class ClusterOrder implements ClassOrderer {
     @Override
     public void orderClasses(ClassOrdererContext context) {
         context.getClassDescriptors()
                 .sort(
-                        Comparator.comparing(ClusterOrder::needsBuild)
-                                .thenComparing(ClusterOrder::cluster)
+                        Comparator.comparing(ClusterOrder::cluster)
+                                .thenComparing(ClusterOrder::needsBuild)
                                 .thenComparing(c -> c.getTestClass().getName()));
     }
 

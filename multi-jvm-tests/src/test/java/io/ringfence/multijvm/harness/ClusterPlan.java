@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Which cluster a story wants.
@@ -27,7 +29,27 @@ public record ClusterPlan(
         List<String> jvm,
         boolean network,
         Map<String, Duration> clocks) {
-    /** Three nodes that detect a failure quickly. */
+    /** For measurements, {@code -Dprofile=fast} replaces the profile and timeouts of every plan. */
+    private static final Optional<String> MEASURED =
+            Optional.ofNullable(System.getProperty("profile"));
+
+    /** Shared by tests in which no leader falls silent. */
+    public static final ClusterPlan PATIENT = three("patient").patient();
+
+    /** Shared by tests that need the timeouts of the profile {@code default}. */
+    public static final ClusterPlan DEFAULT = three("default-profile").withProfile("default");
+
+    /**
+     * The same with a snapshot every 200 entries, and 50 entries kept behind it. All tests of
+     * {@code mvn verify} share it.
+     */
+    public static final ClusterPlan SHORT_LOG =
+            three("short-log").withProfile("default").withConfig("short-log.conf");
+
+    /**
+     * Three nodes in the profile {@code fast}. On a busy machine it causes needless elections, so
+     * only tests that measure a failover keep it.
+     */
     public static ClusterPlan three(String name) {
         return founded(name, "r1", "r2", "r3");
     }
@@ -48,7 +70,8 @@ public record ClusterPlan(
     }
 
     public ClusterPlan withProfile(String other) {
-        return new ClusterPlan(name, replicas, later, other, options, jvm, network, clocks);
+        return new ClusterPlan(
+                name, replicas, later, MEASURED.orElse(other), options, jvm, network, clocks);
     }
 
     /**
@@ -66,9 +89,28 @@ public record ClusterPlan(
                 name, replicas, later, profile, List.copyOf(all), jvm, network, clocks);
     }
 
+    /** Adds options to those that the plan has. */
     public ClusterPlan withJvm(String... words) {
-        return new ClusterPlan(
-                name, replicas, later, profile, options, List.of(words), network, clocks);
+        List<String> all = Stream.concat(jvm.stream(), Stream.of(words)).toList();
+        return new ClusterPlan(name, replicas, later, profile, options, all, network, clocks);
+    }
+
+    /**
+     * With timeouts so long that a busy machine causes no election. A leader whose process ends is
+     * still replaced at once.
+     */
+    public ClusterPlan patient() {
+        if (MEASURED.isPresent()) return withProfile(MEASURED.get());
+        return withProfile("default")
+                .withJvm(patientSettings().stream().map(s -> "-D" + s).toArray(String[]::new));
+    }
+
+    /** The settings behind {@link #patient}, each as {@code path=value}. */
+    public static List<String> patientSettings() {
+        return List.of(
+                "ringfence.leader.silence=15s",
+                "ringfence.leader.check-quorum=15s",
+                "akka.cluster.failure-detector.acceptable-heartbeat-pause=15s");
     }
 
     public ClusterPlan withNetwork() {

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** What {@code journal inspect} tells of the replica of a node that does not run. */
 public record Inspection(JsonNode json) {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = TestCluster.FORMING;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Of one in which nothing is missing or damaged. */

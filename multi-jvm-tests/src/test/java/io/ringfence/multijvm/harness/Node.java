@@ -7,7 +7,10 @@ import java.util.Optional;
 
 /** A replica's place: its ports and its directory, and the process that runs there now, if any. */
 public final class Node {
-    private static final Duration STOP = Duration.ofSeconds(40);
+    private static final Duration STOP = Duration.ofMinutes(2);
+
+    /** For the outcome of a request: a young JVM on a busy machine takes seconds. */
+    private static final Duration OUTCOME = Duration.ofSeconds(20);
 
     private final String replica;
     private final int port;
@@ -17,9 +20,6 @@ public final class Node {
     private NodeProcess process;
     private boolean paused;
 
-    /**
-     * @param directory for its data and its logs
-     */
     /** One whose clients need nothing to be let in. */
     public Node(String replica, Path directory) {
         this(replica, directory, ClientAccess.of(List.of()));
@@ -54,7 +54,12 @@ public final class Node {
     }
 
     public NodeClient client() {
-        return NodeClient.at(httpPort, access);
+        return NodeClient.at(httpPort, access).within(OUTCOME);
+    }
+
+    /** With a short timeout, because it is polled. */
+    private Answer<ReplicaView> status() {
+        return NodeClient.at(httpPort, access).status();
     }
 
     public ProcessesOf database() {
@@ -134,7 +139,7 @@ public final class Node {
     /** Its own status; empty when it does not answer. */
     public Optional<ReplicaView> view() {
         if (!isResponsive()) return Optional.empty();
-        return client().status() instanceof Answer.Done<ReplicaView> done
+        return status() instanceof Answer.Done<ReplicaView> done
                 ? Optional.of(done.value())
                 : Optional.empty();
     }
@@ -142,7 +147,7 @@ public final class Node {
     public String describe() {
         if (!isRunning()) return replica + " is not running" + theEnd();
         if (!isResponsive()) return replica + " is paused";
-        Answer<ReplicaView> status = client().status();
+        Answer<ReplicaView> status = status();
         return status.isDone() ? status.done().toString() : replica + " answers " + status;
     }
 

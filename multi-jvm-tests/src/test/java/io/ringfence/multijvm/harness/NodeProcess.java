@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** A JVM that runs {@code ringfence.jar}, and the two files to which it writes. */
 public final class NodeProcess {
-    private static final Duration KILL = Duration.ofSeconds(10);
+    private static final Duration KILL = Duration.ofMinutes(1);
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
     /** Small, for there are three of them at a time, and quick to start rather than quick later. */

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
  * @param path as it stands in command lines: a directory of ours with a slash, or one of a database
  */
 public record ProcessesOf(String path) {
-    private static final Duration END = Duration.ofSeconds(5);
+    private static final Duration END = Duration.ofMinutes(1);
+
+    /** After that a database that was asked to quit is killed. */
+    private static final Duration QUIT = Duration.ofSeconds(5);
 
     /** All that is below a directory. */
     public static ProcessesOf below(Path directory) {
@@ -72,7 +75,7 @@ public record ProcessesOf(String path) {
         for (ProcessHandle process : all)
             (isNode(process) ? Signal.KILL : Signal.QUIT).send(process);
         all.forEach(Signal.CONT::send);
-        if (Await.holds(END, () -> !anyOf(all)) && alive().isEmpty()) return;
+        if (Await.holds(QUIT, () -> !anyOf(all)) && alive().isEmpty()) return;
         alive().forEach(Signal.KILL::send);
         Await.until("nothing runs in " + path, END, () -> alive().isEmpty());
     }

@@ -22,7 +22,7 @@ import java.util.Map;
 public final class ServiceJvm implements AutoCloseable {
     private static final String NAME = "service";
     private static final String MAIN = "io.ringfence.sample.SampleService";
-    private static final Duration END = Duration.ofSeconds(20);
+    private static final Duration END = Duration.ofMinutes(1);
 
     /** Where today's build has {@code ringfence-protocol}. */
     private static final Path PROTOCOL = Path.of("..", "protocol", "target");

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * A class of stories with a {@link ClusterExtension}. These run one after another. Where two
- * stories run at a time, the other one is of a class that starts its own nodes.
+ * A test class whose {@link ClusterExtension} has the same plan as other classes. These classes run
+ * one after another, and the others run beside them.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

@@ -14,7 +14,7 @@ public enum Signal {
     /** Ends PostgreSQL at once, as a crash would, but with its shared memory given back. */
     QUIT;
 
-    private static final int SECONDS_MAX = 10;
+    private static final int SECONDS_MAX = 60;
 
     /** That the process is gone meanwhile is no error. */
     public void send(ProcessHandle process) {

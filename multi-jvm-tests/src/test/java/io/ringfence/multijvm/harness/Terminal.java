@@ -14,7 +14,7 @@ import java.util.Set;
 
 /** A shell's command that runs in a directory, and to which somebody types. */
 public final class Terminal {
-    private static final Duration ANSWER = Duration.ofSeconds(90);
+    private static final Duration ANSWER = TestCluster.FORMING;
     private static final String JAVA = Path.of(System.getProperty("java.home"), "bin").toString();
 
     private static final Set<String> NOT_AT_HOME =

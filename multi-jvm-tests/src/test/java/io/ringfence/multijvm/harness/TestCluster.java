@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -28,16 +29,19 @@ import java.util.stream.Stream;
  * and what a JVM that was itself killed left behind ends before the next start.
  */
 public final class TestCluster implements AutoCloseable {
-    /** Three JVMs on a small machine, with new databases. */
-    public static final Duration FORMING = Duration.ofSeconds(150);
+    /** A deadline for nodes to start, with new databases, on a busy machine. */
+    public static final Duration FORMING = Duration.ofMinutes(4);
 
-    /** Until another leads, in whatever profile. */
+    /** A deadline for another node to lead, in any profile. */
     public static final Duration FAILOVER = Duration.ofSeconds(60);
 
     private static final int LOG_LINES = 25;
     private static final String SOURCE =
             "-Dakka.remote.artery.advanced.tcp.outbound-client-hostname=";
     private static final Path ROOT = Path.of("target", "multi-jvm").toAbsolutePath();
+
+    /** The directories of the clusters that are open. */
+    private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
 
     private final ClusterPlan plan;
     private final Path directory;
@@ -77,6 +81,12 @@ public final class TestCluster implements AutoCloseable {
 
     /** The same with nothing started yet. */
     public static TestCluster prepare(ClusterPlan plan) {
+        if (!IN_USE.add(ROOT.resolve(plan.name()))) {
+            throw new IllegalStateException(
+                    "two clusters are named "
+                            + plan.name()
+                            + ": rename one, or use @SharesCluster");
+        }
         TestCluster cluster = new TestCluster(plan);
         Runtime.getRuntime().addShutdownHook(cluster.lastLine);
         cluster.end();
@@ -344,7 +354,11 @@ public final class TestCluster implements AutoCloseable {
     public ReplicaView awaitLeaderAt(String replica) {
         ReplicaView leader = awaitLevel(FORMING);
         if (leader.replica().equals(replica)) return leader;
-        node(replica).client().lead("transfer", "{\"to\":\"" + replica + "\"}").done();
+        node(replica)
+                .client()
+                .within(FAILOVER)
+                .lead("transfer", "{\"to\":\"" + replica + "\"}")
+                .done();
         return awaitLeaderAbove(leader.servingEpoch(), FAILOVER);
     }
 
@@ -352,9 +366,13 @@ public final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        end();
-        network.ifPresent(Network::close);
-        deleteData();
+        try {
+            end();
+            network.ifPresent(Network::close);
+            deleteData();
+        } finally {
+            IN_USE.remove(directory);
+        }
         Runtime.getRuntime().removeShutdownHook(lastLine);
     }
 

@@ -20,7 +20,7 @@ public record TlsPlan(Authority authority, PemFiles own, Path tokenFile, Cluster
             ClusterPlan plan =
                     // Nothing here is about speed, and strangers that try again and again are work.
                     ClusterPlan.three(name)
-                            .withProfile("default")
+                            .patient()
                             .withOptions("--tls-cert", own.certificate().toString())
                             .withOptions("--tls-key", own.key().toString())
                             .withOptions("--tls-ca", authority.certificate().toString())

@@ -28,8 +28,8 @@ public final class WatchJvm implements AutoCloseable {
         // So that whoever ends what a cluster left finds it.
         String name = "watch-" + from;
         String home = "-Dringfence.home=" + cluster.directory() + "/" + name;
-        List<String> words =
-                new ArrayList<>(List.of(home, "-jar", NodeProcess.jar().toString(), "watch"));
+        List<String> words = new ArrayList<>(SharedClasses.options());
+        words.addAll(List.of(home, "-jar", NodeProcess.jar().toString(), "watch"));
         words.addAll(List.of(prefix, "--json", "--from", Long.toString(from)));
         words.addAll(List.of("--url", url(first), "--also", others(cluster, first)));
         return new WatchJvm(NodeProcess.launch(words, cluster.directory(), name));

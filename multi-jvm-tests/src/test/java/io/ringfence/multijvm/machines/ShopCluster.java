@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.ProcessesOf;
 import io.ringfence.multijvm.harness.TestCluster;
@@ -23,8 +24,12 @@ import java.util.stream.Stream;
 
 /** Three nodes of the shop, each of whatever release it was started with last. */
 public final class ShopCluster implements AutoCloseable {
+    /** Settings with which a busy machine causes no election. */
+    public static final String PATIENT = String.join("\n", ClusterPlan.patientSettings());
+
     private static final Duration WITHIN = Duration.ofSeconds(30);
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration POLL = Duration.ofSeconds(5);
+    private static final Duration PATIENCE = TestCluster.FORMING;
     private static final Path ROOT = Path.of("target", "multi-jvm").toAbsolutePath();
     private static final String SETTINGS =
             """
@@ -48,10 +53,10 @@ public final class ShopCluster implements AutoCloseable {
 
     /** Starts all in empty directories, the oldest first, and waits until they serve. */
     public static ShopCluster start(String name, ShopRelease release) {
-        return start(name, release, "ringfence.profile = fast");
+        return start(name, release, PATIENT);
     }
 
-    /** The same with these settings in place of the fast profile. */
+    /** The same with these settings in place of {@link #PATIENT}. */
     public static ShopCluster start(String name, ShopRelease release, String settings) {
         ShopCluster cluster = new ShopCluster(name);
         Runtime.getRuntime().addShutdownHook(cluster.lastLine);
@@ -164,7 +169,7 @@ public final class ShopCluster implements AutoCloseable {
 
     private static List<JsonNode> replicas(ShopNode node) {
         List<JsonNode> replicas = new ArrayList<>();
-        node.ask(client -> ShopNode.post(client, "/cluster", ""))
+        node.ask(client -> ShopNode.post(client.within(POLL), "/cluster", ""))
                 .filter(Answer::isDone)
                 .ifPresent(answer -> answer.done().forEach(replicas::add));
         return replicas;

@@ -5,6 +5,7 @@ import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.SharedClasses;
+import io.ringfence.multijvm.harness.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import java.util.function.Function;
 
 /** A node of the shop, and the way to it. Who stops it in order first takes nothing more there. */
 public final class ShopNode {
-    private static final Duration STOP = Duration.ofSeconds(60);
+    private static final Duration STOP = TestCluster.FORMING;
 
     private final Node place;
     private ShopRelease release;

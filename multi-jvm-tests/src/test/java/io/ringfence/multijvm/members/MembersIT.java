@@ -18,21 +18,15 @@ import org.junit.jupiter.api.Test;
 
 /** An operator changes who is in the group, while clients write. */
 class MembersIT {
-    /** What a client's user waits for a write. */
-    private static final Duration CLIENT = Duration.ofSeconds(10);
 
     /** For so long a busy machine may keep a node from answering, which is no error of the node. */
-    private static final Duration BUSY = Duration.ofSeconds(20);
+    private static final Duration BUSY = Duration.ofSeconds(30);
 
     @Test
     @Tag("release")
     @DisplayName("M1 a group of one grows to three without an error; then any one of them may die")
     void aGroupOfOneGrowsUnderLoad() {
-        ClusterPlan plan =
-                ClusterPlan.one("members-grow")
-                        .withLater("r2", "r3")
-                        .withProfile("default")
-                        .withJvm("-Dringfence.leader.check-quorum=" + BUSY.toSeconds() + "s");
+        ClusterPlan plan = ClusterPlan.one("members-grow").withLater("r2", "r3").patient();
         try (TestCluster cluster = TestCluster.start(plan)) {
             try (WriteLoad load = WriteLoad.startPatient(cluster, "grow", 4, 50, BUSY)) {
                 assertThat(MemberRequests.join(cluster, "r2", "r3"))
@@ -67,9 +61,8 @@ class MembersIT {
     @Test
     @DisplayName("M2 M4 r4 replaces r2, whose disk is lost; then the leader itself is removed")
     void aGroupGoesOnWithOtherReplicas() {
-        try (TestCluster cluster =
-                TestCluster.start(ClusterPlan.three("members").withProfile("default"))) {
-            try (WriteLoad load = WriteLoad.startMoving(cluster, "members", 4, 50, CLIENT)) {
+        try (TestCluster cluster = TestCluster.start(ClusterPlan.three("members").patient())) {
+            try (WriteLoad load = WriteLoad.startPatient(cluster, "members", 4, 50, BUSY)) {
                 cluster.killAndWipe("r2");
                 ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
                 load.awaitMore(50, TestCluster.FAILOVER);

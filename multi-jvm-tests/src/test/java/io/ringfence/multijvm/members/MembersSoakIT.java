@@ -24,7 +24,7 @@ class MembersSoakIT {
     private static final int VALUES = 1_000;
     private static final String LARGE = "x".repeat(100_000);
     private static final int WARM = 2_000;
-    private static final Duration CLIENT = Duration.ofSeconds(10);
+    private static final Duration CLIENT = Duration.ofSeconds(30);
 
     @Test
     @DisplayName(

@@ -24,7 +24,11 @@ class ReadersIT {
             "M17 three readers are on the side of one voter of three: they take nobody for dead,"
                     + " and host no leader")
     void readersDecideNothing() {
-        ClusterPlan plan = ClusterPlan.three("readers").withLater(READERS).withNetwork();
+        ClusterPlan plan =
+                ClusterPlan.three("readers")
+                        .withProfile("default")
+                        .withLater(READERS)
+                        .withNetwork();
         try (TestCluster cluster = TestCluster.start(plan)) {
             for (String reader : READERS) {
                 cluster.add(reader);

@@ -27,8 +27,7 @@ class RemovedMembersIT {
             "M14 r2 was away when it was removed: it writes nothing, says by which entry, and ends;"
                     + " then it joins again")
     void whoWasAwayIsToldAndJoinsAgain() {
-        try (TestCluster cluster =
-                TestCluster.start(ClusterPlan.three("members-away").withProfile("default"))) {
+        try (TestCluster cluster = TestCluster.start(ClusterPlan.three("members-away").patient())) {
             Node away = cluster.node("r2");
             NodeClient client =
                     cluster.node(cluster.awaitLeader(TestCluster.FAILOVER).replica()).client();

@@ -7,7 +7,6 @@ import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Metrics;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.ReplicaView;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
@@ -16,14 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What nodes measure, against what happened to them. */
-@SharesCluster
 @Tag("release")
 class MetricsIT {
     private static final Duration OPERATOR = Duration.ofSeconds(60);
 
     @RegisterExtension
     static final ClusterExtension CLUSTER =
-            new ClusterExtension(ClusterPlan.three("metrics").withProfile("default"));
+            new ClusterExtension(ClusterPlan.three("metrics").patient());
 
     @Test
     @DisplayName("A leader is killed, and steps down: the next ones measure both, and themselves")

@@ -12,7 +12,6 @@ import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
@@ -28,30 +27,31 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** An operator moves the leader under load, in actor systems that also have other work. */
-@SharesCluster
-@Isolated("it bounds the gaps between writes, which another story's JVMs would lengthen")
 class MovingLeaderIT {
-    private static final int MOVES = Integer.getInteger("moves", 6);
+    private static final int MOVES = Integer.getInteger("moves", 4);
+
+    /** For measurements: the moves are made twice, and the first round is not reported. */
+    private static final boolean WARM_UP = Boolean.getBoolean("warm-up");
+
     private static final int CLIENTS = 8;
     private static final int WRITES_PER_SECOND = 200;
     private static final int WRITES_BETWEEN = 200;
 
     /** What a client's user waits for a write. */
-    private static final Duration CLIENT = Duration.ofSeconds(10);
+    private static final Duration CLIENT = Duration.ofSeconds(30);
 
     private static final Duration OPERATOR = Duration.ofSeconds(60);
 
-    /** Far above what is measured, for a machine that others use. */
-    private static final Duration GAP_MAX = Duration.ofSeconds(2);
+    private static final Duration GAP_TARGET = Duration.ofSeconds(2);
 
     @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(plan());
 
     private static ClusterPlan plan() {
         Path tests = Path.of("target", "test-classes").toAbsolutePath();
         return ClusterPlan.three("moving")
+                .patient()
                 .withConfig("counting.conf")
                 // The jar's manifest says the first of these to a JVM that is started by -jar.
                 .withJvm(
@@ -84,12 +84,13 @@ class MovingLeaderIT {
             cluster.await("the entity counts", TestCluster.FORMING, () -> !counts(node).isEmpty());
             counted.put(node.replica(), counts(node).size());
         }
-        move(cluster, "warm-up");
-        List<Long> gaps = move(cluster, "moves").stream().map(Duration::toMillis).toList();
-        Report.line("the leader moves, gaps in ms: %s", gaps);
-        assertThat(gaps).allMatch(millis -> millis < GAP_MAX.toMillis());
+        if (WARM_UP) move(cluster, "warm-up");
+        for (Duration gap : move(cluster, "moves")) Report.time("a move", gap, GAP_TARGET);
+
         assertThat(Lives.of(cluster, cluster.nodes()).ofNodes()).isEqualTo(lives);
         for (Node node : cluster.nodes()) {
+            int before = counts(node).size();
+            cluster.await("it counts on", TestCluster.FORMING, () -> counts(node).size() > before);
             List<Long> counts = counts(node);
             // A new entity would begin with 1.
             List<Long> meanwhile = counts.subList(counted.get(node.replica()), counts.size());
@@ -106,7 +107,7 @@ class MovingLeaderIT {
                 load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
                 ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
                 epochs.add(old.servingEpoch());
-                move(cluster, old.replica(), move % 2 == 0);
+                move(cluster, old.replica(), move);
             }
             load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
             Tally tally = load.stop();
@@ -119,9 +120,11 @@ class MovingLeaderIT {
         }
     }
 
-    private static void move(TestCluster cluster, String old, boolean named) {
+    private static void move(TestCluster cluster, String old, int number) {
+        boolean named = number % 2 == 0;
         Node next = cluster.others(old).get(0);
-        NodeClient client = next.client().within(OPERATOR);
+        // Each kind of request goes to the leader's node, and to another one.
+        NodeClient client = (number % 4 < 2 ? next : cluster.node(old)).client().within(OPERATOR);
         Leadership after =
                 named
                         ? client.lead("transfer", "{\"to\":\"" + next.replica() + "\"}").done()

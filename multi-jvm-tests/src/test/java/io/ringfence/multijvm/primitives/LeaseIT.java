@@ -14,18 +14,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("promise")
 @SharesCluster
 class LeaseIT {
-    private static final Duration AT_MOST = TestCluster.FAILOVER;
+    private static final Duration AT_MOST = TestCluster.FORMING;
     private static final int WRITTEN_BETWEEN = 10;
+    private static final int FURTHER_PAUSES_MAX = 20;
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.PATIENT);
 
     @Test
     @DisplayName(
@@ -42,7 +41,15 @@ class LeaseIT {
             cluster.awaitLeaderAbove(leader.servingEpoch(), AT_MOST);
             pauseTheHolder(cluster, resource, workers);
             cluster.start(leader.replica());
+            // On a busy machine the paused worker may already have lost the lease, and know it.
+            for (int more = 0;
+                    more < FURTHER_PAUSES_MAX
+                            && resource.writes().stream().allMatch(Write::accepted);
+                    more++) {
+                pauseTheHolder(cluster, resource, workers);
+            }
             awaitMoreWrites(cluster, resource);
+
             judge(resource.writes());
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Condition;
@@ -21,19 +22,17 @@ import io.ringfence.multijvm.harness.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("promise")
 @SharesCluster
 class RegistryIT {
     private static final int VALUE_BYTES_MAX = 128 * 1024;
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.PATIENT);
 
     @Test
     @DisplayName("three nodes form one group: one leads, and each knows all")
@@ -41,6 +40,11 @@ class RegistryIT {
         ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
         assertThat(leader.groupId()).isNotEmpty();
         for (Node node : cluster.nodes()) {
+            // A node that has just started follows the leader before it knows all replicas.
+            cluster.await(
+                    node.replica() + " knows all replicas",
+                    TestCluster.FORMING,
+                    () -> knowsAll(node));
             List<ReplicaView> known = node.client().cluster().done();
             assertThat(known).extracting(ReplicaView::replica).containsExactly("r1", "r2", "r3");
             assertThat(known).extracting(ReplicaView::groupId).containsOnly(leader.groupId());
@@ -48,6 +52,10 @@ class RegistryIT {
             assertThat(known).allMatch(ReplicaView::reachable);
             assertThat(node.client().raw("GET", "/health/ready", new byte[0]).isDone()).isTrue();
         }
+    }
+
+    private static boolean knowsAll(Node node) {
+        return node.client().cluster().done().stream().filter(ReplicaView::reachable).count() == 3;
     }
 
     @Test
@@ -181,7 +189,7 @@ class RegistryIT {
         assertStopsCleanly(cluster, leader.replica());
         cluster.awaitLeaderAbove(leader.servingEpoch(), TestCluster.FAILOVER);
         NodeClient left = cluster.responsive().get(0).client();
-        assertThat(left.get("rolling").done().text()).isEqualTo("before");
+        assertThat(Await.done("it is read", () -> left.get("rolling")).text()).isEqualTo("before");
         left.put("rolling", "after").done();
         for (Node node : cluster.responsive()) assertStopsCleanly(cluster, node.replica());
     }

@@ -17,9 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 @Tag("release")
 class SingletonLeaseIT {
@@ -27,7 +25,7 @@ class SingletonLeaseIT {
     private static final int WRITTEN_BETWEEN = 20;
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.PATIENT);
 
     @Test
     @DisplayName(

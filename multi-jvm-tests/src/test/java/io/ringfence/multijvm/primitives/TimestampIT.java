@@ -4,35 +4,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** On nodes of which no two have the same time. */
-@Tag("promise")
-@SharesCluster
 class TimestampIT {
     private static final Duration AT_MOST = TestCluster.FAILOVER;
     private static final int TAKEN_BETWEEN = 40;
 
     /** Far above the 3 s of a lease, and far below what the clocks differ by. */
-    private static final Duration END = Duration.ofSeconds(30);
+    private static final Duration END = TestCluster.FORMING;
 
     @RegisterExtension
     static final ClusterExtension CLUSTER =
             new ClusterExtension(
                     ClusterPlan.three("clocks")
+                            .patient()
                             .withClocks(
                                     Map.of(
                                             "r2", Duration.ofMinutes(-20),
@@ -64,19 +62,27 @@ class TimestampIT {
     @Test
     @DisplayName(
             "the leader whose clock is ahead by 20 minutes and the holder of a lease of 3 s are"
-                    + " killed: another has the lease seconds later, and what lived by it is gone")
+                + " killed: another has the lease long before its clock is there, and what lived by"
+                + " it is gone")
     void aLeaseEndsInTimeUnderALeaderWhoseClockIsBehind(TestCluster cluster) {
         ReplicaView ahead = cluster.awaitLeaderAt("r1");
         NodeClient client = cluster.node("r2").client();
-        JsonNode token = acquire(client, "a", 3_000).done().required("token");
-        String by = "?lease=time&token=%s/%s";
-        String word = by.formatted(token.required("epoch"), token.required("index"));
-        byte[] value = "here".getBytes(StandardCharsets.UTF_8);
-        assertThat(client.raw("PUT", "/v1/registry/alive" + word, value).isDone()).isTrue();
+        Await.done("a key is attached to the lease", () -> attach(client));
         cluster.kill(ahead.replica());
         cluster.awaitLeaderAbove(ahead.servingEpoch(), AT_MOST);
         cluster.await("the key is gone", END, () -> client.get("alive").isRejected(404));
         cluster.await("b has the lease", END, () -> acquire(client, "b", 60_000).isDone());
+    }
+
+    /** On a busy machine the lease may expire between the two requests. */
+    private static Answer<JsonNode> attach(NodeClient client) {
+        Answer<JsonNode> granted = acquire(client, "a", 3_000);
+        if (!granted.isDone()) return granted;
+        JsonNode token = granted.done().required("token");
+        String target =
+                "/v1/registry/alive?lease=time&token=%s/%s"
+                        .formatted(token.required("epoch"), token.required("index"));
+        return client.raw("PUT", target, "here".getBytes(StandardCharsets.UTF_8));
     }
 
     private static Answer<JsonNode> acquire(NodeClient client, String holder, long ttlMillis) {

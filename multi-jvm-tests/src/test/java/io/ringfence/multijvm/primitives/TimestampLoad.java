@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 final class TimestampLoad implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final Duration INTERVAL = Duration.ofMillis(20);
-    private static final Duration STOP = Duration.ofSeconds(20);
+    private static final Duration STOP = Duration.ofSeconds(90);
 
     private final TestCluster cluster;
     private final Queue<Taken> taken = new ConcurrentLinkedQueue<>();

@@ -1,6 +1,7 @@
 package io.ringfence.multijvm.primitives;
 
 import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.Signal;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.nio.file.Path;
@@ -28,7 +29,8 @@ final class Worker implements AutoCloseable {
         String home = "-Dringfence.home=" + cluster.directory() + "/" + name;
         String tests = Path.of("target", "test-classes").toAbsolutePath().toString();
         String classPath = NodeProcess.jar() + System.getProperty("path.separator") + tests;
-        List<String> words = new ArrayList<>(List.of(home, "-cp", classPath, MAIN));
+        List<String> words = new ArrayList<>(SharedClasses.options());
+        words.addAll(List.of(home, "-cp", classPath, MAIN));
         words.addAll(List.of(lease, name, Integer.toString(resourcePort)));
         cluster.nodes().forEach(node -> words.add(Integer.toString(node.httpPort())));
         return new Worker(name, NodeProcess.launch(words, cluster.directory(), name));

@@ -61,7 +61,7 @@ class BackupIT {
     }
 
     private static ClusterPlan plan(String name) {
-        return ClusterPlan.three(name).withProfile("default").withJvm("-Xmx512m");
+        return ClusterPlan.three(name).patient().withJvm("-Xmx512m");
     }
 
     private static Given fill(NodeClient client, long epoch) {

@@ -11,7 +11,6 @@ import io.ringfence.multijvm.harness.Registry.Value;
 import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,10 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Snapshots every 200 entries, of which 50 stay in the log. */
-@SharesCluster
 @Tag("release")
 class FoundAnewIT {
-    private static final Duration COMMAND = Duration.ofSeconds(60);
+    private static final Duration COMMAND = TestCluster.FORMING;
     private static final int KEYS = 450;
 
     @RegisterExtension

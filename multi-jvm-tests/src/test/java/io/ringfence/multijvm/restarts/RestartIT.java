@@ -2,6 +2,7 @@ package io.ringfence.multijvm.restarts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Leadership;
@@ -21,13 +22,11 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 class RestartIT {
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.SHORT_LOG);
 
     @Test
     @Tag("promise")
@@ -36,7 +35,7 @@ class RestartIT {
         ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
         List<ReplicaView> views = cluster.views();
         try (WriteLoad load = WriteLoad.start(cluster, "all", 2, 50)) {
-            load.awaitMore(100, TestCluster.FAILOVER);
+            load.awaitMore(50, TestCluster.FAILOVER);
             cluster.killAll();
             cluster.startAll();
             load.awaitAcknowledgedAbove(before.servingEpoch(), TestCluster.FORMING);
@@ -68,7 +67,9 @@ class RestartIT {
         cluster.awaitLeaderAbove(leader.servingEpoch(), TestCluster.FORMING);
         for (Node node : cluster.responsive()) {
             for (Written written : without) {
-                assertThat(node.client().get(written.key()).done().version())
+                assertThat(
+                                Await.done("it is read", () -> node.client().get(written.key()))
+                                        .version())
                         .isEqualTo(written.version());
             }
         }
@@ -98,7 +99,7 @@ class RestartIT {
             long count, SharedCounter counter, TestCluster cluster) {
         for (Node node : cluster.nodes()) {
             String to = "{\"to\":\"" + node.replica() + "\"}";
-            Leadership now = node.client().lead("transfer", to).done();
+            Leadership now = node.client().within(TestCluster.FAILOVER).lead("transfer", to).done();
             assertThat(now.leader()).isEqualTo(node.replica());
             assertThat(counter.total()).as("as %s says", now.leader()).isEqualTo(count);
         }
@@ -108,15 +109,19 @@ class RestartIT {
             TestCluster cluster, String replica, String prefix, int count) {
         NodeClient client = cluster.node(replica).client();
         return IntStream.range(0, count)
-                .mapToObj(i -> client.put(prefix + "/" + i, "value " + i).done())
+                .mapToObj(
+                        i ->
+                                Await.done(
+                                        "it is written",
+                                        () -> client.put(prefix + "/" + i, "value " + i)))
                 .toList();
     }
 
     private static void assertNoTermFell(List<ReplicaView> before, TestCluster cluster) {
         for (ReplicaView then : before) {
-            assertThat(cluster.node(then.replica()).view())
-                    .hasValueSatisfying(
-                            now -> assertThat(now.term()).isGreaterThanOrEqualTo(then.term()));
+            NodeClient client = cluster.node(then.replica()).client();
+            assertThat(Await.done("it responds", client::status).term())
+                    .isGreaterThanOrEqualTo(then.term());
         }
     }
 }

@@ -11,7 +11,6 @@ import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.Registry.Value;
 import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.Report;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A state that is written anew, faster than its snapshot, in a heap that does not hold both. */
-@SharesCluster
 class HeapIT {
     private static final int NODES = Integer.getInteger("heap.nodes", 1);
     private static final int MEBIBYTES = Integer.getInteger("heap.mebibytes", 128);
@@ -36,18 +34,19 @@ class HeapIT {
     private static final int REFUSED = 300;
 
     private static final int TOO_MANY = 429;
-    private static final Duration SNAPSHOT = Duration.ofMinutes(2);
+    private static final Duration SNAPSHOT = Duration.ofMinutes(5);
 
     @RegisterExtension
     static final ClusterExtension CLUSTER =
             new ClusterExtension(
                     (NODES == 1 ? ClusterPlan.one("heap") : ClusterPlan.three("heap"))
+                            .patient()
                             .withJvm(
                                     "-Xmx" + MEBIBYTES + "m",
                                     "-XX:+ExitOnOutOfMemoryError",
                                     // So that Akka's snapshot is due while the heap is full.
                                     "-Dringfence.retention.akka-snapshot-size=64MiB",
-                                    "-Dringfence.chunk-store.written-bytes-per-second=2MiB"));
+                                    "-Dringfence.chunk-store.written-bytes-per-second=1MiB"));
 
     @Test
     @DisplayName("Before the heap is full writes are refused, and taken again once it is not")

@@ -13,7 +13,6 @@ import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The state is some 1,000 pieces, so that a transfer, and the writing of a snapshot, take long
  * enough to be hit. Each story has a state of its own, and takes it away again.
  */
-@SharesCluster
 @Tag("release")
 class ResyncFaultsIT {
     private static final int VALUES = 40;

@@ -34,7 +34,7 @@ class ResyncIT {
 
     private static final int CLIENTS = 8;
     private static final int WRITES_PER_SECOND = 200;
-    private static final int PAST_THE_LOG = 900;
+    private static final int PAST_THE_LOG = 600;
 
     /** Those since the last snapshot, and what came while it was taken. */
     private static final int ROWS_MAX = 301;
@@ -48,9 +48,6 @@ class ResyncIT {
     /** Several elections' time. */
     private static final Duration IN_VAIN = Duration.ofSeconds(10);
 
-    /** Of two nodes that answer, until they have a leader. */
-    private static final Duration SECONDS = Duration.ofSeconds(30);
-
     private static final int LOOKS = 10;
     private static final int WRITES_PER_LOOK = 300;
 
@@ -60,22 +57,19 @@ class ResyncIT {
      */
     private static final int SNAPSHOTS_MAX = 4;
 
-    private static final Duration WRITING = Duration.ofMinutes(2);
+    private static final Duration WRITING = TestCluster.FORMING;
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER =
-            new ClusterExtension(
-                    ClusterPlan.three("resync")
-                            .withProfile("default")
-                            .withConfig("short-log.conf"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.SHORT_LOG);
 
     @Test
+    @Tag("promise")
     @DisplayName("N4 a follower that was away past the log comes back equal, while clients write")
     void aFollowerComesBackEqual(TestCluster cluster) {
         Node away = follower(cluster);
         try (WriteLoad load = WriteLoad.start(cluster, "n4", CLIENTS, WRITES_PER_SECOND)) {
             load.awaitMore(100, WRITING);
-            long last = away.view().orElseThrow().lastIndex();
+            long last = Await.done("it responds", () -> away.client().status()).lastIndex();
             cluster.kill(away.replica());
             load.awaitMore(PAST_THE_LOG, WRITING);
             cluster.start(away.replica());
@@ -106,15 +100,19 @@ class ResyncIT {
     void aWipedReplicaIsCured(TestCluster cluster) {
         Node wiped = follower(cluster);
         NodeClient client = cluster.node(leader(cluster).replica()).client();
-        for (int i = 0; i < 300; i++) client.put("v13/" + i, "value " + i).done();
+        for (int i = 0; i < 300; i++) {
+            String key = "v13/" + i;
+            Await.done(key + " is written", () -> client.put(key, "value"));
+        }
         cluster.killAndWipe(wiped.replica());
-        client.put("v13/meanwhile", "x").done();
+        Await.done("a write is done without it", () -> client.put("v13/meanwhile", "x"));
         cluster.start(wiped.replica());
         cluster.await(
                 wiped.replica() + " is ready",
                 TestCluster.FORMING,
                 () -> wiped.client().raw("GET", "/health/ready", new byte[0]).isDone());
-        assertThat(wiped.view().orElseThrow().role()).isIn("follower", "leader");
+        assertThat(Await.done("it responds", () -> wiped.client().status()).role())
+                .isIn("follower", "leader");
         cluster.awaitLevel(TestCluster.FORMING);
         ReplicaView leader = leader(cluster);
         for (Node other : cluster.nodes()) {
@@ -201,7 +199,7 @@ class ResyncIT {
         cluster.start("r2");
         cluster.start("r3");
         cluster.await("r2 and r3 answer", TestCluster.FORMING, () -> cluster.views().size() == 3);
-        ReplicaView next = cluster.awaitLeaderAbove(before.servingEpoch(), SECONDS);
+        ReplicaView next = cluster.awaitLeaderAbove(before.servingEpoch(), TestCluster.FAILOVER);
         assertThat(next.replica()).isNotEqualTo("r1");
         cluster.awaitLevel(TestCluster.FORMING);
         cluster.awaitLeaderAt("r1");

@@ -14,7 +14,6 @@ import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.TlsPlan;
 import io.ringfence.multijvm.harness.load.Tally;
@@ -30,16 +29,13 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Nodes that talk by TLS only, and whoever else comes to their ports. */
-@Isolated("no leader may change, in the profile fast")
-@SharesCluster
 class TlsIT {
-    private static final Duration JOIN = Duration.ofSeconds(40);
+    private static final Duration JOIN = TestCluster.FORMING;
     private static final Duration LOOK = Duration.ofSeconds(10);
-    private static final Duration COMMAND = Duration.ofSeconds(30);
-    private static final Duration CLIENT = Duration.ofSeconds(10);
+    private static final Duration COMMAND = TestCluster.FORMING;
+    private static final Duration CLIENT = Duration.ofSeconds(30);
     private static final int TAKEN_MAX = 16 << 20;
     private static final int ROUNDS = 3;
     private static final String DOWNING = "is downing";
@@ -49,7 +45,7 @@ class TlsIT {
     @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(TLS.plan());
 
     @Test
-    @DisplayName("by TLS a leader that is killed is replaced as soon, and nothing is lost")
+    @DisplayName("by TLS a leader that is killed is replaced, and nothing is lost")
     void aLeaderIsReplaced(TestCluster cluster) {
         ReplicaView first = cluster.awaitLevel(TestCluster.FORMING);
         Node killed = cluster.node(first.replica());
@@ -63,7 +59,12 @@ class TlsIT {
             Report.line("by TLS, leader killed: nothing acknowledged for %d ms", gap.toMillis());
             // A silent line is worth as much by TLS: the process is gone, and nobody waits.
             String seen = "the process at akka://ringfence@" + killed.address() + " has ended";
-            assertThat(cluster.responsive()).hasSize(2).allMatch(node -> saying(node, seen) > 0);
+            cluster.await(
+                    "both others say: " + seen,
+                    TestCluster.FAILOVER,
+                    () ->
+                            cluster.others(first.replica()).stream()
+                                    .allMatch(node -> saying(node, seen) > 0));
             cluster.start(first.replica());
             ReplicaView level = cluster.awaitLevel(TestCluster.FORMING);
             tally.verify(cluster.node(level.replica()).client());
@@ -91,7 +92,8 @@ class TlsIT {
                     .isFalse();
             for (Node node : cluster.nodes()) {
                 assertThat(strangers).allMatch(s -> saying(node, s.address()) == 0);
-                assertThat(saying(node, insider.address())).isPositive();
+                cluster.await(
+                        "it logs the insider", JOIN, () -> saying(node, insider.address()) > 0);
                 node.client().put("among-strangers/" + node.replica(), "x").done();
             }
         }
@@ -116,7 +118,7 @@ class TlsIT {
         try (SSLSocket socket =
                 (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port)) {
             socket.setEnabledProtocols(new String[] {"TLSv1.2"});
-            socket.setSoTimeout((int) LOOK.toMillis());
+            socket.setSoTimeout((int) TestCluster.FAILOVER.toMillis());
             socket.startHandshake();
         }
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @SharesCluster
 class TlsSoakIT {
     private static final Duration LONG = Duration.ofMinutes(3);
-    private static final Duration CLIENT = Duration.ofSeconds(10);
+    private static final Duration CLIENT = Duration.ofSeconds(30);
 
     @RegisterExtension
     static final ClusterExtension CLUSTER = new ClusterExtension(TlsPlan.make("tls-soak").plan());

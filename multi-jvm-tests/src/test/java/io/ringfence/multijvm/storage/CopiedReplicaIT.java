@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
@@ -23,10 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A replica's data directory is copied, and the copy is used. */
-@SharesCluster
 @Tag("release")
 class CopiedReplicaIT {
-    private static final Duration END = Duration.ofSeconds(90);
+    private static final Duration END = TestCluster.FORMING;
 
     /** r1 has to stay the leader while JVMs start, which the profile fast does not allow for. */
     @RegisterExtension

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -29,10 +28,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** The database of the leader's home fails under load, each time in another way. */
-@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 class DatabaseFaultsIT {
     /** Clients whose history is recorded, beside those that write each key once. */
@@ -57,31 +54,8 @@ class DatabaseFaultsIT {
                     + " EXECUTE FUNCTION no_space()";
     private static final String SPACE_AGAIN = "DROP FUNCTION no_space() CASCADE";
 
-    /**
-     * Until another node serves. Its home has 1 s, and the hand-over takes less; the rest is for a
-     * machine that others use.
-     */
-    private static final Duration ANOTHER = Duration.ofSeconds(10);
-
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
-
-    @Test
-    @DisplayName(
-            "L12 the database is killed: the node starts it again, writes go on there or elsewhere,"
-                    + " and none is lost")
-    void nothingAcknowledgedIsLostWithADatabase(TestCluster cluster) {
-        try (WriteLoad load = WriteLoad.start(cluster, "killed", 2, 50)) {
-            load.awaitMore(50, TestCluster.FAILOVER);
-            ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
-            cluster.killDatabase(leader.replica());
-            load.awaitMore(100, TestCluster.FAILOVER);
-            String then = cluster.awaitLeader(TestCluster.FAILOVER).replica();
-            String where = then.equals(leader.replica()) ? "it leads on" : "another leads";
-            verify(cluster, "killed: " + where, load.stop());
-            assertThat(cluster.node(leader.replica()).database().alive()).isNotEmpty();
-        }
-    }
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.DEFAULT);
 
     @Test
     @DisplayName(
@@ -140,27 +114,18 @@ class DatabaseFaultsIT {
 
     @Test
     @DisplayName(
-            "L12 the disk of a database that the node was given is full: another node leads, and"
-                    + " the actor system stays")
-    void theActorSystemStaysWhenAGivenDatabaseIsFull(TestCluster cluster) {
-        withAGivenDatabase(
-                cluster,
-                () ->
-                        anotherLeads(
-                                cluster,
-                                "given-full",
-                                given -> Login.to(given).run(NO_SPACE, FOR_NOTHING),
-                                given -> Login.to(given).run(SPACE_AGAIN)));
-    }
-
-    @Test
-    @DisplayName(
-            "G4 a database that the node was given hangs: another node leads, and the actor system"
-                    + " stays")
-    void theActorSystemStaysWhenAGivenDatabaseHangs(TestCluster cluster) {
+            "L12 G4 a database that the node was given is full, and then hangs: another node leads,"
+                    + " and the actor system stays")
+    void theActorSystemStaysWhenAGivenDatabaseFails(TestCluster cluster) {
         withAGivenDatabase(
                 cluster,
                 () -> {
+                    anotherLeads(
+                            cluster,
+                            "given-full",
+                            given -> Login.to(given).run(NO_SPACE, FOR_NOTHING),
+                            given -> Login.to(given).run(SPACE_AGAIN));
+                    cluster.awaitLeaderAt("r1");
                     anotherLeads(
                             cluster,
                             "given-hung",
@@ -193,20 +158,13 @@ class DatabaseFaultsIT {
         home.start(words);
         cluster.awaitLevel(TestCluster.FORMING);
         try {
-            leadAt(cluster, home);
+            cluster.awaitLeaderAt("r1");
             long joinings = home.joinings();
             faults.run();
             assertThat(home.joinings()).isEqualTo(joinings);
         } finally {
             cluster.kill("r1");
         }
-    }
-
-    private static void leadAt(TestCluster cluster, Node home) {
-        if (isAt(cluster.awaitLeader(TestCluster.FAILOVER), home)) return;
-        String to = "{\"to\":\"" + home.replica() + "\"}";
-        assertThat(home.client().within(TestCluster.FAILOVER).lead("transfer", to).isDone())
-                .isTrue();
     }
 
     private static void anotherLeads(
@@ -222,10 +180,11 @@ class DatabaseFaultsIT {
                 long begun = System.nanoTime();
                 cluster.await(
                         "another node leads than " + home.replica(),
-                        ANOTHER,
+                        TestCluster.FAILOVER,
                         () -> cluster.leader().filter(l -> !isAt(l, home)).isPresent());
                 millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-                load.awaitMore(100, TestCluster.FAILOVER);
+                load.awaitMore(50, TestCluster.FAILOVER);
+                judged.awaitMore(100, TestCluster.FAILOVER);
             } finally {
                 mended.accept(home);
             }

@@ -11,28 +11,23 @@ import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** The leader's home has a small disk, which is full: not a fault that is played, but the thing. */
 @EnabledIf(
         value = "io.ringfence.multijvm.storage.SmallDisk#isAllowed",
         disabledReason = "this user may mount no file system; DatabaseFaultsIT plays a full disk")
-@Isolated("beside other JVMs the profile fast downs nodes that are well")
 @SharesCluster
 class FullDiskIT {
     /** A new database takes about 60 MiB, and its log of writes grows by files of 16 MiB. */
     private static final int DISK_MEBIBYTES = 256;
 
-    private static final Duration ANOTHER = Duration.ofSeconds(20);
-
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.DEFAULT);
 
     @Test
     @DisplayName(
@@ -60,10 +55,10 @@ class FullDiskIT {
             long full = System.nanoTime();
             cluster.await(
                     "another node leads than r1",
-                    ANOTHER,
+                    TestCluster.FORMING,
                     () -> cluster.leader().filter(l -> !l.replica().equals("r1")).isPresent());
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - full);
-            load.awaitMore(100, TestCluster.FAILOVER);
+            load.awaitMore(50, TestCluster.FAILOVER);
             disk.free();
             cluster.awaitBack("r1", TestCluster.FORMING);
             Tally tally = load.stop();

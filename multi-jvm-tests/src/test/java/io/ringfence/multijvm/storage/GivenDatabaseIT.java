@@ -7,7 +7,6 @@ import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Login;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeProcess;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,12 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The database that a node gets here is one that a killed node left running. */
-@SharesCluster
 class GivenDatabaseIT {
-    private static final Duration COMMAND = Duration.ofSeconds(60);
+    private static final Duration COMMAND = TestCluster.FORMING;
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.one("given-database"));
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(ClusterPlan.one("given-database").patient());
 
     @Test
     @DisplayName("a node with --jdbc-url has its journal there, and so have the tools")

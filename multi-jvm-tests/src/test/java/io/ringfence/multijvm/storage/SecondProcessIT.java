@@ -13,7 +13,6 @@ import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Registry.Value;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
@@ -33,9 +32,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The database of r1 is one that others can connect to, and a second process is started as r1, with
  * a data directory of its own.
  */
-@SharesCluster
 class SecondProcessIT {
-    private static final Duration END = Duration.ofSeconds(90);
+    private static final Duration END = TestCluster.FORMING;
 
     /** Of those that wait at the door of a paused node: longer than the pause. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);

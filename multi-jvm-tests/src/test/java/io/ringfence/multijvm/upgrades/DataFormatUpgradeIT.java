@@ -20,11 +20,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
 /** A rolling upgrade, under load, from the last build that writes only data format 0. */
-@Tag("release")
 class DataFormatUpgradeIT {
     private static final String BEFORE_FORMATS = "c9f8fa4d";
 
@@ -56,13 +54,25 @@ class DataFormatUpgradeIT {
         if (cluster != null) cluster.close();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"EVENTS_VALUES", "COMMANDS_VALUES"})
+    @Test
     @DisplayName("E10 the data format rises with the last node, and the replicas stay equal")
-    void theFormatRisesWithTheLastNode(Kind kind) throws IOException {
+    void theFormatRisesWithTheLastNode() throws IOException {
+        upgrade(Kind.EVENTS_VALUES);
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName("E10 the same for a state machine whose log has commands")
+    void theFormatRisesForALogOfCommands() throws IOException {
+        upgrade(Kind.COMMANDS_VALUES);
+    }
+
+    private void upgrade(Kind kind) throws IOException {
         earlier = ShopRelease.of(kind, BEFORE_FORMATS, released().jar());
         today = ShopRelease.of(kind);
-        cluster = ShopCluster.start("shop-format-" + kind, earlier, SETTINGS);
+        cluster =
+                ShopCluster.start(
+                        "shop-format-" + kind, earlier, ShopCluster.PATIENT + "\n" + SETTINGS);
         session = ShopSession.open(cluster, "r1");
         List<ShopLoad.Asked> asked;
         try (ShopLoad load = ShopLoad.start(cluster, "upgrade", 2)) {

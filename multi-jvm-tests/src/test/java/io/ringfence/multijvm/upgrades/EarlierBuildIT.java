@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * a command of a later release, which nobody could read. First Ringfence is replaced, and then the
  * shop.
  */
+@Tag("release")
 @TestMethodOrder(OrderAnnotation.class)
 class EarlierBuildIT {
     private static final String BEFORE_VERSIONS = "0328fbf";
@@ -38,7 +40,8 @@ class EarlierBuildIT {
         cluster =
                 ShopCluster.start(
                         "shop-earlier",
-                        ShopRelease.of(Kind.COMMANDS_ONE, "earlier", earlier.jar()));
+                        ShopRelease.of(Kind.COMMANDS_ONE, "earlier", earlier.jar()),
+                        "");
         assertThat(cluster.submit("r1", ShopLoad.reserve("early", 5)).isDone()).isTrue();
         resizeTooEarly("r1");
     }

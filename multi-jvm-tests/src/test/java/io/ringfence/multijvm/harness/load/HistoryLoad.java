@@ -18,7 +18,7 @@ public final class HistoryLoad implements AutoCloseable {
     private static final int COUNTING = 2;
 
     private static final Duration INTERVAL = Duration.ofMillis(30);
-    private static final Duration STOP = Duration.ofSeconds(20);
+    private static final Duration STOP = Duration.ofSeconds(90);
 
     private final TestCluster cluster;
     private final Recorder recorder = new Recorder();

@@ -28,7 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class ServiceDoor implements Door, AutoCloseable {
     private static final String NAME = "registry-service";
     private static final String MAIN = "io.ringfence.sample.RegistryService";
-    private static final Duration END = Duration.ofSeconds(20);
+    private static final Duration END = Duration.ofMinutes(1);
 
     /** The service waits 2 s for an outcome. */
     private static final Duration SILENT = Duration.ofSeconds(8);

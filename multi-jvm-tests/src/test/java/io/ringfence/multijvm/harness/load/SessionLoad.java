@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
  */
 public final class SessionLoad implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration LIMIT = TestCluster.FORMING;
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final Duration PACE = Duration.ofMillis(10);
 

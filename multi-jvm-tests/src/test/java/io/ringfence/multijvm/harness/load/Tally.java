@@ -3,6 +3,7 @@ package io.ringfence.multijvm.harness.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.Registry.Item;
 import java.time.Duration;
@@ -105,7 +106,9 @@ public record Tally(String prefix, List<Attempt> attempts) {
 
     /** Holds a cluster to it, as that node tells what is there. */
     public void verify(NodeClient client) {
-        verify(client.listAll(prefix + "/"), key -> client.get(key).done().text());
+        verify(
+                client.listAll(prefix + "/"),
+                key -> Await.done(key + " is read", () -> client.get(key)).text());
     }
 
     /**

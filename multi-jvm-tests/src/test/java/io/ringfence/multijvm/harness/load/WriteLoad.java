@@ -22,7 +22,7 @@ public final class WriteLoad implements AutoCloseable {
     /** What a client waits for an outcome; while no one leads, it shall ask another node soon. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    private static final Duration STOP = Duration.ofSeconds(20);
+    private static final Duration STOP = Duration.ofSeconds(90);
 
     /** After all nodes have refused. */
     private static final Duration PAUSE = Duration.ofMillis(50);
