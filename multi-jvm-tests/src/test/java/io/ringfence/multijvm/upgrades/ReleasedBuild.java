@@ -21,7 +21,7 @@ import java.util.List;
  */
 record ReleasedBuild(Path root) {
     /** What today's build has to go on with. A release puts its own here. */
-    private static final String COMMIT = "b71b9fcb";
+    private static final String COMMIT = "c9f8fa4d";
 
     private static final Path BUILDS = Path.of("target", "released").toAbsolutePath();
     private static final Duration GIT = Duration.ofMinutes(1);

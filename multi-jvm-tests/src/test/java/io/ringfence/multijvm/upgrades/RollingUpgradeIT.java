@@ -42,6 +42,9 @@ class RollingUpgradeIT {
     /** More than replicas keep of the log behind a snapshot. */
     private static final int PAST_THE_LOG = 600;
 
+    /** The last release whose members could not change. */
+    private static final String BEFORE_MEMBERS = "b71b9fcb";
+
     private static final ClusterPlan PLAN =
             ClusterPlan.three("upgrade").withProfile("default").withConfig("short-log.conf");
 
@@ -55,7 +58,17 @@ class RollingUpgradeIT {
             "all nodes of the release are replaced in turn under load: no client sees an error of"
                     + " today's nodes, and nothing is lost")
     void aRollingUpgradeIsNoErrorToAnybody() throws IOException {
-        ReleasedBuild released = released();
+        upgradeFrom(released());
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName("the same from the last release whose members could not change")
+    void soIsOneFromAnOlderRelease() throws IOException {
+        upgradeFrom(ReleasedBuild.of(BEFORE_MEMBERS));
+    }
+
+    private static void upgradeFrom(ReleasedBuild released) {
         try (TestCluster cluster = TestCluster.prepare(PLAN)) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
             long first = cluster.awaitLevel(TestCluster.FORMING).commitIndex() + 1;
@@ -116,7 +129,7 @@ class RollingUpgradeIT {
             "M19 replicas of the release and of today send one another snapshots, lead one another,"
                     + " and answer alike")
     void eachVersionCuresAndLeadsTheOther() throws Exception {
-        ReleasedBuild released = released();
+        ReleasedBuild released = ReleasedBuild.of(BEFORE_MEMBERS);
         try (TestCluster cluster = TestCluster.prepare(PLAN)) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
             cluster.awaitLevel(TestCluster.FORMING);
@@ -154,9 +167,10 @@ class RollingUpgradeIT {
     }
 
     @Test
+    @Tag("release")
     @DisplayName("M20 the release refuses the data of a group whose members changed, and keeps it")
     void theReleaseRefusesChangedMembers() throws IOException {
-        ReleasedBuild released = released();
+        ReleasedBuild released = ReleasedBuild.of(BEFORE_MEMBERS);
         try (TestCluster cluster = TestCluster.start(ClusterPlan.one("downgrade"))) {
             Node node = cluster.node("r1");
             assertThat(MemberRequests.of(cluster).change("add", "r9")).containsExactly("r1");
