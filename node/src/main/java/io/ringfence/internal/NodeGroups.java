@@ -113,7 +113,10 @@ public final class NodeGroups {
         hosted.started(group.name());
         LocalGroupHandle<C, R> handle = start(group, shared);
         reachability.addGroup(
-                () -> shared.members().voters(), () -> isFounding(shared), () -> isServed(shared));
+                group.name(),
+                () -> shared.members().voters(),
+                () -> isFounding(shared),
+                () -> isServed(shared));
         started.put(group.name(), new Started<>(group, handle));
         return handle;
     }

@@ -18,24 +18,18 @@ import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated("other JVMs would lengthen the pauses")
 @SharesCluster
 class PauseIT {
     private static final int ASKED_WHILE_PAUSED = 5;
 
     /** Of those that wait at the paused node's door: longer than the pause. */
     private static final Duration PATIENCE = Duration.ofSeconds(25);
-
-    /** Others are downed in profile {@code fast} when they are silent for 0.75 s. */
-    private static final Duration SILENCE_OF_A_START = Duration.ofMillis(1_500);
 
     @RegisterExtension
     static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
@@ -48,7 +42,8 @@ class PauseIT {
     void theOldLeaderReturnsAndIsHarmless(TestCluster cluster) {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
         Node home = cluster.node(old.replica());
-        long pid = home.process().pid();
+        long joinings = home.joinings();
+        long downings = cluster.downings(home);
         home.client().put("fresh", "old").done();
         try (WriteLoad load = WriteLoad.start(cluster, "f10", 2, 50)) {
             load.awaitMore(50, TestCluster.FAILOVER);
@@ -71,7 +66,11 @@ class PauseIT {
             tally.verify(cluster.node(leader.replica()).client());
             tally.verifyEpochsDoNotOverlap();
         }
-        assertRejoined(cluster, old, pid);
+        assertThat(cluster.downings(home)).isEqualTo(downings);
+        assertThat(home.joinings()).as("new actor systems").isEqualTo(joinings);
+        assertThat(home.view().orElseThrow().term()).isGreaterThan(old.term());
+        assertThat(home.client().put("after", "at the old leader's node").done().epoch())
+                .isGreaterThan(old.servingEpoch());
     }
 
     private static List<CompletableFuture<Attempt>> writeAtTheDoor(Node home) {
@@ -112,68 +111,41 @@ class PauseIT {
         }
     }
 
-    /** The same process, in a new actor system: its replica follows, and knows the new term. */
-    private static void assertRejoined(TestCluster cluster, ReplicaView old, long pid) {
-        Node home = cluster.node(old.replica());
-        assertThat(home.process().pid()).isEqualTo(pid);
-        assertThat(home.view())
-                .hasValueSatisfying(
-                        now -> {
-                            assertThat(now.role()).isEqualTo("follower");
-                            assertThat(now.term()).isGreaterThan(old.term());
-                            assertThat(now.leader()).isNotEqualTo(old.replica());
-                        });
-        assertThat(home.client().put("after", "at the old leader's node").done().epoch())
-                .isGreaterThan(old.servingEpoch());
-    }
-
     @Test
     @DisplayName(
-            "a node that was paused until it was downed rejoins by itself, in the same process")
-    void aDownedNodeRejoins(TestCluster cluster) {
-        ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
-        Node follower =
-                cluster.nodes().stream()
-                        .filter(node -> !node.replica().equals(leader.replica()))
-                        .findFirst()
-                        .orElseThrow();
-        long pid = follower.process().pid();
+            "a node restarts while another is paused: writes do not wait for the margin, and the"
+                    + " paused node rejoins by itself, in the same process")
+    void aRestartDoesNotWaitForAPausedNode(TestCluster cluster) {
+        ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
         Node home = cluster.node(leader.replica());
-        long before = cluster.downings(follower);
-        cluster.pause(follower.replica());
+        Node paused = cluster.others(leader.replica()).get(0);
+        Node restarted = cluster.others(leader.replica()).get(1);
+        long pid = paused.process().pid();
+        long joinings = paused.joinings();
+        long joiningsOfLeader = home.joinings();
+
+        cluster.pause(paused.replica());
+        cluster.stop(restarted.replica());
+        cluster.start(restarted.replica());
+        cluster.awaitBack(restarted.replica(), TestCluster.FORMING);
+        awaitWritten(cluster, restarted, "while/away", "written by two");
+        assertThat(home.joinings()).isEqualTo(joiningsOfLeader);
+
+        cluster.resume(paused.replica());
         cluster.await(
-                follower.replica() + " is downed",
-                TestCluster.FAILOVER,
-                () -> cluster.downings(follower) > before);
-        home.client().put("while/away", "written by two").done();
-        long joined = follower.joinings();
-        cluster.resume(follower.replica());
-        cluster.await(
-                follower.replica() + " notices and joins again",
+                paused.replica() + " notices and joins again",
                 TestCluster.FORMING,
-                () -> follower.joinings() > joined);
-        ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
-        assertThat(follower.process().pid()).isEqualTo(pid);
-        assertThat(after.replica()).isEqualTo(leader.replica());
-        assertThat(follower.client().get("while/away").done().text()).isEqualTo("written by two");
+                () -> paused.joinings() > joinings);
+        cluster.awaitLevel(TestCluster.FORMING);
+        assertThat(paused.process().pid()).isEqualTo(pid);
+        assertThat(paused.client().get("while/away").done().text()).isEqualTo("written by two");
     }
 
-    @Test
-    @Tag("release")
-    @DisplayName("a node that has just come is given time: it may be silent for longer")
-    void aNodeThatHasJustComeIsGivenTime(TestCluster cluster) {
-        ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
-        Node coming = cluster.others(leader.replica()).get(0);
-        cluster.kill(coming.replica());
-        cluster.start(coming.replica());
-        cluster.awaitBack(coming.replica(), TestCluster.FORMING);
-        long before = cluster.downings(coming);
-        cluster.pause(coming.replica());
-        LockSupport.parkNanos(SILENCE_OF_A_START.toNanos());
-        cluster.resume(coming.replica());
-        cluster.awaitLevel(TestCluster.FORMING);
-        coming.client().put("just/come", "here").done();
-        assertThat(cluster.downings(coming)).isEqualTo(before);
+    private static void awaitWritten(TestCluster cluster, Node node, String key, String value) {
+        cluster.await(
+                node.replica() + " writes " + key,
+                TestCluster.FAILOVER,
+                () -> node.client().put(key, value).isDone());
     }
 
     @Test

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Networks that fail between nodes, while clients reach all of them. */
-@Isolated("beside other JVMs the profile fast downs nodes that are well")
+@Isolated("beside other JVMs the profile fast changes leaders that are well")
 @SharesCluster
 class PartitionIT {
     private static final int CLIENTS = 4;

@@ -8,7 +8,10 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.ClusterEvent.ReachableMember;
+import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
+import io.ringfence.RingfenceConfig;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.GroupNodes;
@@ -28,7 +31,8 @@ import java.util.TreeSet;
 /**
  * Gives leaders of this node to others until all have about as many ({@link Balance}): after a
  * start, and when nodes come or go. Then a leader stays where it is, also where an operator moves
- * it. Every node that has several groups has one.
+ * it. A node that was unreachable gets leaders again once it has been reachable for a while. Every
+ * node that has several groups has one.
  */
 public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
     /** The messages of this actor. */
@@ -40,6 +44,11 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
 
     private record Changed() implements Command {}
 
+    /** A member was unreachable, and is reachable again. */
+    private record Resumed(Member member) implements Command {}
+
+    private record Steady(ReplicaId replica) implements Command {}
+
     private record Look() implements Command {}
 
     /** A leader has moved by then, and this node has heard of it. */
@@ -48,10 +57,14 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
     /** While something cannot move, such as to a replica that recovers. */
     private static final Duration LATER = Duration.ofSeconds(5);
 
+    /** Each pause of a node costs an election for each of its leaders, and pauses recur. */
+    private static final Duration STEADY = Duration.ofSeconds(10);
+
     private static final int LOOKS_MAX = 200;
 
     private final TimerScheduler<Command> timers;
     private final SortedMap<String, Started> groups = new TreeMap<>();
+    private final Set<ReplicaId> unsteady = new TreeSet<>();
     private String last = "";
     private int looks;
 
@@ -69,6 +82,8 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         context.setLoggerName(BalanceActor.class);
         this.timers = timers;
         GroupNodes.tellChanges(context, new Changed());
+        // The later adapter takes precedence, for the subscription above.
+        context.messageAdapter(ReachableMember.class, event -> new Resumed(event.member()));
     }
 
     @Override
@@ -76,12 +91,27 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         return newReceiveBuilder()
                 .onMessage(Started.class, this::onStarted)
                 .onMessage(Changed.class, m -> begin())
+                .onMessage(Resumed.class, this::onResumed)
+                .onMessage(Steady.class, this::onSteady)
                 .onMessage(Look.class, m -> onLook())
                 .build();
     }
 
     private Behavior<Command> onStarted(Started m) {
         groups.put(m.shared().group(), m);
+        return begin();
+    }
+
+    private Behavior<Command> onResumed(Resumed m) {
+        Optional<ReplicaId> replica = RingfenceConfig.replicaOf(m.member().getRoles());
+        if (replica.isEmpty()) return this;
+        unsteady.add(replica.get());
+        timers.startSingleTimer(new Steady(replica.get()), STEADY);
+        return this;
+    }
+
+    private Behavior<Command> onSteady(Steady m) {
+        unsteady.remove(m.replica());
         return begin();
     }
 
@@ -97,13 +127,21 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         groups.forEach((name, group) -> leader(group).ifPresent(at -> leaders.put(name, at)));
         boolean allLead = leaders.size() == groups.size();
         GroupContext any = groups.get(groups.firstKey()).shared();
-        Set<ReplicaId> nodes = new TreeSet<>(any.members().voters());
-        nodes.retainAll(GroupNodes.of(getContext().getSystem(), any).successors());
+        Set<ReplicaId> nodes = targets(any);
         if (allLead) Balance.next(any.replica(), leaders, nodes, last).ifPresent(this::give);
         // While another node has the most leaders, this one may be the next that gives.
         boolean settled = allLead && Balance.isEven(leaders, nodes);
         if (!settled) timers.startSingleTimer(new Look(), looks < LOOKS_MAX ? LOOK : LATER);
         return this;
+    }
+
+    /** The nodes that can take the leader of every group: groups may have different voters. */
+    private Set<ReplicaId> targets(GroupContext any) {
+        Set<ReplicaId> nodes =
+                new TreeSet<>(GroupNodes.of(getContext().getSystem(), any).successors());
+        groups.values().forEach(group -> nodes.retainAll(group.shared().members().voters()));
+        nodes.removeAll(unsteady);
+        return nodes;
     }
 
     /** Empty while none serves, as far as this node knows. */

@@ -30,6 +30,7 @@ final class NoSuccessor {
 
     private static String hindrance(ReplicaId other, LeaderState state, GroupNodes groupNodes) {
         if (!groupNodes.reachable().contains(other)) return other + ": its node is away";
+        if (groupNodes.leaving().contains(other)) return other + ": its node is leaving";
         if (!groupNodes.successors().contains(other)) {
             return Transfers.earlierVersion(other);
         }

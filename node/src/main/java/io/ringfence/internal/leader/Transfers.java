@@ -50,6 +50,8 @@ final class Transfers {
         GroupNodes groupNodes = GroupNodes.of(system, shared);
         if (!groupNodes.reachable().contains(m.to())) {
             refuse(m, "the node of " + m.to() + " is away");
+        } else if (groupNodes.leaving().contains(m.to())) {
+            refuse(m, "the node of " + m.to() + " is leaving the cluster: choose another voter");
         } else if (!groupNodes.successors().contains(m.to())) {
             refuse(m, earlierVersion(m.to()));
         } else {
@@ -90,7 +92,8 @@ final class Transfers {
         GroupNodes groupNodes = GroupNodes.of(system, shared);
         Optional<GroupNodes.Node> node = groupNodes.node(leader);
         if (node.isEmpty()) return;
-        boolean moves = groupNodes.successors().contains(leader);
+        boolean moves =
+                groupNodes.successors().contains(leader) || groupNodes.leaving().contains(leader);
         if (!moves && groupNodes.reachable().contains(leader)) {
             answer(refused(earlierVersion(leader)));
             return;

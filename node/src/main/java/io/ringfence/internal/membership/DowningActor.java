@@ -1,6 +1,7 @@
 package io.ringfence.internal.membership;
 
 import akka.actor.AbstractActorWithTimers;
+import akka.actor.ActorIdentity;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
@@ -24,10 +25,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Downs members that a quorum of the voters cannot reach. Each voter's node tells the others which
- * members it cannot reach. A node that sees no quorum stays in the cluster and downs nobody while
- * others may have a quorum; its groups do not serve. Akka starts this actor on every node, at the
- * same path.
+ * Downs members that a quorum of the voters cannot reach: at once if the process has ended, and
+ * otherwise after a margin, because no leader waits for a downing (ADR 0015). Each voter's node
+ * reports to the others which members it cannot reach. A node that sees no quorum stays in the
+ * cluster and downs nobody while others may have a quorum; its groups do not serve. Akka starts
+ * this actor on every node that may vote, at the same path.
  */
 public final class DowningActor extends AbstractActorWithTimers {
     private enum Timer {
@@ -37,9 +39,6 @@ public final class DowningActor extends AbstractActorWithTimers {
 
     /** After a change: by then all members have seen it. */
     private static final long SETTLES_MILLIS = 2_000;
-
-    /** A node counts as new for this long after it joined. */
-    private static final long NEW_MILLIS = 5_000;
 
     /** Joining may take long, and a member that is leaving is still one. */
     private static final Set<MemberStatus> WATCHED =
@@ -56,20 +55,18 @@ public final class DowningActor extends AbstractActorWithTimers {
     private final Map<UniqueAddress, Member> members = new HashMap<>();
     private final Set<UniqueAddress> downed = new HashSet<>();
     private final Set<UniqueAddress> unreachable = new HashSet<>();
-    private final Map<UniqueAddress, Long> overdueSinceMillis = new HashMap<>();
-    // For members that joined before this one the time is unknown.
-    private final Map<UniqueAddress, Long> joinedAtMillis = new HashMap<>();
     private final ReplicaId replica;
     private final Duration look;
     private final Duration calmLook;
     private final Duration round;
     private final ClusterDaemonTicks ticks =
             new ClusterDaemonTicks(getContext().getParent(), getSelf());
-    private final long patienceMillis;
-    private final PauseDetector pauseDetector;
+    private final long clientMarginMillis;
+    private final long replicaMarginMillis;
+    private final DowningMargins<UniqueAddress> margins;
+    private final JoinBlockers joinBlockers;
     private final ReachabilityQuorum<UniqueAddress> reachabilityQuorum;
     private Set<UniqueAddress> unreached = Set.of();
-    private boolean alert = true;
     private boolean calm;
     private long changedAtMillis;
 
@@ -83,12 +80,13 @@ public final class DowningActor extends AbstractActorWithTimers {
         String interval = "akka.cluster.failure-detector.heartbeat-interval";
         this.calmLook = longer(look, all.getDuration(interval).dividedBy(2));
         this.round = config.getDuration("downing.round");
-        this.patienceMillis = config.getDuration("downing.client-node-margin").toMillis();
-        this.pauseDetector =
-                new PauseDetector(
-                        calmLook.toMillis()
-                                + config.getDuration("downing.pause-threshold").toMillis(),
-                        config.getDuration("downing.pause-grace").toMillis());
+        this.clientMarginMillis = config.getDuration("downing.client-node-margin").toMillis();
+        this.replicaMarginMillis = config.getDuration("downing.replica-margin").toMillis();
+        Duration late = calmLook.plus(config.getDuration("downing.pause-threshold"));
+        this.margins =
+                new DowningMargins<>(
+                        late.toMillis(), config.getDuration("downing.pause-grace").toMillis());
+        this.joinBlockers = new JoinBlockers(getContext(), clientMarginMillis);
         this.reachabilityQuorum =
                 new ReachabilityQuorum<>(
                         replica, config.getDuration("downing.report-ttl").toMillis());
@@ -128,7 +126,8 @@ public final class DowningActor extends AbstractActorWithTimers {
         return receiveBuilder()
                 .matchEquals(Timer.LOOK, m -> onLook())
                 .matchEquals(Timer.ROUND, m -> onRound())
-                .match(UnreachableReport.class, this::onUnreached)
+                .match(UnreachableReport.class, this::onReport)
+                .match(ActorIdentity.class, joinBlockers::onResponse)
                 .match(ProcessProbes.Ended.class, m -> look())
                 .match(ProcessProbes.Returned.class, m -> look())
                 .match(ClusterEvent.MemberEvent.class, this::onMember)
@@ -138,9 +137,8 @@ public final class DowningActor extends AbstractActorWithTimers {
     }
 
     private void onLook() {
-        alert = pauseDetector.isAlert(reachability.timers().nowMillis());
         look();
-        if (!unreached.isEmpty() || isAskedToVouch()) tell();
+        if (isAmiss()) tell();
         calm = !isAmiss() && !isAnybodySuspected();
         getTimers().startSingleTimer(Timer.LOOK, Timer.LOOK, calm ? calmLook : look);
     }
@@ -161,7 +159,6 @@ public final class DowningActor extends AbstractActorWithTimers {
 
     private boolean isAmiss() {
         return !unreached.isEmpty()
-                || !overdueSinceMillis.isEmpty()
                 || reachabilityQuorum.isAnybodyMissed(
                         reachability.voters(), reachability.timers().nowMillis());
     }
@@ -186,13 +183,6 @@ public final class DowningActor extends AbstractActorWithTimers {
                 && members.values().stream().allMatch(m -> m.status().equals(MemberStatus.up()));
     }
 
-    /** Another node misses somebody, and this node, which was not paused itself, misses nobody. */
-    private boolean isAskedToVouch() {
-        return alert
-                && reachabilityQuorum.isAnybodyMissed(
-                        reachability.voters(), reachability.timers().nowMillis());
-    }
-
     private void look() {
         Set<UniqueAddress> now = new HashSet<>();
         for (Member member : members.values()) {
@@ -202,35 +192,16 @@ public final class DowningActor extends AbstractActorWithTimers {
         unreached = now;
         reachabilityQuorum.hear(
                 replica, cluster.selfUniqueAddress(), unreached, reachability.timers().nowMillis());
-        if (changed) tell();
-        if (changed || !overdueSinceMillis.isEmpty()) beware();
+        if (changed) {
+            tell();
+            beware();
+        }
         act();
     }
 
     private boolean isUnreached(Member member) {
         if (isSelf(member) || !WATCHED.contains(member.status())) return false;
-        if (reachability.isGone(member.address().toString())) return true;
-        return isOverdue(member);
-    }
-
-    /**
-     * Nodes without a replica may pause for longer, because nobody waits for their downing. New
-     * nodes may too, because their JVM is busy starting.
-     */
-    private boolean isOverdue(Member member) {
-        long now = reachability.timers().nowMillis();
-        if (!alert || isHeard(member)) {
-            overdueSinceMillis.remove(member.uniqueAddress());
-            return false;
-        }
-        long since = overdueSinceMillis.computeIfAbsent(member.uniqueAddress(), m -> now);
-        boolean isPrompt = member.hasRole(RingfenceConfig.ROLE) && !isNew(member, now);
-        return isPrompt || now - since >= patienceMillis;
-    }
-
-    private boolean isNew(Member member, long nowMillis) {
-        Long joined = joinedAtMillis.get(member.uniqueAddress());
-        return joined != null && nowMillis - joined < NEW_MILLIS;
+        return reachability.isGone(member.address().toString()) || !isHeard(member);
     }
 
     /**
@@ -247,39 +218,74 @@ public final class DowningActor extends AbstractActorWithTimers {
     }
 
     private void tell() {
+        UnreachableReport report =
+                new UnreachableReport(cluster.selfUniqueAddress(), List.copyOf(unreached));
         for (Member member : members.values()) {
-            boolean reached = !unreached.contains(member.uniqueAddress());
-            if (!isSelf(member) && member.hasRole(RingfenceConfig.ROLE) && reached) tell(member);
+            // Also a member that is down, whose node may have restarted: see JoinBlockers.
+            boolean reached = !isSelf(member) && !unreached.contains(member.uniqueAddress());
+            if (reached && member.hasRole(RingfenceConfig.ROLE))
+                tell(member.uniqueAddress(), report);
         }
     }
 
-    private void tell(Member member) {
-        UnreachableReport told =
-                new UnreachableReport(cluster.selfUniqueAddress(), List.copyOf(unreached));
-        String there = getSelf().path().toStringWithAddress(member.address());
-        getContext().actorSelection(there).tell(told, getSelf());
+    private static boolean hasReplica(Member member) {
+        return RingfenceConfig.replicaOf(member.getRoles()).isPresent();
+    }
+
+    private void tell(UniqueAddress node, UnreachableReport report) {
+        String there = getSelf().path().toStringWithAddress(node.address());
+        getContext().actorSelection(there).tell(report, getSelf());
     }
 
     private void act() {
+        long now = reachability.timers().nowMillis();
         if (unreached.isEmpty()) {
+            margins.update(Set.of(), Set.of(), now);
             reachability.vouchFor(Set.of());
             return;
         }
-        long now = reachability.timers().nowMillis();
-        for (UniqueAddress condemned : reachabilityQuorum.condemned(reachability.voters(), now)) {
-            down(condemned, "a quorum of the voters cannot reach it");
+        Set<UniqueAddress> condemned = reachabilityQuorum.condemned(reachability.voters(), now);
+        Set<UniqueAddress> vouchedFor = reachabilityQuorum.vouchedFor(reachability.voters(), now);
+        Set<UniqueAddress> missed = new HashSet<>(unreached);
+        missed.removeAll(vouchedFor);
+        margins.update(missed, condemned, now);
+        for (UniqueAddress member : condemned) {
+            if (isDue(member)) down(member, "a quorum of the voters cannot reach it");
         }
-        Set<ReplicaId> missed = votersAmong(unreached::contains);
-        Set<ReplicaId> reached = votersAmong(member -> !unreached.contains(member));
-        if (reachabilityQuorum.isQuorumLost(reachability.voters(), reached, missed)) {
-            unreached.stream()
-                    .filter(member -> reachability.isGone(member.address().toString()))
-                    .forEach(member -> down(member, "it is gone, and no quorum is left"));
-        }
+        downGoneWithoutQuorum();
         reachability.vouchFor(
-                reachabilityQuorum.vouchedFor(reachability.voters(), now).stream()
+                vouchedFor.stream()
                         .map(member -> member.address().toString())
                         .collect(Collectors.toSet()));
+    }
+
+    /** No process probe watches a member without a replica, so its margin is short. */
+    private boolean isDue(UniqueAddress condemned) {
+        if (reachability.isGone(condemned.address().toString())) return true;
+        Member member = members.get(condemned);
+        if (member == null) return false;
+        if (isReplaced(member)) return true;
+        long marginMillis = hasReplica(member) ? replicaMarginMillis : clientMarginMillis;
+        return margins.elapsedMillis(condemned) >= marginMillis;
+    }
+
+    /** Its replica has moved to another node, which would stop as a duplicate if it resumed. */
+    private boolean isReplaced(Member member) {
+        Optional<ReplicaId> hosted = RingfenceConfig.replicaOf(member.getRoles());
+        return hosted.isPresent()
+                && members.values().stream()
+                        .filter(other -> WATCHED.contains(other.status()))
+                        .filter(other -> !unreached.contains(other.uniqueAddress()))
+                        .anyMatch(other -> other.hasRole(RingfenceConfig.roleOf(hosted.get())));
+    }
+
+    private void downGoneWithoutQuorum() {
+        Set<ReplicaId> missed = votersAmong(unreached::contains);
+        Set<ReplicaId> reached = votersAmong(member -> !unreached.contains(member));
+        if (!reachabilityQuorum.isQuorumLost(reachability.voters(), reached, missed)) return;
+        unreached.stream()
+                .filter(member -> reachability.isGone(member.address().toString()))
+                .forEach(member -> down(member, "it is gone, and no quorum is left"));
     }
 
     private void down(UniqueAddress member, String why) {
@@ -297,17 +303,55 @@ public final class DowningActor extends AbstractActorWithTimers {
                 .collect(Collectors.toSet());
     }
 
-    /** Ignores reports of nodes that are not, or no longer, members. */
-    private void onUnreached(UnreachableReport m) {
-        Optional.ofNullable(members.get(m.at()))
-                .flatMap(this::voterAt)
-                .ifPresent(
-                        voter -> {
-                            reachabilityQuorum.hear(
-                                    voter, m.at(), m.members(), reachability.timers().nowMillis());
-                            if (!m.members().isEmpty()) beware();
-                            act();
-                        });
+    private void onReport(UnreachableReport report) {
+        if (!members.containsKey(cluster.selfUniqueAddress())) {
+            respondBeforeJoining(report);
+        } else if (members.containsKey(report.at())) {
+            count(members.get(report.at()), report);
+        } else {
+            predecessorOf(report.at()).ifPresent(previous -> onBlockedJoin(previous, report));
+        }
+    }
+
+    private void count(Member reporter, UnreachableReport report) {
+        Optional<ReplicaId> voter = voterAt(reporter);
+        if (voter.isEmpty()) return;
+        long now = reachability.timers().nowMillis();
+        reachabilityQuorum.hear(voter.get(), report.at(), report.members(), now);
+        if (!report.members().isEmpty()) beware();
+        act();
+    }
+
+    /** An empty report would vouch for members that have not responded yet. */
+    private void respondBeforeJoining(UnreachableReport report) {
+        List<UniqueAddress> blockers =
+                joinBlockers.among(report.members(), reachability.timers().nowMillis());
+        if (blockers.isEmpty()) return;
+        tell(report.at(), new UnreachableReport(cluster.selfUniqueAddress(), blockers));
+    }
+
+    /** Akka downs a member when another process at its address asks to join. */
+    private Optional<Member> predecessorOf(UniqueAddress restarted) {
+        return members.values().stream()
+                .filter(member -> member.address().equals(restarted.address()))
+                .filter(member -> member.status().equals(MemberStatus.down()))
+                .findFirst();
+    }
+
+    /**
+     * The group may have no quorum until the restarted node has joined, so the margin does not
+     * apply. If that node is a voter, its report counts toward the quorum.
+     */
+    private void onBlockedJoin(Member previous, UnreachableReport report) {
+        count(previous, report);
+        long now = reachability.timers().nowMillis();
+        Set<UniqueAddress> condemned = reachabilityQuorum.condemned(reachability.voters(), now);
+        for (UniqueAddress member : report.members()) {
+            if (!condemned.contains(member)) continue;
+            down(
+                    member,
+                    "a quorum of the voters cannot reach it, and a restarted node cannot join");
+        }
     }
 
     private Optional<ReplicaId> voterAt(Member member) {
@@ -318,9 +362,6 @@ public final class DowningActor extends AbstractActorWithTimers {
 
     private void onMember(ClusterEvent.MemberEvent event) {
         Member member = event.member();
-        if (event instanceof ClusterEvent.MemberJoined) {
-            joinedAtMillis.put(member.uniqueAddress(), reachability.timers().nowMillis());
-        }
         if (event instanceof ClusterEvent.MemberRemoved) forget(member);
         else remember(member);
         changed();
@@ -340,17 +381,17 @@ public final class DowningActor extends AbstractActorWithTimers {
         boolean newcomer = members.put(member.uniqueAddress(), member) == null;
         if (isSelf(member) || !member.hasRole(RingfenceConfig.ROLE)) return;
         // The first message on a new connection is the slowest, so it is sent now.
-        if (newcomer) tell(member);
+        if (!newcomer) return;
+        tell(
+                member.uniqueAddress(),
+                new UnreachableReport(cluster.selfUniqueAddress(), List.copyOf(unreached)));
     }
 
     private void forget(Member member) {
         members.remove(member.uniqueAddress());
         downed.remove(member.uniqueAddress());
         unreachable.remove(member.uniqueAddress());
-        overdueSinceMillis.remove(member.uniqueAddress());
-        joinedAtMillis.remove(member.uniqueAddress());
-        reachability.silent(member.address().toString(), false);
-        reachability.suspected(member.address().toString(), false);
+        reachability.forget(member.address().toString());
     }
 
     /** The others downed this node, so it ends its actor system and starts another one. */

@@ -40,10 +40,14 @@ public final class GroupNodes {
     public static final String STATUS = "status";
     public static final String SUCCESSION = "succession";
 
+    private static final Set<MemberStatus> LEAVING =
+            Set.of(MemberStatus.leaving(), MemberStatus.exiting());
+
     private final Map<ReplicaId, Node> nodes;
     private final Set<ReplicaId> reachable;
     private final Set<ReplicaId> alive;
     private final Set<ReplicaId> successors;
+    private final Set<ReplicaId> leaving;
 
     /** The actors of the group on one node. */
     public record Node(
@@ -57,11 +61,13 @@ public final class GroupNodes {
             Map<ReplicaId, Node> nodes,
             Set<ReplicaId> reachable,
             Set<ReplicaId> alive,
-            Set<ReplicaId> successors) {
+            Set<ReplicaId> successors,
+            Set<ReplicaId> leaving) {
         this.nodes = nodes;
         this.reachable = reachable;
         this.alive = alive;
         this.successors = successors;
+        this.leaving = leaving;
     }
 
     /** Tells an actor whenever who is where in the cluster changes. */
@@ -106,6 +112,7 @@ public final class GroupNodes {
         Set<ReplicaId> reachable = new TreeSet<>();
         Set<ReplicaId> alive = new TreeSet<>();
         Set<ReplicaId> successors = new TreeSet<>();
+        Set<ReplicaId> leaving = new TreeSet<>();
         for (ReplicaId replica : wanted(state, shared)) {
             Optional<Member> member = memberOf(replica, state.getMembers(), unreachable);
             member.map(m -> node(resolver, m.address().toString(), shared))
@@ -114,9 +121,10 @@ public final class GroupNodes {
             if (!gone.contains(member.get())) alive.add(replica);
             if (unreachable.contains(member.get())) continue;
             reachable.add(replica);
-            if (member.get().hasRole(RingfenceConfig.MOVES_LEADERS)) successors.add(replica);
+            if (LEAVING.contains(member.get().status())) leaving.add(replica);
+            else if (member.get().hasRole(RingfenceConfig.MOVES_LEADERS)) successors.add(replica);
         }
-        return new GroupNodes(nodes, reachable, alive, successors);
+        return new GroupNodes(nodes, reachable, alive, successors, leaving);
     }
 
     /** Those that founded the group, its members, and those that wait to be added. */
@@ -192,7 +200,15 @@ public final class GroupNodes {
         return new TreeSet<>(alive);
     }
 
-    /** The replicas whose nodes can take over from a leader. Earlier versions cannot. */
+    /** The replicas whose nodes are reachable, and are leaving the cluster. */
+    public Set<ReplicaId> leaving() {
+        return leaving;
+    }
+
+    /**
+     * The replicas whose nodes can take over from a leader. Nodes that are leaving cannot, and
+     * neither can earlier versions.
+     */
     public Set<ReplicaId> successors() {
         return successors;
     }

@@ -22,30 +22,52 @@ public final class OtherCluster {
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
     private final ActorSystem<?> system;
-    private final String group;
 
     /**
-     * @param group that all nodes host
+     * What one node reported about the groups that it was asked for.
+     *
+     * @param statuses of its replicas; none for a group that it does not host
+     * @param complete whether it responded for every group
      */
-    public OtherCluster(ActorSystem<?> system, String group) {
+    public record Response(List<ReplicaStatus> statuses, boolean complete) {
+        public boolean isEmpty() {
+            return statuses.isEmpty();
+        }
+
+        public boolean hasFoundedGroup() {
+            return statuses.stream().anyMatch(status -> status.groupId().isPresent());
+        }
+
+        public boolean isInCluster() {
+            return statuses.stream().anyMatch(OtherCluster::isIn);
+        }
+    }
+
+    public OtherCluster(ActorSystem<?> system) {
         this.system = system;
-        this.group = group;
     }
 
     /**
-     * What each of the nodes says of its replica, if it answers; waits.
+     * What each of the nodes reports about its replicas of these groups. Blocks.
      *
      * @param nodes as {@code HOST:PORT}
      */
-    public Map<String, Optional<ReplicaStatus>> ask(List<String> nodes) {
-        Map<String, CompletableFuture<Optional<ReplicaStatus>>> asked = new LinkedHashMap<>();
-        nodes.forEach(node -> asked.put(node, ask(node)));
-        Map<String, Optional<ReplicaStatus>> answers = new LinkedHashMap<>();
-        asked.forEach((node, answer) -> answers.put(node, answer.join()));
-        return answers;
+    public Map<String, Response> ask(List<String> nodes, List<String> groups) {
+        Map<String, List<CompletableFuture<Optional<ReplicaStatus>>>> asked = new LinkedHashMap<>();
+        for (String node : nodes) {
+            asked.put(node, groups.stream().map(group -> ask(node, group)).toList());
+        }
+        Map<String, Response> responses = new LinkedHashMap<>();
+        asked.forEach((node, pending) -> responses.put(node, await(pending)));
+        return responses;
     }
 
-    private CompletableFuture<Optional<ReplicaStatus>> ask(String node) {
+    private static Response await(List<CompletableFuture<Optional<ReplicaStatus>>> pending) {
+        List<ReplicaStatus> statuses = pending.stream().flatMap(p -> p.join().stream()).toList();
+        return new Response(statuses, statuses.size() == pending.size());
+    }
+
+    private CompletableFuture<Optional<ReplicaStatus>> ask(String node, String group) {
         String path =
                 "akka://%s@%s/system/%s/%s"
                         .formatted(
@@ -59,7 +81,7 @@ public final class OtherCluster {
     }
 
     /** Whether the node of that replica is in a cluster. */
-    public static boolean isIn(ReplicaStatus status) {
+    private static boolean isIn(ReplicaStatus status) {
         return status.phase().isPresent() || status.serving() instanceof ServingState.Serving;
     }
 }

@@ -29,6 +29,7 @@ public final class ProbeFailureDetector extends PhiAccrualFailureDetector {
         reachability.silent(address(), !heard);
         reachability.suspected(address(), phi() > DOUBT);
         if (reachability.isGone(address())) return false;
+        if (heard) reachability.heard(address());
         return heard || reachability.isVouchedFor(address());
     }
 }

@@ -65,7 +65,7 @@ public final class ProcessProbes extends AbstractActor {
 
     private void remember(Member member) {
         boolean self = member.uniqueAddress().equals(cluster.selfUniqueAddress());
-        if (self || !member.hasRole(RingfenceConfig.ROLE)) return;
+        if (self || RingfenceConfig.replicaOf(member.getRoles()).isEmpty()) return;
         Probed before = probes.get(member.address());
         if (before != null && !before.member().uniqueAddress().equals(member.uniqueAddress())) {
             forget(before.member());

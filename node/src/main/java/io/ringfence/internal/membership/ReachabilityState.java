@@ -28,11 +28,12 @@ public final class ReachabilityState {
 
     private final Timers timers = Timers.system();
     private final List<Supplier<SortedSet<ReplicaId>>> groups = new CopyOnWriteArrayList<>();
-    private final List<BooleanSupplier> foundings = new CopyOnWriteArrayList<>();
+    private final Map<String, BooleanSupplier> foundings = new ConcurrentHashMap<>();
     private final List<BooleanSupplier> servings = new CopyOnWriteArrayList<>();
     private final Set<String> gone = ConcurrentHashMap.newKeySet();
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
     private final Set<String> suspected = ConcurrentHashMap.newKeySet();
+    private final Set<String> heard = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean probes = new AtomicBoolean();
 
     private volatile Set<String> vouchedFor = Set.of();
@@ -72,11 +73,12 @@ public final class ReachabilityState {
      * @param served tells whether this node hears a leader that serves
      */
     public void addGroup(
+            String name,
             Supplier<SortedSet<ReplicaId>> voters,
             BooleanSupplier founding,
             BooleanSupplier served) {
         groups.add(voters);
-        foundings.add(founding);
+        foundings.put(name, founding);
         servings.add(served);
     }
 
@@ -87,7 +89,14 @@ public final class ReachabilityState {
 
     /** Whether a group that was started on this node is still to be founded. */
     public boolean isFounding() {
-        return foundings.stream().anyMatch(BooleanSupplier::getAsBoolean);
+        return !foundingGroups().isEmpty();
+    }
+
+    /** The names of the groups on this node that are still to be founded. */
+    public List<String> foundingGroups() {
+        return foundings.keySet().stream()
+                .filter(name -> foundings.get(name).getAsBoolean())
+                .toList();
     }
 
     /** Whether no group may be founded now, because it may exist in another cluster. */
@@ -118,6 +127,17 @@ public final class ReachabilityState {
         else silent.remove(address);
     }
 
+    void heard(String address) {
+        heard.add(address);
+    }
+
+    /** The addresses whose heartbeats were in time at any moment since the previous call. */
+    public Set<String> takeHeard() {
+        Set<String> taken = Set.copyOf(heard);
+        heard.removeAll(taken);
+        return taken;
+    }
+
     /** Whether heartbeats of that address are so late that they may soon be overdue. */
     boolean isSuspected(String address) {
         return suspected.contains(address);
@@ -136,6 +156,13 @@ public final class ReachabilityState {
     /** Replaces the set of addresses that others vouch for. */
     void vouchFor(Set<String> addresses) {
         vouchedFor = Set.copyOf(addresses);
+    }
+
+    /** Forgets a member that was removed. */
+    void forget(String address) {
+        silent.remove(address);
+        suspected.remove(address);
+        heard.remove(address);
     }
 
     /** The next actor system starts anew. */

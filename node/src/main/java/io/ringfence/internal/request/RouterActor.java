@@ -65,6 +65,9 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     /** It ended, and what it answered before has had its time to come. */
     private record Silent(ActorRef<?> leader) implements RouterMessage {}
 
+    /** Another leader was heard of a moment ago, and this one had requests then. */
+    private record Replaced(ActorRef<?> leader) implements RouterMessage {}
+
     private record Forget(ActorRef<?> leader) implements RouterMessage {}
 
     /** If nobody listens there again, every leader heard of at that address meanwhile had ended. */
@@ -167,6 +170,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
                 .onMessage(Unheard.class, m -> onUnheard())
                 .onMessage(BacklogRead.class, m -> this)
                 .onMessage(Silent.class, m -> onSilent(m.leader()))
+                .onMessage(Replaced.class, this::onReplaced)
                 .onMessage(Forget.class, this::onForget)
                 .onMessage(ProcessEnded.class, this::onProcessEnded)
                 .onMessage(ProcessReturned.class, this::onProcessReturned)
@@ -285,11 +289,30 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         if (moved) {
             next.word().leader().ifPresent(leaders::watch);
             pendingRequests.takeBack("another leader was heard of");
+            next.word().leader().ifPresent(this::awaitOthersThan);
         }
         boolean serves = next.word().serving() instanceof ServingState.Serving;
         if (serves) timers.startSingleTimer(new Unheard(), UNHEARD);
         else timers.cancel(new Unheard());
         show(serves && timers.isTimerActive(new BacklogRead()) ? CUT_OFF : next.word().serving());
+        return dispatch();
+    }
+
+    /**
+     * A leader that was replaced may be paused or cut off, and its node stays a member for long. A
+     * leader that hands over responds to all that it accepted, so it gets more time.
+     */
+    private void awaitOthersThan(ActorRef<LeaderMessage> leader) {
+        for (ActorRef<LeaderMessage> holder : pendingRequests.holders()) {
+            if (holder.equals(leader)) continue;
+            boolean handsOver = leaving.filter(holder::equals).isPresent();
+            plan(handsOver ? UNHEARD : LAST_ANSWERS, new Replaced(holder));
+        }
+    }
+
+    private Behavior<RouterMessage> onReplaced(Replaced m) {
+        if (hint.word().leader().filter(m.leader()::equals).isPresent()) return this;
+        pendingRequests.gone(m.leader(), "the leader that had the request was replaced");
         return dispatch();
     }
 

@@ -6,10 +6,10 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import io.ringfence.ReplicaStatus;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.internal.context.GuestConfig;
 import io.ringfence.internal.membership.OtherCluster;
+import io.ringfence.internal.membership.OtherCluster.Response;
 import io.ringfence.internal.membership.ReachabilityState;
 import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
  * it: clusters never find one another again in Akka, so one founded during a partition, or beside
  * another, or of which the others began anew while this node slept, has to be left once somebody
  * listens where they are. Harmless to leave, for it cannot serve.
+ *
+ * <p>A member that is paused will resume in this cluster, so the node waits for it.
  *
  * <p>Nodes that lost their disks may meet in such a cluster, and all the voters that they are
  * configured with be there, while the group lives on elsewhere with others. So no group is founded
@@ -70,6 +72,7 @@ public final class IsolationMonitor {
 
     private final UnknownMember unknown = new UnknownMember();
     private long reachableSinceNanos = -1;
+    private long respondingSinceNanos;
     private long unservedSinceNanos;
     private boolean hadOthers;
 
@@ -107,49 +110,71 @@ public final class IsolationMonitor {
             return false;
         }
         hadOthers |= cluster.state().members().size() > 1;
-        boolean island = isIsland(cluster);
-        boolean founding = !island && reachability.isFounding();
-        List<HostPort> there =
-                island || founding
-                        ? strangers().stream().filter(SeedOrder::answers).toList()
-                        : List.of();
+        boolean island = isIsland(reached(cluster));
+        // A process that is paused again and again misses the others whenever it is asked.
+        boolean interrupted = !isIsland(heardMeanwhile(cluster));
+        if (island && interrupted) reachableSinceNanos = -1;
+        List<String> founding = island ? List.of() : reachability.foundingGroups();
+        List<HostPort> there = island || !founding.isEmpty() ? listeningStrangers() : List.of();
         if (there.isEmpty()) {
             reachableSinceNanos = -1;
             reachability.holdFounding(false);
             return false;
         }
-        boolean served = hadOthers && reachability.isServed();
-        if (reachableSinceNanos < 0 || served) unservedSinceNanos = nowNanos;
-        if (reachableSinceNanos < 0) reachableSinceNanos = nowNanos;
-        long waitedNanos = nowNanos - reachableSinceNanos;
-        Map<String, Optional<ReplicaStatus>> others = ask(there);
-        if (founding) return isFoundedBy(others, waitedNanos);
-        reachability.holdFounding(true);
-        return nowNanos - unservedSinceNanos >= patience(others).toNanos()
-                || waitedNanos >= SERVED.toNanos();
+        if (reachableSinceNanos < 0) {
+            reachableSinceNanos = nowNanos;
+            respondingSinceNanos = nowNanos;
+            unservedSinceNanos = nowNanos;
+        }
+        if (island) return isLeftBehind(cluster, there, nowNanos);
+        return isFoundedBy(askOthers(cluster, there, founding), nowNanos - reachableSinceNanos);
     }
 
-    private Map<String, Optional<ReplicaStatus>> ask(List<HostPort> there) {
-        Set<String> members = new HashSet<>();
-        Cluster.get(Adapter.toClassic(system))
-                .state()
-                .getMembers()
-                .forEach(member -> members.add(member.address().hostPort()));
+    /**
+     * @param there the nodes that listen, and are not reachable as members
+     */
+    private boolean isLeftBehind(Cluster cluster, List<HostPort> there, long nowNanos) {
+        reachability.holdFounding(true);
+        if (there.stream().allMatch(node -> isPausedMember(cluster, node))) {
+            respondingSinceNanos = nowNanos;
+            unservedSinceNanos = nowNanos;
+            return nowNanos - reachableSinceNanos >= SILENCE.toNanos();
+        }
+        if (hadOthers && reachability.isServed()) unservedSinceNanos = nowNanos;
+        Map<String, Response> responses = askOthers(cluster, there, place.groups());
+        return nowNanos - unservedSinceNanos >= patience(responses).toNanos()
+                || nowNanos - respondingSinceNanos >= SERVED.toNanos();
+    }
+
+    /** Asks those of the nodes that are not members. */
+    private Map<String, Response> askOthers(
+            Cluster cluster, List<HostPort> there, List<String> groups) {
         List<String> others =
                 there.stream()
+                        .filter(node -> member(cluster, node).isEmpty())
                         .map(HostPort::toString)
-                        .filter(node -> !members.contains(system.name() + "@" + node))
                         .toList();
-        return new OtherCluster(system, place.group()).ask(others);
+        return new OtherCluster(system).ask(others, groups);
     }
 
-    /** Whether one of them has the group that is to be founded here. */
-    private boolean isFoundedBy(Map<String, Optional<ReplicaStatus>> others, long waitedNanos) {
-        boolean founded =
-                others.values().stream()
-                        .flatMap(Optional::stream)
-                        .anyMatch(status -> status.groupId().isPresent());
-        boolean silent = others.containsValue(Optional.<ReplicaStatus>empty());
+    private static boolean isPausedMember(Cluster cluster, HostPort node) {
+        return member(cluster, node)
+                        .filter(m -> !m.status().equals(MemberStatus.down()))
+                        .isPresent()
+                && SeedOrder.isPaused(node);
+    }
+
+    private static Optional<Member> member(Cluster cluster, HostPort node) {
+        for (Member member : cluster.state().getMembers()) {
+            if (member.address().hostPort().endsWith("@" + node)) return Optional.of(member);
+        }
+        return Optional.empty();
+    }
+
+    /** Whether one of them has a group that is to be founded here. */
+    private boolean isFoundedBy(Map<String, Response> others, long waitedNanos) {
+        boolean founded = others.values().stream().anyMatch(Response::hasFoundedGroup);
+        boolean silent = !others.values().stream().allMatch(Response::complete);
         boolean held = founded || (silent && waitedNanos < SILENCE.toNanos());
         if (held && !reachability.isFoundingHeld()) {
             LOG.info("founding no group yet: it may exist at {}", others.keySet());
@@ -159,31 +184,41 @@ public final class IsolationMonitor {
     }
 
     /** Nodes without a cluster may be about to join this one. */
-    private Duration patience(Map<String, Optional<ReplicaStatus>> others) {
+    private Duration patience(Map<String, Response> others) {
         List<String> elsewhere =
-                others.keySet().stream()
-                        .filter(node -> others.get(node).filter(OtherCluster::isIn).isPresent())
-                        .toList();
+                others.keySet().stream().filter(node -> others.get(node).isInCluster()).toList();
         if (elsewhere.isEmpty()) return patience;
         String own = place.own();
         return elsewhere.stream().allMatch(node -> node.compareTo(own) < 0) ? GOING : AWAITING;
     }
 
-    private boolean isIsland(Cluster cluster) {
+    private boolean isIsland(Set<Member> reached) {
         Set<String> roles = new HashSet<>();
-        for (Member member : reached(cluster)) roles.addAll(member.getRoles());
+        for (Member member : reached) roles.addAll(member.getRoles());
         Set<ReplicaId> voters = reachability.voters();
         // A replica that joins does not know them yet. Alone it never will.
-        if (voters.isEmpty()) return isAlone(cluster);
+        if (voters.isEmpty()) return isAlone(reached);
         long replicas =
                 voters.stream().map(RingfenceConfig::roleOf).filter(roles::contains).count();
         return replicas < Quorum.majorityOf(voters).needed();
     }
 
-    private static boolean isAlone(Cluster cluster) {
-        return reached(cluster).stream()
+    private boolean isAlone(Set<Member> reached) {
+        Member self = Cluster.get(Adapter.toClassic(system)).selfMember();
+        return reached.stream()
                 .filter(member -> member.hasRole(RingfenceConfig.ROLE))
-                .allMatch(cluster.selfMember()::equals);
+                .allMatch(self::equals);
+    }
+
+    /** The members that this node reached at any moment since the previous check. */
+    private Set<Member> heardMeanwhile(Cluster cluster) {
+        Set<Member> members = reached(cluster);
+        Set<String> heard = reachability.takeHeard();
+        for (Member member : cluster.state().getMembers()) {
+            boolean down = member.status().equals(MemberStatus.down());
+            if (!down && heard.contains(member.address().toString())) members.add(member);
+        }
+        return members;
     }
 
     /**
@@ -200,11 +235,11 @@ public final class IsolationMonitor {
         return reached;
     }
 
-    private List<HostPort> strangers() {
+    private List<HostPort> listeningStrangers() {
         List<HostPort> strangers = new ArrayList<>(nodes.get());
         for (Member member : reached(Cluster.get(Adapter.toClassic(system)))) {
             strangers.removeIf(seed -> member.address().hostPort().endsWith("@" + seed));
         }
-        return strangers;
+        return strangers.stream().filter(SeedOrder::answers).toList();
     }
 }

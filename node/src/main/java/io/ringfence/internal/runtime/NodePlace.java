@@ -35,8 +35,4 @@ public record NodePlace(
                         + " node than "
                         + own);
     }
-
-    String group() {
-        return roster.group();
-    }
 }

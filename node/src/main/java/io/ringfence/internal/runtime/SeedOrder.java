@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ final class SeedOrder {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Duration LOOK = Duration.ofMillis(100);
     private static final int CONNECT_MILLIS = 300;
+    private static final int CLOSE_MILLIS = 1_000;
     private static final String TIMEOUT = "akka.cluster.seed-node-timeout";
     private static final int TIMEOUTS = 3;
 
@@ -102,6 +104,23 @@ final class SeedOrder {
             return isReset(e);
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /**
+     * Whether the process there is paused. The operating system accepts a connection for it, but
+     * only a running process closes its side. A message could not tell: Akka drops the messages of
+     * a node that it has removed.
+     */
+    static boolean isPaused(HostPort seed) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(seed.host(), seed.port()), CONNECT_MILLIS);
+            socket.setSoTimeout(CLOSE_MILLIS);
+            socket.shutdownOutput();
+            socket.getInputStream().read();
+            return false;
+        } catch (IOException e) {
+            return e instanceof SocketTimeoutException;
         }
     }
 

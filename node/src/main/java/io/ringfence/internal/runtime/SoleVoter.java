@@ -4,13 +4,15 @@ import com.typesafe.config.Config;
 import io.ringfence.persistence.Database;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.replica.ReplicaState;
+import java.util.Iterator;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether the group needs no other node than this one, because the others were removed.
+ * Finds out whether the groups need no other node than this one, because the others were removed.
  * Then nobody is to be waited for. No voter is added without this one, so its own log knows.
  */
 final class SoleVoter {
@@ -19,19 +21,36 @@ final class SoleVoter {
     private SoleVoter() {}
 
     /**
-     * Reads the journal of the replica, which must not run. Blocks.
+     * Reads the journals of the replicas, which must not run. Blocks.
      *
      * @param settings of the node's actor system
      */
     static boolean isHere(NodePlace place, Config settings, Database database) {
         try {
-            return decidesAlone(
-                    StoredState.read(place.group(), place.replica(), settings, database),
-                    place.replica());
+            Stream<ReplicaState> states =
+                    place.groups().stream()
+                            .map(
+                                    group ->
+                                            StoredState.read(
+                                                    group, place.replica(), settings, database));
+            return decidesAllAlone(states, place.replica());
         } catch (CompletionException e) {
             LOG.warn("the journal cannot tell yet who votes: {}", e.getCause().toString());
             return false;
         }
+    }
+
+    /**
+     * A group that a release has just added has no log yet, and does not count. Reads no further
+     * than the first group that needs another node.
+     */
+    static boolean decidesAllAlone(Stream<ReplicaState> groups, ReplicaId replica) {
+        Iterator<ReplicaState> founded = groups.filter(s -> s.founding().isPresent()).iterator();
+        if (!founded.hasNext()) return false;
+        while (founded.hasNext()) {
+            if (!decidesAlone(founded.next(), replica)) return false;
+        }
+        return true;
     }
 
     static boolean decidesAlone(ReplicaState state, ReplicaId replica) {

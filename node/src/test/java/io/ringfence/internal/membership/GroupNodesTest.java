@@ -87,6 +87,16 @@ class GroupNodesTest {
     }
 
     @Test
+    void aMemberThatLeavesIsReachableAndNoSuccessor() {
+        for (MemberStatus status : List.of(MemberStatus.leaving(), MemberStatus.exiting())) {
+            Member leaves = ClusterStates.member(2, 2, status, "r2", RingfenceConfig.MOVES_LEADERS);
+            GroupNodes nodes = nodes(List.of(one, leaves), List.of());
+            assertThat(nodes.successors()).containsExactly(R1);
+            assertThat(nodes.reachable()).containsExactly(R1, R2);
+        }
+    }
+
+    @Test
     void aMemberThatIsDownIsNotThere() {
         Member down =
                 ClusterStates.member(

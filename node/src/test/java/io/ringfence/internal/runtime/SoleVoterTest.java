@@ -17,6 +17,7 @@ import io.ringfence.protocol.replica.ReplicaState;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,6 +45,11 @@ class SoleVoterTest {
         assertThat(SoleVoter.decidesAlone(state, R3)).isEqualTo(alone);
         assertThat(SoleVoter.decidesAlone(founded(), R3)).isFalse();
         assertThat(SoleVoter.decidesAlone(ReplicaState.blank(R3), R3)).isFalse();
+
+        ReplicaState added = ReplicaState.blank(R3);
+        assertThat(SoleVoter.decidesAllAlone(Stream.of(added, state), R3)).isEqualTo(alone);
+        assertThat(SoleVoter.decidesAllAlone(Stream.of(state, founded()), R3)).isFalse();
+        assertThat(SoleVoter.decidesAllAlone(Stream.of(added), R3)).isFalse();
     }
 
     private static ReplicaState founded() {

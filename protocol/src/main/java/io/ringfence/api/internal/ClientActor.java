@@ -35,6 +35,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private static final Duration SIGN_OF_LIFE = Duration.ofMillis(500);
 
     private static final String ENDED = "the process of the node that had the request has ended";
+    private static final String UNREACHABLE = "the node that had the request is unreachable";
 
     /** Messages of this actor. */
     public sealed interface Command {}
@@ -45,8 +46,9 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     /** A message of a node's gateway. */
     private record Told(ClientWire.ToService word) implements Command {}
 
-    /** Whether a node answered that was said to have ended. */
-    private record Judged(String address, Optional<ClientWire.ToService> sign) implements Command {}
+    /** Whether a node responded that was reported as ended or unreachable. */
+    private record Judged(String address, String reason, Optional<ClientWire.ToService> sign)
+            implements Command {}
 
     /** Requests that arrived before this message are sent together. */
     private record Dispatch() implements Command {}
@@ -175,7 +177,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             nodes.answered(connected.door());
             onOpened(connected);
         } else if (m.word() instanceof ClientWire.ProcessEnded ended) {
-            doubt(ended.address());
+            doubt(ended.address(), ENDED);
         }
         return dispatch();
     }
@@ -184,7 +186,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
      * Other nodes take over at once what can be repeated. The rest stays until the node itself was
      * asked: only the way between the two may be closed.
      */
-    private void doubt(String address) {
+    private void doubt(String address, String reason) {
         if (!doubted.add(address)) return;
         nodes.ended(address);
         getContext()
@@ -193,8 +195,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                         nodes.doorAt(address),
                         SIGN_OF_LIFE,
                         replyTo -> new ClientWire.Connect(replyTo, false),
-                        (answer, late) -> new Judged(address, Optional.ofNullable(answer)));
-        holdersAt(address).forEach(holder -> pendingRequests.takeBackFrom(holder, ENDED));
+                        (answer, late) -> new Judged(address, reason, Optional.ofNullable(answer)));
+        holdersAt(address).forEach(holder -> pendingRequests.takeBackFrom(holder, reason));
         if (door.filter(ref -> nodes.addressOf(ref).equals(address)).isEmpty()) return;
         door = Optional.empty();
         connect();
@@ -207,7 +209,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             lost.remove(alive.door());
             onOpened(alive);
         }
-        lost.forEach(holder -> pendingRequests.gone(holder, ENDED));
+        lost.forEach(holder -> pendingRequests.gone(holder, m.reason()));
         return dispatch();
     }
 
@@ -250,7 +252,11 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         pendingRequests.expire(nowMillis());
         long sinceMillis = nowMillis() - lookedAtMillis;
         boolean meets = nodes.beginsToMeet(sinceMillis);
-        // Away for a moment, or for ever: what it has may yet be answered, the next goes elsewhere.
+        // A paused node stays a member for long. Its requests do not wait for its downing.
+        for (String address : nodes.unreachable()) {
+            if (!holdersAt(address).isEmpty()) doubt(address, UNREACHABLE);
+        }
+        // A node that leaves still responds to what it has. The next request goes elsewhere.
         if (door.filter(nodes::isReachable).isEmpty()) {
             door.ifPresent(away -> pendingRequests.takeBack("the node " + away + " is away"));
             door = Optional.empty();

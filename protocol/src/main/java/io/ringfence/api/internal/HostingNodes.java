@@ -7,8 +7,10 @@ import akka.actor.typed.ActorSystem;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
+import akka.remote.FailureDetectorRegistry;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The members that may host a group, as this one sees the cluster now, and which of them know the
@@ -26,6 +28,7 @@ final class HostingNodes {
 
     private static final long PAUSE_MAX_MILLIS = 64_000;
 
+    private final ActorSystem<?> system;
     private final ActorRefResolver resolver;
     private final Cluster cluster;
     private final String group;
@@ -37,22 +40,46 @@ final class HostingNodes {
     private long pauseMillis = PAUSE_MILLIS;
 
     HostingNodes(ActorSystem<?> system, String group) {
+        this.system = system;
         this.resolver = ActorRefResolver.get(system);
         this.cluster = Cluster.get(system);
         this.group = group;
     }
 
-    /** The addresses of those that are reachable. */
+    /**
+     * The addresses of those that are reachable. A node that resumes from a pause marks all others
+     * as unreachable, and the marks stay if it is paused again. So when no node is left, this
+     * node's own failure detector decides.
+     */
     Set<String> addresses() {
-        Set<Member> unreachable = new HashSet<>(cluster.state().getUnreachable());
+        Set<Member> unreachable = cluster.state().getUnreachable();
+        Set<String> addresses = addressesOf(member -> !unreachable.contains(member));
+        if (!addresses.isEmpty()) return addresses;
+        FailureDetectorRegistry<Address> detector =
+                akka.cluster.Cluster.get(system).failureDetector();
+        return addressesOf(
+                member ->
+                        detector.isMonitoring(member.address())
+                                && detector.isAvailable(member.address()));
+    }
+
+    private Set<String> addressesOf(Predicate<Member> reachable) {
         Set<String> addresses = new HashSet<>();
         for (Member member : cluster.state().getMembers()) {
             boolean stays = STATUSES.contains(member.status());
-            if (stays && member.hasRole(ROLE) && !unreachable.contains(member)) {
+            if (stays && member.hasRole(ROLE) && reachable.test(member)) {
                 addresses.add(member.address().toString());
             }
         }
         return addresses;
+    }
+
+    /** The addresses of the members that are unreachable, and not among {@link #addresses}. */
+    Set<String> unreachable() {
+        Set<String> unreachable = new HashSet<>();
+        cluster.state().getUnreachable().forEach(m -> unreachable.add(m.address().toString()));
+        if (!unreachable.isEmpty()) unreachable.removeAll(addresses());
+        return unreachable;
     }
 
     /** The actor at that address that accepts requests, if it hosts the group. */

@@ -1,0 +1,86 @@
+package io.ringfence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.internal.membership.ReachabilityState;
+import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.runtime.IsolationMonitor;
+import io.ringfence.internal.runtime.NodePlace;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A node has a group that it serves, and a second one. Another node listens and is no member. */
+class AddedGroupTest {
+    private static final String ADDED = "added";
+
+    private final TestNode here = start("r1");
+    private final TestNode there = start("r2");
+
+    private static TestNode start(String replica) {
+        String journal =
+                "ringfence.journals.%s.%s { class = io.ringfence.DiskJournal, disk = \"%s\" }"
+                        .formatted(ADDED, replica, Disk.empty().name());
+        Config added = ConfigFactory.parseString(journal);
+        return TestNode.start(replica, Disk.empty(), new Counter(false), added, replica);
+    }
+
+    @BeforeEach
+    void serve() {
+        here.join(here);
+        there.join(there);
+        assertThat(here.done("1")).isEqualTo(1);
+        assertThat(there.done("1")).isEqualTo(1);
+    }
+
+    @AfterEach
+    void stop() {
+        here.close();
+        there.close();
+    }
+
+    @Test
+    void onlyAGroupThatIsStillToBeBootstrappedMakesANodeLeave() {
+        IsolationMonitor monitor = monitor();
+        add(here, "r1");
+        assertThat(ReachabilityState.of(here.system()).isFounding()).isTrue();
+        for (int second : List.of(0, 10, 20)) {
+            assertThat(monitor.reasonToLeave(seconds(second))).isEmpty();
+        }
+
+        GroupHandle<String, Long> elsewhere = add(there, "r2");
+        there.await(
+                () ->
+                        assertThat(elsewhere.status().toCompletableFuture().join().groupId())
+                                .isPresent());
+        here.await(() -> assertThat(monitor.reasonToLeave(seconds(30))).isPresent());
+    }
+
+    private IsolationMonitor monitor() {
+        String first = here.status().group();
+        List<HostPort> seeds = List.of(here.address(), there.address());
+        NodePlace place =
+                new NodePlace(
+                        List.of(first, ADDED),
+                        Roster.of(first, "r1"),
+                        ReplicaId.of("r1"),
+                        here.address().toString(),
+                        seeds);
+        return new IsolationMonitor(place, here.system(), () -> seeds);
+    }
+
+    private static GroupHandle<String, Long> add(TestNode node, String voter) {
+        return Ringfence.get(node.system())
+                .init(Group.of(ADDED, new Counter(false)).withVoters(voter));
+    }
+
+    private static long seconds(int count) {
+        return Duration.ofSeconds(count).toNanos();
+    }
+}
