@@ -350,15 +350,16 @@ public final class TestCluster implements AutoCloseable {
                 failure);
     }
 
-    /** Has the leader move there, if another one leads. */
+    /**
+     * Moves the leader there, if another node leads. A successor that is slow may lose its
+     * election, and then the transfer is requested again.
+     */
     public ReplicaView awaitLeaderAt(String replica) {
         ReplicaView leader = awaitLevel(FORMING);
         if (leader.replica().equals(replica)) return leader;
-        node(replica)
-                .client()
-                .within(FAILOVER)
-                .lead("transfer", "{\"to\":\"" + replica + "\"}")
-                .done();
+        NodeClient client = node(replica).client().within(FAILOVER);
+        String to = "{\"to\":\"" + replica + "\"}";
+        Await.done("the leader moves to " + replica, () -> client.lead("transfer", to));
         return awaitLeaderAbove(leader.servingEpoch(), FAILOVER);
     }
 

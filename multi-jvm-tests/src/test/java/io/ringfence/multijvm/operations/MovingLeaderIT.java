@@ -2,6 +2,7 @@ package io.ringfence.multijvm.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Leadership;
@@ -125,12 +126,17 @@ class MovingLeaderIT {
         Node next = cluster.others(old).get(0);
         // Each kind of request goes to the leader's node, and to another one.
         NodeClient client = (number % 4 < 2 ? next : cluster.node(old)).client().within(OPERATOR);
-        Leadership after =
-                named
-                        ? client.lead("transfer", "{\"to\":\"" + next.replica() + "\"}").done()
-                        : client.lead("step-down", "").done();
-        if (named) assertThat(after.leader()).isEqualTo(next.replica());
-        assertThat(after.leader()).isNotEqualTo(old);
+        if (named) {
+            String to = "{\"to\":\"" + next.replica() + "\"}";
+            Leadership after = Await.done("it is transferred", () -> client.lead("transfer", to));
+            assertThat(after.leader()).isEqualTo(next.replica());
+        } else {
+            // If the successor is slow, the old leader's node may win the election.
+            cluster.await(
+                    "another node leads than " + old,
+                    TestCluster.FORMING,
+                    () -> !client.lead("step-down", "").done().leader().equals(old));
+        }
     }
 
     /** What the entity beside the replica counted, in all lives of the process. */
