@@ -9,6 +9,8 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import akka.cluster.typed.JoinSeedNodes;
+import akka.event.EventStream;
+import akka.remote.PhiAccrualFailureDetector;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.GroupClient;
@@ -61,7 +63,8 @@ class PausedNodeTest {
     @Test
     void aPausedLeaderKeepsItsActorSystemAndHoldsNoRequest() {
         form("");
-        GroupClient<String, Long> service = startService();
+        GroupClient<String, Long> service = client(startService(""));
+        nodes.forEach(node -> node.awaitMembersUp(VOTERS.length + 1));
         assertThat(done(service.query("get", NEVER))).isEqualTo(1);
         nodes.get(0).lead();
 
@@ -151,6 +154,33 @@ class PausedNodeTest {
         assertLeaves(reader, "r1");
     }
 
+    /** A node that resumes marks the others as unreachable, and may be paused again right then. */
+    @Test
+    void aServiceUsesANodeThatOnlyAnotherMemberMarksAsUnreachable() {
+        TestNode voter = startAlone("");
+        ActorSystem<?> service = startService("");
+        startService(
+                "akka.cluster.failure-detector { implementation-class = \"%s\", missed = \":%d\" }"
+                        .formatted(MissesOneNode.class.getName(), voter.address().port()));
+        voter.await(() -> assertThat(Cluster.get(service).state().getUnreachable()).isNotEmpty());
+        assertThat(done(client(service).query("get", NEVER))).isEqualTo(1);
+    }
+
+    /** A failure detector that never hears the address which ends with the setting "missed". */
+    public static final class MissesOneNode extends PhiAccrualFailureDetector {
+        private final String missed;
+
+        public MissesOneNode(Config config, EventStream events) {
+            super(config, events);
+            this.missed = config.getString("missed");
+        }
+
+        @Override
+        public boolean isAvailable() {
+            return !address().endsWith(missed);
+        }
+    }
+
     private static Iterable<Member> members(TestNode node) {
         return Cluster.get(node.system()).state().getMembers();
     }
@@ -186,7 +216,7 @@ class PausedNodeTest {
         return ConfigFactory.parseString(settings).withFallback(SETTINGS);
     }
 
-    private GroupClient<String, Long> startService() {
+    private ActorSystem<?> startService(String settings) {
         Config config =
                 ConfigFactory.parseString(
                         """
@@ -195,9 +225,12 @@ class PausedNodeTest {
                           remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
                           cluster.downing-provider-class = io.ringfence.api.VotersDowning
                           cluster.jmx.enabled = off
+                          cluster.gossip-interval = 100 ms
+                          cluster.leader-actions-interval = 100 ms
                           coordinated-shutdown.run-by-actor-system-terminate = off
                         }
-                        """);
+                        """
+                                + settings);
         ActorSystem<Void> service =
                 ActorSystem.create(
                         Behaviors.empty(), "test", config.withFallback(ConfigFactory.load()));
@@ -205,7 +238,15 @@ class PausedNodeTest {
         Cluster.get(service)
                 .manager()
                 .tell(Join.create(Cluster.get(nodes.get(0).system()).selfMember().address()));
-        nodes.forEach(node -> node.awaitMembersUp(VOTERS.length + 1));
+        nodes.get(0)
+                .await(
+                        () ->
+                                assertThat(Cluster.get(service).state().getMembers())
+                                        .hasSize(nodes.size() + services.size()));
+        return service;
+    }
+
+    private static GroupClient<String, Long> client(ActorSystem<?> service) {
         return RingfenceClient.get(service).group("counter", new Counter(false).codec());
     }
 

@@ -17,7 +17,9 @@ import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -29,21 +31,23 @@ class PauseIT {
     private static final int ASKED_WHILE_PAUSED = 5;
 
     /** Of those that wait at the paused node's door: longer than the pause. */
-    private static final Duration PATIENCE = Duration.ofSeconds(25);
+    private static final Duration PATIENCE = TestCluster.FAILOVER;
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("group"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.SHORT_LOG);
 
     @Test
     @Tag("promise")
     @DisplayName(
             "F10 the old leader is paused, another leads; it returns: no stale write, no stale"
-                    + " read")
+                    + " read, and it has its actor system still")
     void theOldLeaderReturnsAndIsHarmless(TestCluster cluster) {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
         Node home = cluster.node(old.replica());
         long joinings = home.joinings();
         long downings = cluster.downings(home);
+        Map<Node, Long> missed =
+                cluster.nodes().stream().collect(Collectors.toMap(n -> n, n -> misses(n, home)));
         home.client().put("fresh", "old").done();
         try (WriteLoad load = WriteLoad.start(cluster, "f10", 2, 50)) {
             load.awaitMore(50, TestCluster.FAILOVER);
@@ -51,8 +55,14 @@ class PauseIT {
             List<CompletableFuture<Attempt>> writes = writeAtTheDoor(home);
             load.awaitAcknowledgedAbove(old.servingEpoch(), TestCluster.FAILOVER);
             Duration gap = load.tally().gapAfter(old.servingEpoch());
-            Report.line("gap when the leader is paused, profile fast: %d ms", gap.toMillis());
+            Report.line("gap when the leader is paused: %d ms", gap.toMillis());
             NodeClient other = cluster.responsive().get(0).client();
+            cluster.await(
+                    "both others miss the heartbeats of " + old.replica(),
+                    TestCluster.FAILOVER,
+                    () ->
+                            cluster.responsive().stream()
+                                    .allMatch(n -> misses(n, home) > missed.get(n)));
             other.put("fresh", "new").done();
             List<CompletableFuture<Answer<Value>>> reads = readAtTheDoor(home);
 
@@ -71,6 +81,13 @@ class PauseIT {
         assertThat(home.view().orElseThrow().term()).isGreaterThan(old.term());
         assertThat(home.client().put("after", "at the old leader's node").done().epoch())
                 .isGreaterThan(old.servingEpoch());
+    }
+
+    /** How often Akka has marked that node as unreachable at the observer, up to now. */
+    private static long misses(Node observer, Node node) {
+        return observer.process().output().stream()
+                .filter(line -> line.contains("as UNREACHABLE") && line.contains(node.address()))
+                .count();
     }
 
     private static List<CompletableFuture<Attempt>> writeAtTheDoor(Node home) {

@@ -41,10 +41,13 @@ public record ClusterPlan(
 
     /**
      * The same with a snapshot every 200 entries, and 50 entries kept behind it. All tests of
-     * {@code mvn verify} share it.
+     * {@code mvn verify} share it. No pause outlasts its downing margin.
      */
     public static final ClusterPlan SHORT_LOG =
-            three("short-log").withProfile("default").withConfig("short-log.conf");
+            three("short-log")
+                    .withProfile("default")
+                    .withConfig("short-log.conf")
+                    .withJvm("-Dringfence.downing.replica-margin=1h");
 
     /**
      * Three nodes in the profile {@code fast}. On a busy machine it causes needless elections, so

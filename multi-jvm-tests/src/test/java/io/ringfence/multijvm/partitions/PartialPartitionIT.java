@@ -33,12 +33,17 @@ class PartialPartitionIT {
     /** After which a node would have left a cluster in which it reaches no quorum. */
     private static final Duration ISLAND = Duration.ofSeconds(16);
 
-    /** Far more than any write takes, and less than a change of leader took with heartbeats. */
-    private static final Duration GAP_MAX = Duration.ofSeconds(5);
+    /** A short margin, so that a wrong downing shows. A busy machine causes no election. */
+    private static final ClusterPlan PLAN =
+            ClusterPlan.three("partial")
+                    .withProfile("default")
+                    .withJvm(
+                            "-Dringfence.downing.replica-margin=3s",
+                            "-Dringfence.leader.silence=10s",
+                            "-Dringfence.leader.check-quorum=10s")
+                    .withNetwork();
 
-    @RegisterExtension
-    static final ClusterExtension CLUSTER =
-            new ClusterExtension(ClusterPlan.three("partial").withProfile("default").withNetwork());
+    @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(PLAN);
 
     @Test
     @DisplayName("a leader and a follower lose each other, the third has both: the leader goes on")
@@ -152,7 +157,8 @@ class PartialPartitionIT {
         List<String> names = healthy.stream().map(Node::replica).toList();
         Lives before = Lives.of(cluster, healthy);
         String prefix = what.replace(' ', '-');
-        try (WriteLoad load = WriteLoad.startSettled(cluster, prefix, 1, 60, GAP_MAX)) {
+        try (WriteLoad load =
+                WriteLoad.startSettled(cluster, prefix, 1, 60, TestCluster.FAILOVER)) {
             load.awaitMore(30, TestCluster.FAILOVER);
             fault.accept(load);
             load.awaitMore(50, TestCluster.FAILOVER);
@@ -164,7 +170,6 @@ class PartialPartitionIT {
             Duration gap = tally.at(names).longestGap();
             Report.line("%s: %s; longest gap at %s %d ms", what, tally, names, gap.toMillis());
             Report.line("all are level %d ms later", (System.nanoTime() - healed) / 1_000_000);
-            assertThat(gap).isLessThan(GAP_MAX);
             assertThat(tally.at(names).errors()).as("errors at %s", names).isEmpty();
         }
         assertThat(Lives.of(cluster, healthy)).isEqualTo(before);

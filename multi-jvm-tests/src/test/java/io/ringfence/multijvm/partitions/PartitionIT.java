@@ -22,19 +22,21 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Networks that fail between nodes, while clients reach all of them. */
-@Isolated("beside other JVMs the profile fast changes leaders that are well")
 @SharesCluster
 class PartitionIT {
     private static final int CLIENTS = 4;
 
     @RegisterExtension
     static final ClusterExtension CLUSTER =
-            new ClusterExtension(ClusterPlan.three("network").withNetwork());
+            new ClusterExtension(
+                    ClusterPlan.three("network")
+                            .withProfile("default")
+                            .withJvm("-Dringfence.downing.replica-margin=1h")
+                            .withNetwork());
 
     /** How the leader loses the others. */
     enum Loss {
@@ -80,10 +82,11 @@ class PartitionIT {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource
-    @DisplayName("F10, G5 a leader loses the others: they go on without it, and it rejoins")
+    @DisplayName("F10, G5 a leader loses the others: they go on without it, and it returns")
     void theOthersGoOn(Loss loss, TestCluster cluster) {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
         String prefix = "f10-" + loss;
+        long joinings = joinings(cluster);
         List<Door> doors = HttpDoor.several(cluster, CLIENTS, CLIENTS);
         try (WriteLoad load = WriteLoad.startSettled(cluster, prefix, 1, 60);
                 HistoryLoad asking = HistoryLoad.start(cluster, prefix + "-history", doors)) {
@@ -110,6 +113,13 @@ class PartitionIT {
             tally.verify(cluster.node(leader.replica()).client());
             tally.verifyEpochsDoNotOverlap();
         }
+        // A refused connection means that the process has ended, and then no margin applies.
+        if (loss != Loss.CUT)
+            assertThat(joinings(cluster)).as("new actor systems").isEqualTo(joinings);
+    }
+
+    private static long joinings(TestCluster cluster) {
+        return cluster.nodes().stream().mapToLong(Node::joinings).sum();
     }
 
     /** As clients of those nodes see it; those of the one that is cut off wait there in vain. */

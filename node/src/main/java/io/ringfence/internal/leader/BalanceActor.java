@@ -63,24 +63,35 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
     private static final int LOOKS_MAX = 200;
 
     private final TimerScheduler<Command> timers;
+    private final Duration steady;
     private final SortedMap<String, Started> groups = new TreeMap<>();
     private final Set<ReplicaId> unsteady = new TreeSet<>();
     private String last = "";
     private int looks;
 
     public static Behavior<Command> create() {
+        return create(STEADY);
+    }
+
+    /**
+     * @param steady for how long a node that was unreachable gets no leader
+     */
+    static Behavior<Command> create(Duration steady) {
         return Behaviors.supervise(
                         Behaviors.<Command>setup(
                                 context ->
                                         Behaviors.withTimers(
-                                                timers -> new BalanceActor(context, timers))))
+                                                timers ->
+                                                        new BalanceActor(context, timers, steady))))
                 .onFailure(SupervisorStrategy.resume());
     }
 
-    private BalanceActor(ActorContext<Command> context, TimerScheduler<Command> timers) {
+    private BalanceActor(
+            ActorContext<Command> context, TimerScheduler<Command> timers, Duration steady) {
         super(context);
         context.setLoggerName(BalanceActor.class);
         this.timers = timers;
+        this.steady = steady;
         GroupNodes.tellChanges(context, new Changed());
         // The later adapter takes precedence, for the subscription above.
         context.messageAdapter(ReachableMember.class, event -> new Resumed(event.member()));
@@ -106,7 +117,7 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         Optional<ReplicaId> replica = RingfenceConfig.replicaOf(m.member().getRoles());
         if (replica.isEmpty()) return this;
         unsteady.add(replica.get());
-        timers.startSingleTimer(new Steady(replica.get()), STEADY);
+        timers.startSingleTimer(new Steady(replica.get()), steady);
         return this;
     }
 
