@@ -24,6 +24,7 @@ import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.HostedGroups;
 import io.ringfence.internal.context.PermanentFailure;
 import io.ringfence.internal.leader.LeaderManagerActor;
+import io.ringfence.internal.leader.LeaderWarmup;
 import io.ringfence.internal.membership.DuplicateReplicaActor;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.membership.ProcessProbes;
@@ -229,6 +230,8 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     private Behavior<GroupActorMessage> onLeaderHeard(LeaderHeard m) {
         refs.leadership()
                 .tell(new LeadershipTransferMessage.LeaderHeard(m.id(), m.term(), m.leader()));
+        // The node's start is over, and the first failover may come at any time.
+        LeaderWarmup.startOnce(getContext(), shared);
         return this;
     }
 

@@ -95,7 +95,6 @@ public final class NodeGroups {
         if (!settings.clockOffset().isZero()) {
             system.log().warn("the clock is shifted by {}, for a test", settings.clockOffset());
         }
-        LeaderWarmup.later(system, settings.leader());
         // Before anybody who waits for the end creates another actor system.
         Adapter.toClassic(system).registerOnTermination(meterFactory::end);
     }

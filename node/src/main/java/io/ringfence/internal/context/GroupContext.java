@@ -9,14 +9,30 @@ import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.message.Message;
 import java.util.Optional;
 
-/** What the actors of one group on one node share. */
+/**
+ * What the actors of one group on one node share.
+ *
+ * @param warmup whether the group exists only in memory, to warm up the JVM. It has no nodes, and
+ *     its leader does not log
+ */
 public record GroupContext(
         Roster roster,
         Settings settings,
         Timers timers,
         PublishedState published,
         GroupMetrics metrics,
-        LeaderDecisions decisions) {
+        LeaderDecisions decisions,
+        boolean warmup) {
+    public GroupContext(
+            Roster roster,
+            Settings settings,
+            Timers timers,
+            PublishedState published,
+            GroupMetrics metrics,
+            LeaderDecisions decisions) {
+        this(roster, settings, timers, published, metrics, decisions, false);
+    }
+
     /** Of a group whose commands nobody reads. */
     public GroupContext(
             Roster roster,
@@ -25,6 +41,18 @@ public record GroupContext(
             PublishedState published,
             GroupMetrics metrics) {
         this(roster, settings, timers, published, metrics, LeaderDecisions.none());
+    }
+
+    /** A group whose only voter has the name of this node's replica. */
+    public static GroupContext ofWarmup(Settings settings) {
+        return new GroupContext(
+                Roster.of("warm-up", settings.replica().name()),
+                settings,
+                Timers.system(),
+                new PublishedState(),
+                GroupMetrics.none(),
+                LeaderDecisions.none(),
+                true);
     }
 
     public ReplicaId replica() {

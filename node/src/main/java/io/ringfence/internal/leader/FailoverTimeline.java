@@ -60,7 +60,8 @@ final class FailoverTimeline {
         long wallMillis = shared.timers().tick().wallMillis();
         Failover dated = new Failover(last.lost(), last.epoch(), last.millis(), wallMillis);
         shared.failedOver(dated);
-        LOG.info("{} serves: {}", leader.id(), dated);
+        String phases = dated.toString();
+        if (!shared.warmup()) LOG.info("{} serves: {}", leader.id(), phases);
     }
 
     /** What the time since the loss went to; told once. */

@@ -66,6 +66,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * The actor of a group's leader, a singleton that {@link LeaderManagerActor} starts. It carries out
@@ -490,6 +491,6 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private Logger logger() {
-        return getContext().getLog();
+        return shared.warmup() ? NOPLogger.NOP_LOGGER : getContext().getLog();
     }
 }

@@ -129,6 +129,7 @@ public final class GroupNodes {
 
     /** Those that founded the group, its members, and those that wait to be added. */
     private static Set<ReplicaId> wanted(CurrentClusterState state, GroupContext shared) {
+        if (shared.warmup()) return Set.of();
         Set<ReplicaId> wanted = new TreeSet<>(shared.members().founders());
         wanted.addAll(shared.members().replicas());
         for (Member member : state.getMembers()) {

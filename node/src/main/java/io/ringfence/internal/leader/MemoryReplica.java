@@ -1,0 +1,52 @@
+package io.ringfence.internal.leader;
+
+import io.ringfence.persistence.codec.MessageCodec;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.replica.Action;
+import io.ringfence.protocol.replica.Decision;
+import io.ringfence.protocol.replica.ReplicaRules;
+import io.ringfence.protocol.replica.ReplicaState;
+import io.ringfence.protocol.replica.VolatileState;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A replica without a journal and a state machine, for {@link LeaderWarmup}. */
+final class MemoryReplica {
+    private final ReplicaRules rules;
+    private ReplicaState state;
+    private VolatileState volatileState = VolatileState.NONE;
+
+    MemoryReplica(Roster roster, ReplicaId id, long electionTimeoutMillis) {
+        this.rules = ReplicaRules.of(roster, electionTimeoutMillis);
+        this.state = ReplicaState.blank(id);
+        on(new Message.Start(id.name()));
+    }
+
+    /** The answers to a leader's message. Both are encoded and decoded, as between nodes. */
+    List<Message.Answer> deliver(Message message) {
+        return on(copy(message)).stream().map(answer -> (Message.Answer) copy(answer)).toList();
+    }
+
+    private static Message copy(Message message) {
+        return MessageCodec.decode(MessageCodec.encode(message));
+    }
+
+    /** Handles a message of the replica's own node. */
+    List<Message.Answer> on(Message message) {
+        Decision decision = rules.on(state, volatileState, message);
+        state = ReplicaRules.fold(state, decision.events());
+        List<Message.Answer> answers = new ArrayList<>();
+        for (Action action : decision.actions()) {
+            if (action instanceof Action.Keep keep) volatileState = keep.volatileState();
+            if (action instanceof Action.Reply reply) answers.add(reply.answer());
+        }
+        return answers;
+    }
+
+    Log log() {
+        return state.log();
+    }
+}
