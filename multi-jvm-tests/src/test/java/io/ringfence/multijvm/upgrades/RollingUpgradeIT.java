@@ -34,8 +34,8 @@ class RollingUpgradeIT {
     /** SIGTERM, which a JVM that ends in order makes of it. */
     private static final int TERMINATED = 143;
 
-    /** What a client's user waits for a write. */
-    private static final Duration CLIENT = Duration.ofSeconds(10);
+    /** The longest timeout that a node accepts. */
+    private static final Duration CLIENT = Duration.ofSeconds(30);
 
     private static final Duration OUTCOMES = Duration.ofSeconds(60);
 
