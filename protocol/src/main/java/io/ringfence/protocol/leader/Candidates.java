@@ -37,7 +37,8 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
 
     /**
      * @param rank higher for later steps of an election
-     * @param untilMillis when the candidate no longer counts as making progress
+     * @param untilMillis when the candidate no longer counts as making progress; 0 if it has to
+     *     yield
      */
     public record Step(long rank, long untilMillis) {}
 
@@ -60,7 +61,7 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
         if (stage == NO_STEP || repeated) return new Candidates(answer.term(), led, steps);
         boolean yields = stage == PRE_VOTE && hasToYield(candidate, here, nowMillis);
         SortedMap<ReplicaId, Step> next = new TreeMap<>(steps);
-        next.put(candidate, new Step(rank, yields ? nowMillis : nowMillis + timeoutMillis));
+        next.put(candidate, new Step(rank, yields ? 0 : nowMillis + timeoutMillis));
         return new Candidates(answer.term(), led, Collections.unmodifiableSortedMap(next));
     }
 

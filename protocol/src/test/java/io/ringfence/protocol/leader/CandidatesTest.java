@@ -157,6 +157,15 @@ class CandidatesTest {
         assertThat(candidates.end(starting(), tick())).isEmpty();
     }
 
+    /** The clock of a leader is that of its last tick, so it is behind the replica's. */
+    @Test
+    void aLeaderDoesNotGiveWayToACandidateThatGivesWay() {
+        LeaderState probing = LeaderRules.standard().on(starting(), tick()).state();
+        isProgress(probed(R2));
+        isProgress(probed(R3));
+        assertThat(candidates.end(probing, probed(R2))).isEmpty();
+    }
+
     @Test
     void aLeaderDoesNotCampaignOnAnswersFromBeforeAnotherElection() {
         LeaderState probing = LeaderRules.standard().on(starting(), tick()).state();
