@@ -195,6 +195,9 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     private Duration untilSilence() {
         long left = heardAtMillis + times.silence() - shared.timers().nowMillis();
         long pause = times.silence() / LOOKS;
+        // A node that is starting may be able to lead at any moment.
+        boolean starting = shared.published().replica().isEmpty() || !isMember();
+        if (starting) pause = Math.min(pause, times.turn());
         return Duration.ofMillis(left > 0 ? Math.min(left, pause) : pause);
     }
 
