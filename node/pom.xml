@@ -93,7 +93,7 @@
                     <forkCount>3</forkCount>
                     <systemPropertyVariables>
                         <!-- A busy machine may take its time; the default is 3 s. -->
-                        <akka.actor.testkit.typed.single-expect-default>20s</akka.actor.testkit.typed.single-expect-default>
+                        <akka.actor.testkit.typed.single-expect-default>60s</akka.actor.testkit.typed.single-expect-default>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

@@ -42,7 +42,7 @@ class ChangedMembersTest {
             third.crash();
             assertThat(first.done("1")).isEqualTo(2);
             assertThat(fourth.status().role()).isEqualTo("follower");
-            assertThat(fourth.local()).isEqualTo(2);
+            fourth.await(() -> assertThat(fourth.local()).isEqualTo(2));
         }
     }
 
@@ -62,6 +62,8 @@ class ChangedMembersTest {
             second.await(() -> assertThat(second.status().role()).isEqualTo("learner"));
             assertThat(first.changed(MemberChange.promote("r2", "r3"))).containsExactly(VOTERS);
             first.crash();
+            // A command could still go to the lost leader; a query is sent again.
+            assertThat(second.get()).isEqualTo(1);
             assertThat(second.done("1")).isEqualTo(2);
             assertThat(third.get()).isEqualTo(2);
         }

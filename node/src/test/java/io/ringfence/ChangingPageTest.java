@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes are replaced one by one, by the releases that {@code docs/use/state-machines.md}
  * shows: each example has a group of its own.
  */
+@Tag("ci")
 class ChangingPageTest {
     private static final String PAGE = "state-machines.md";
     private static final String[] VOTERS = {"r1", "r2", "r3"};
@@ -36,7 +38,7 @@ class ChangingPageTest {
     private final Map<String, DocumentedRelease> later = new TreeMap<>();
     private final Map<String, Disk> disks = new HashMap<>();
     private final Map<String, Node> nodes = new TreeMap<>();
-    private int releases;
+    private final Map<DocumentedRelease, Class<?>> compiled = new HashMap<>();
 
     /** A node, and what it runs. */
     private record Node(
@@ -75,13 +77,15 @@ class ChangingPageTest {
 
     @AfterEach
     void stop() {
-        nodes.values().forEach(each -> each.node().close());
+        TestNode.closeAll(nodes.values().stream().map(Node::node).toList());
     }
 
     private Node start(String replica, Map<String, DocumentedRelease> release) throws IOException {
-        releases++;
+
         // Behind a snapshot an earlier release meets no event, and elections add entries by chance.
-        Config journals = ConfigFactory.parseString("ringfence.snapshots.every-entries = 1000");
+        Config journals =
+                ConfigFactory.parseString(
+                        "ringfence { snapshots.every-entries = 1000, leader.heartbeat = 500 ms }");
         for (String group : release.keySet()) {
             String journal = "ringfence.journals.%s.%s.".formatted(group, replica);
             Map<String, String> settings =
@@ -94,13 +98,20 @@ class ChangingPageTest {
         Node started = new Node(node, new HashMap<>(), new HashMap<>());
         for (Map.Entry<String, DocumentedRelease> each : release.entrySet()) {
             String name = each.getKey();
-            Path classes = root.resolve(name + releases);
-            Group<Object, Object, Object> group = each.getValue().group(name, classes);
+            Group<Object, Object, Object> group =
+                    DocumentedRelease.group(name, compiled(each.getValue()));
             started.codecs().put(name, group.machine().codec());
             started.groups().put(name, Ringfence.get(node.system()).init(group.withVoters(VOTERS)));
         }
         nodes.put(replica, started);
         return started;
+    }
+
+    private Class<?> compiled(DocumentedRelease release) throws IOException {
+        if (!compiled.containsKey(release)) {
+            compiled.put(release, release.compile(root.resolve("release" + compiled.size())));
+        }
+        return compiled.get(release);
     }
 
     private Disk disk(String group, String replica) {

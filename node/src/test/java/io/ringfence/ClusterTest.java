@@ -35,11 +35,12 @@ class ClusterTest {
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private TestNode startNode(int i) {
-        return TestNode.start(VOTERS[i], disks.get(i), new Counter(), VOTERS);
+        return TestNode.start(
+                VOTERS[i], disks.get(i), new Counter(), TestSettings.LONG_SHUTDOWN, VOTERS);
     }
 
     private void restart(int i, int seed) {
@@ -159,6 +160,7 @@ class ClusterTest {
         awaitEnd(nodes.get(0));
         assertThat(Ringfence.afterwards(nodes.get(0).system()))
                 .isEqualTo(Ringfence.Afterwards.FAIL);
+        assertThat(nodes.get(1).get()).isEqualTo(1);
         assertThat(nodes.get(1).done("2")).isEqualTo(3);
     }
 

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * and then closes what the program started.
  */
 public final class ContainerProgram {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** How long the request under way works before it needs the group. */
     private static final long WORK_SECONDS = 3;

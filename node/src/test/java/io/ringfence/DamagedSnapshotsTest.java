@@ -33,7 +33,7 @@ class DamagedSnapshotsTest {
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private void start(String... voters) {

@@ -34,7 +34,7 @@ class DivergenceTest {
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private void start(int miscounting) {

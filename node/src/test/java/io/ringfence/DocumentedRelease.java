@@ -27,6 +27,10 @@ record DocumentedRelease(String name, String source) {
     private static final Path DOCS = Path.of("../docs/use");
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
 
+    /** Keeps the jars of the class path open, because reading them is most of the work. */
+    private static final StandardJavaFileManager FILES =
+            COMPILER.getStandardFileManager(null, null, null);
+
     /** The blocks of that language below a heading, in order. */
     static List<String> blocks(String page, String heading, String language) throws IOException {
         String text = Files.readString(DOCS.resolve(page));
@@ -61,44 +65,46 @@ record DocumentedRelease(String name, String source) {
     }
 
     /**
-     * Compiles it.
+     * Compiles it, and returns the class of its state machine.
      *
      * @param directory of the classes, which other releases have not
      */
-    Group<Object, Object, Object> group(String group, Path directory) throws IOException {
+    Class<?> compile(Path directory) throws IOException {
         Path file = directory.resolve(name.substring(name.lastIndexOf('.') + 1) + ".java");
         Files.createDirectories(directory);
         Files.writeString(file, source);
         List<String> options =
-                List.of("-cp", System.getProperty("java.class.path"), "-d", directory.toString());
+                List.of(
+                        "-proc:none",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "-d",
+                        directory.toString());
         StringWriter said = new StringWriter();
-        try (StandardJavaFileManager files = COMPILER.getStandardFileManager(null, null, null)) {
-            boolean done =
-                    COMPILER.getTask(
-                                    said,
-                                    files,
-                                    null,
-                                    options,
-                                    null,
-                                    files.getJavaFileObjects(file))
-                            .call();
-            assertThat(done).as("%s\n%s", said, source).isTrue();
-        }
-        return group(group, machine(directory));
-    }
-
-    private Object machine(Path directory) throws IOException {
+        boolean done =
+                COMPILER.getTask(said, FILES, null, options, null, FILES.getJavaFileObjects(file))
+                        .call();
+        assertThat(done).as("%s\n%s", said, source).isTrue();
         // Open for as long as the machine runs, and loads classes.
         URLClassLoader loader = new URLClassLoader(new URL[] {directory.toUri().toURL()});
         try {
-            return loader.loadClass(name).getConstructor().newInstance();
-        } catch (ReflectiveOperationException e) {
+            return loader.loadClass(name);
+        } catch (ClassNotFoundException e) {
             throw new LinkageError(name, e);
         }
     }
 
+    /** A group with a new state machine of that class. */
+    static Group<Object, Object, Object> group(String name, Class<?> machine) {
+        try {
+            return groupOf(name, machine.getConstructor().newInstance());
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError(machine.getName(), e);
+        }
+    }
+
     @SuppressWarnings("unchecked") // it takes what its own codec decodes
-    private static Group<Object, Object, Object> group(String name, Object machine) {
+    private static Group<Object, Object, Object> groupOf(String name, Object machine) {
         return machine instanceof EventSourced<?, ?, ?, ?> events
                 ? Group.of(name, (EventSourced<Object, Object, Object, Object>) events)
                 : Group.of(name, (StateMachine<Object, Object, Object>) machine);

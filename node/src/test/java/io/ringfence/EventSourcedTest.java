@@ -16,12 +16,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
-/** Groups whose leader decides on commands, and whose log has events. */
+/**
+ * Groups whose leader decides on commands, and whose log has events. Each test has its own item.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EventSourcedTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
 
@@ -99,14 +106,14 @@ class EventSourcedTest {
                         .init(Group.of("stock", new Stock(limit)).withVoters(VOTERS)));
     }
 
-    @BeforeEach
+    @BeforeAll
     void startThree() {
         start(100);
     }
 
-    @AfterEach
+    @AfterAll
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private Outcome<Long> submit(int node, Order order) {
@@ -137,6 +144,7 @@ class EventSourcedTest {
 
     @Test
     @DisplayName("E3 what one release decided stays as it was when the next decides otherwise")
+    @org.junit.jupiter.api.Order(Integer.MAX_VALUE) // it leaves the next release running
     void itIsDecidedOnce() {
         assertThat(submit(0, new Put("tea", 90)).orElseThrow()).isEqualTo(90);
         assertThat(submit(1, new Take("tea", 10)).orElseThrow()).isEqualTo(80);
@@ -157,7 +165,7 @@ class EventSourcedTest {
     void manyAtOnceAreDecidedOneAfterTheOther() {
         List<CompletionStage<Outcome<Long>>> all = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            all.add(stocks.get(i % 3).submit(new Put("tea", 1), TestNode.PATIENCE));
+            all.add(stocks.get(i % 3).submit(new Put("salt", 1), TestNode.PATIENCE));
         }
         List<Long> counts = new ArrayList<>();
         int refused = 0;
@@ -173,11 +181,11 @@ class EventSourcedTest {
     @Test
     void aCommandOfASessionIsDecidedOnce() {
         GroupSession<Order, Long> session = stocks.get(1).session();
-        assertThat(outcome(session.submit(new Put("tea", 3), TestNode.PATIENCE)).orElseThrow())
+        assertThat(outcome(session.submit(new Put("flour", 3), TestNode.PATIENCE)).orElseThrow())
                 .isEqualTo(3);
-        assertThat(failure(outcome(session.submit(new Take("tea", 4), TestNode.PATIENCE))))
+        assertThat(failure(outcome(session.submit(new Take("flour", 4), TestNode.PATIENCE))))
                 .isEqualTo("only 3 left");
-        assertThat(outcome(session.submit(new Put("tea", 1), TestNode.PATIENCE)).orElseThrow())
+        assertThat(outcome(session.submit(new Put("flour", 1), TestNode.PATIENCE)).orElseThrow())
                 .isEqualTo(4);
         awaitEqual();
     }

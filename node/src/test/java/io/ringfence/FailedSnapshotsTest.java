@@ -20,11 +20,13 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Three nodes whose codec writes snapshots that it does not read back. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("ci")
 class FailedSnapshotsTest {
     private static final Duration WITHIN = Duration.ofSeconds(60);
     private static final String[] VOTERS = {"r1", "r2", "r3"};
@@ -73,7 +75,7 @@ class FailedSnapshotsTest {
 
     @AfterAll
     void stopAll() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     @BeforeEach

@@ -40,7 +40,7 @@ class FailingCommandsTest {
     private static final List<String> GROUPS = List.of("events", "commands", "halting");
 
     /** Also for the first command, which waits for the cluster and an election. */
-    private static final Duration WITHIN = PATIENCE.multipliedBy(3);
+    private static final Duration WITHIN = PATIENCE;
 
     private final Map<String, Disk> disks = new HashMap<>();
     private final List<Node> nodes = new ArrayList<>();
@@ -167,7 +167,7 @@ class FailingCommandsTest {
 
     @AfterAll
     void stop() {
-        nodes.forEach(each -> each.node().close());
+        TestNode.closeAll(nodes.stream().map(Node::node).toList());
         nodes.clear();
     }
 

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -27,31 +28,49 @@ class FoundAnewTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Message.FoundAnew COMMAND = new Message.FoundAnew("nonce");
 
-    private final Disk left = Disk.empty();
+    /** The disk of r1, and the id of its group, after all counted to 3 and crashed. */
+    private static Disk ofEndedGroup;
+
+    private static String endedGroupId;
+
+    private Disk left = Disk.empty();
     private final List<TestNode> nodes = new ArrayList<>();
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private void start() {
-        for (String replica : VOTERS) {
-            Disk disk = replica.equals("r1") ? left : Disk.empty();
-            nodes.add(TestNode.start(replica, disk, new Counter(), VOTERS));
-        }
-        nodes.forEach(node -> node.join(nodes.get(0)));
+        nodes.addAll(startAll(left));
     }
 
-    /** They count to 3, and all end. */
+    private static List<TestNode> startAll(Disk first) {
+        List<TestNode> all = new ArrayList<>();
+        for (String replica : VOTERS) {
+            Disk disk = replica.equals("r1") ? first : Disk.empty();
+            all.add(TestNode.start(replica, disk, new Counter(), VOTERS));
+        }
+        all.forEach(node -> node.join(all.get(0)));
+        return all;
+    }
+
+    @BeforeAll
+    static void countToThree() {
+        ofEndedGroup = Disk.empty();
+        List<TestNode> all = startAll(ofEndedGroup);
+        try {
+            assertThat(all.get(0).done("1")).isEqualTo(1);
+            assertThat(all.get(0).done("2")).isEqualTo(3);
+            endedGroupId = all.get(0).status().groupId().orElseThrow();
+        } finally {
+            TestNode.closeAll(all);
+        }
+    }
+
     private String groupThatEnded() {
-        start();
-        assertThat(nodes.get(0).done("1")).isEqualTo(1);
-        assertThat(nodes.get(0).done("2")).isEqualTo(3);
-        String group = nodes.get(0).status().groupId().orElseThrow();
-        nodes.forEach(TestNode::close);
-        nodes.clear();
-        return group;
+        left = ofEndedGroup.copy();
+        return endedGroupId;
     }
 
     private StoppedReplica open() {
@@ -89,7 +108,7 @@ class FoundAnewTest {
         start();
         assertThat(nodes.get(0).done("1")).isEqualTo(1);
         assertThat(nodes.get(0).changed(MemberChange.remove("r3"))).containsExactly("r1", "r2");
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
         nodes.clear();
         try (StoppedReplica r1 = open()) {
             assertThat(r1.tell(COMMAND).isApart()).isTrue();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** The state of a group is read, part by part. */
 class GroupBackupTest {
-    private static final Duration WITHIN = Duration.ofSeconds(30);
+    private static final Duration WITHIN = Duration.ofSeconds(60);
 
     private TestNode node;
 

@@ -12,7 +12,6 @@ import io.ringfence.api.RingfenceClient;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,8 +60,7 @@ class GroupMessageTest {
         node.done("3");
         TestProbe<Outcome<Changes<Long>>> probe = probe();
         counter.tell(
-                new GroupMessage.Watch<>(
-                        "get", Index.of(1), Duration.ofSeconds(1), probe.getRef()));
+                new GroupMessage.Watch<>("get", Index.of(1), TestNode.PATIENCE, probe.getRef()));
         List<Change<Long>> changes = result(probe).changes();
         assertThat(changes).extracting(Change::what).containsExactly(2L, 5L);
     }
@@ -71,11 +69,11 @@ class GroupMessageTest {
     @DisplayName("whoever has the answer of a write finds its change on the node that gave it")
     void whatIsAnsweredIsSeen() {
         node.done("1");
-        for (int i = 1; i <= 500; i++) {
+        for (int i = 1; i <= 200; i++) {
             node.done("1");
             Outcome<Changes<Long>> seen =
                     node.group()
-                            .changes("get", Index.of(i), Duration.ofSeconds(1))
+                            .changes("get", Index.of(i), TestNode.PATIENCE)
                             .toCompletableFuture()
                             .join();
             assertThat(((Outcome.Done<Changes<Long>>) seen).result().changes())

@@ -25,10 +25,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster with Akka's resolver and default settings runs, and takes replicas in. */
+/** A cluster with Akka's resolver and default frame size runs, and takes replicas in. */
+@Tag("ci")
 class GuestClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String APPLICATION =
@@ -36,6 +38,7 @@ class GuestClusterTest {
             akka {
               actor.provider = cluster
               remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
+              cluster.failure-detector.acceptable-heartbeat-pause = 1 minute
               cluster.downing-provider-class = akka.cluster.sbr.SplitBrainResolverProvider
             }
             """;
@@ -59,7 +62,9 @@ class GuestClusterTest {
             ActorSystem.create(
                     Behaviors.empty(),
                     "shop",
-                    ConfigFactory.parseString(APPLICATION).withFallback(ConfigFactory.load()));
+                    ConfigFactory.parseString(APPLICATION)
+                            .withFallback(TestSettings.QUICK_CLUSTER)
+                            .withFallback(ConfigFactory.load()));
     private final List<ReplicaHost<RegistryCommand, RegistryReply>> replicas = new ArrayList<>();
 
     @AfterEach
@@ -79,8 +84,9 @@ class GuestClusterTest {
                                 Group.of("stock", Registry.machine()).withVoters("r1", "r2", "r3"),
                                 root.resolve(replica))
                         .withOverrides(
-                                seeds.withFallback(
-                                        ConfigFactory.parseString(REPLICA + APPLICATION)))
+                                seeds.withFallback(TestSettings.QUICK_CLUSTER)
+                                        .withFallback(
+                                                ConfigFactory.parseString(REPLICA + APPLICATION)))
                         .withSystem(setup -> ActorSystem.create(Behaviors.empty(), "shop", setup))
                         .start());
     }

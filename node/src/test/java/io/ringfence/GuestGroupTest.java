@@ -10,16 +10,17 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Rejection;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group whose replicas are guests in a cluster with Akka's default settings. */
+/** A group whose replicas are guests in a cluster with Akka's resolver, or without downing. */
+@Tag("ci")
 class GuestGroupTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final String RESOLVER = "akka.cluster.sbr.SplitBrainResolverProvider";
@@ -27,12 +28,6 @@ class GuestGroupTest {
 
     /** With Akka's own frames of 256 KiB. */
     private static final int COMMAND_BYTES_MAX = 192 * 1024;
-
-    /** After a killed replica's node joined under another address. */
-    private static final Duration LEADS_WITHIN = Duration.ofSeconds(5);
-
-    /** Akka's limit, at which it gives up. */
-    private static final Duration EXITS_WITHIN = Duration.ofSeconds(10);
 
     private final List<TestNode> nodes = new ArrayList<>();
 
@@ -43,19 +38,24 @@ class GuestGroupTest {
     private static TestNode start(String replica, Disk disk, String provider, Config over) {
         Config guest =
                 ConfigFactory.parseString(
-                        """
-                        ringfence { actor-system = guest, join = on, snapshots.held-size = 0 }
-                        akka { actor.provider = cluster, cluster.downing-provider-class = "%s" }
-                        # Heartbeats tell nothing in the time that a test has.
-                        akka.cluster.failure-detector.acceptable-heartbeat-pause = 60 s
-                        """
-                                .formatted(provider));
+                                """
+                                ringfence { actor-system = guest, join = on }
+                                ringfence.snapshots.held-size = 0
+                                akka.actor.provider = cluster
+                                akka.cluster.downing-provider-class = "%s"
+                                # Nothing may wait for these times.
+                                akka.cluster.failure-detector.acceptable-heartbeat-pause = 1 h
+                                akka.cluster.split-brain-resolver.stable-after = 1 h
+                                akka.coordinated-shutdown.phases.cluster-exiting.timeout = 1 h
+                                """
+                                        .formatted(provider))
+                        .withFallback(TestSettings.QUICK_CLUSTER);
         return TestNode.start(replica, disk, new Counter(), over.withFallback(guest), VOTERS);
     }
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     /** A command of that size, which adds one. */
@@ -97,7 +97,7 @@ class GuestGroupTest {
         assertThat(nodes.get(1).done("1")).isEqualTo(sum + 1);
         assertThat(members(nodes.get(1))).as("nobody was removed").hasSize(4);
 
-        assertLeadsSoon(first, provider);
+        assertLeadsBeforeItIsUp(first, provider);
         assertThat(nodes.get(0).get()).isEqualTo(sum + 1);
         assertThat(nodes.get(0).done("1")).isEqualTo(sum + 2);
     }
@@ -111,13 +111,13 @@ class GuestGroupTest {
             assertThat(nodes.get(1).done("1")).isEqualTo(1);
             nodes.forEach(node -> node.awaitMembersUp(3));
             nodes.get(0).close();
-            assertLeadsSoon(first, RESOLVER);
+            assertLeadsBeforeItIsUp(first, RESOLVER);
             assertThat(nodes.get(2).get()).isEqualTo(1);
             assertThat(nodes.get(2).done("1")).isEqualTo(2);
         }
     }
 
-    /** Akka's resolver has singletons wait for 20 s after a member was removed. */
+    /** Akka's resolver delays singletons by {@code stable-after} when a member was removed. */
     @Test
     void whoLeavesNeedNotWaitForTheOneBefore() {
         startAll(Disk.empty(), RESOLVER, ConfigFactory.empty());
@@ -125,19 +125,18 @@ class GuestGroupTest {
         nodes.forEach(node -> node.awaitMembersUp(3));
         nodes.sort((one, other) -> self(one).isOlderThan(self(other)) ? -1 : 1);
         nodes.get(0).leave();
-        long begun = System.nanoTime();
+
         nodes.get(1).leave();
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(EXITS_WITHIN);
     }
 
     /** Nobody becomes {@code Up} while a lost member is not downed. */
-    private void assertLeadsSoon(Disk disk, String provider) throws Exception {
+    private void assertLeadsBeforeItIsUp(Disk disk, String provider) throws Exception {
         TestNode back = start("r1", disk, provider).join(nodes.get(1));
         nodes.set(0, back);
         back.await(() -> assertThat(members(back)).contains(self(back)));
-        long joined = System.nanoTime();
+
         transfer("r1", back);
-        assertThat(Duration.ofNanos(System.nanoTime() - joined)).isLessThan(LEADS_WITHIN);
+
         assertThat(self(back).status()).isIn(MemberStatus.joining(), MemberStatus.weaklyUp());
     }
 

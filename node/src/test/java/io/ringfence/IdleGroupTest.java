@@ -15,15 +15,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** A group that is well, and has nothing to do. */
+@Tag("ci")
 class IdleGroupTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
-    private static final Config DEFAULT = ConfigFactory.parseString("ringfence.profile = default");
+    private static final Config DEFAULT =
+            ConfigFactory.parseString("ringfence { profile = default, leader.silence = 4 s }");
 
-    /** More than twice the time after which a silent leader is replaced. */
+    /** Twice the time after which a silent leader is replaced. */
     private static final Duration LONG = Duration.ofSeconds(8);
 
     private final Logger leaders = (Logger) LoggerFactory.getLogger(LeaderActor.class);
@@ -36,7 +39,7 @@ class IdleGroupTest {
         all.detachAppender(log);
         all.setLevel(null);
         leaders.setLevel(null);
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     /** Neither a leader that is started in vain, nor a warning. */

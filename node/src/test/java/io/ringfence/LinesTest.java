@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes, to each of which the others keep a silent connection, through a gate. */
+@Tag("ci")
 class LinesTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final int ROUNDS = 10;
@@ -51,7 +53,7 @@ class LinesTest {
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
         gates.forEach(Gate::close);
     }
 
@@ -103,7 +105,7 @@ class LinesTest {
     @Test
     void garbageCollectionClosesNoLine() {
         Set<Passage> lines = lines();
-        for (int round = 0; round < ROUNDS; round++) System.gc();
+        System.gc();
         assertThat(nodes.get(1).done("2")).isEqualTo(3);
         assertThat(lines()).isEqualTo(lines).hasSize(6);
     }

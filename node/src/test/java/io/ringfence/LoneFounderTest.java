@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,16 +19,18 @@ import org.junit.jupiter.api.Test;
  * leader serves it, for the member that r1 was is still in the leader's cluster. That member stays
  * unreachable until r1 joins, and with one more loss Akka's resolver downs everybody.
  */
+@Tag("ci")
 class LoneFounderTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Config RESOLVER =
             ConfigFactory.parseString(
-                    """
-                    akka.cluster {
-                      downing-provider-class = akka.cluster.sbr.SplitBrainResolverProvider
-                      split-brain-resolver.stable-after = 1 h
-                    }
-                    """);
+                            """
+                            akka.cluster {
+                              downing-provider-class = akka.cluster.sbr.SplitBrainResolverProvider
+                              split-brain-resolver.stable-after = 1 h
+                            }
+                            """)
+                    .withFallback(TestSettings.QUICK_CLUSTER);
 
     @Test
     @DisplayName("G1 a node leaves a cluster that nobody else joined, although a leader serves it")

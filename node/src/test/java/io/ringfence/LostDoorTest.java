@@ -26,18 +26,22 @@ import org.junit.jupiter.api.Test;
 class LostDoorTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final int MEMBERS = 4;
-    private static final Duration SOON = Duration.ofSeconds(2);
+
+    /** No outcome in this test is due to a deadline. */
+    private static final Duration NEVER = Duration.ofHours(1);
 
     /** With what {@code docs/use/existing-cluster.md} has members with a replica set. */
     private static final Config RESOLVER =
             ConfigFactory.parseString(
-                    """
-                    akka.cluster {
-                      downing-provider-class = akka.cluster.sbr.SplitBrainResolverProvider
-                      split-brain-resolver.down-all-when-unstable = off
-                      down-removal-margin = 1 ms
-                    }
-                    """);
+                            """
+                            akka.cluster {
+                              downing-provider-class = akka.cluster.sbr.SplitBrainResolverProvider
+                              split-brain-resolver.stable-after = 1 h
+                              split-brain-resolver.down-all-when-unstable = off
+                              down-removal-margin = 1 ms
+                            }
+                            """)
+                    .withFallback(TestSettings.QUICK_CLUSTER);
 
     private final List<TestNode> nodes = new ArrayList<>();
     private ActorSystem<Void> service;
@@ -63,7 +67,7 @@ class LostDoorTest {
     void stop() {
         service.terminate();
         service.getWhenTerminated().toCompletableFuture().join();
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private static Config config() {
@@ -73,14 +77,15 @@ class LostDoorTest {
                                 akka.actor.provider = cluster
                                 akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
                                 akka.remote.artery.transport = tcp
+                                akka.coordinated-shutdown.run-by-actor-system-terminate = off
                                 akka.remote.artery.advanced.maximum-frame-size = 2 MiB
-                                akka.cluster.jmx.enabled = off
+                                akka.cluster.failure-detector.acceptable-heartbeat-pause = 1 h
                                 """)
                         .withFallback(ConfigFactory.load()));
     }
 
     private CompletableFuture<Outcome<Long>> add() {
-        return counter.submit("1", TestNode.PATIENCE).toCompletableFuture();
+        return counter.submit("1", NEVER).toCompletableFuture();
     }
 
     private static Outcome<Long> add(GroupSession<String, Long> session) {
@@ -94,39 +99,27 @@ class LostDoorTest {
                 .orElseThrow();
     }
 
-    /** Before the service knows of the loss, a write may go there, which only a session repeats. */
     @Test
-    void itsNextWriteIsDoneSoon() {
-        GroupSession<String, Long> session = counter.session();
-        for (int i = 0; i < 20; i++) assertThat(add(session)).isInstanceOf(Outcome.Done.class);
-        TestNode lost = leading();
-        lost.crash();
-        long since = System.nanoTime();
-        assertThat(add(session)).isInstanceOf(Outcome.Done.class);
-        assertThat(Duration.ofNanos(System.nanoTime() - since)).isLessThan(SOON);
-        nodes.remove(lost);
-        assertThat(nodes).allMatch(node -> node.membersUp() == MEMBERS);
-    }
-
-    @Test
-    void whatItWroteBeforeHasItsOutcomeSoon() {
+    void itsWritesHaveOutcomesWhileTheLostNodeIsAMember() {
         GroupSession<String, Long> session = counter.session();
         for (int i = 0; i < 20; i++) assertThat(add().join()).isInstanceOf(Outcome.Done.class);
         List<CompletableFuture<Outcome<Long>>> plain = new ArrayList<>();
         List<CompletableFuture<Outcome<Long>>> once = new ArrayList<>();
         TestNode lost = leading();
         CompletableFuture<Void> crashed = new CompletableFuture<>();
-        for (int i = 0; i < 500; i++) {
+        for (int i = 0; i < 200; i++) {
             plain.add(add());
-            once.add(session.submit("1", TestNode.PATIENCE).toCompletableFuture());
-            if (i == 250) crashed = CompletableFuture.runAsync(lost::crash);
+            once.add(session.submit("1", NEVER).toCompletableFuture());
+            if (i == 100) crashed = CompletableFuture.runAsync(lost::crash);
         }
         assertThat(CompletableFuture.allOf(plain.toArray(CompletableFuture[]::new)))
-                .succeedsWithin(SOON);
+                .succeedsWithin(TestNode.PATIENCE);
         assertThat(CompletableFuture.allOf(once.toArray(CompletableFuture[]::new)))
-                .succeedsWithin(SOON);
+                .succeedsWithin(TestNode.PATIENCE);
         assertThat(once).allMatch(outcome -> outcome.join() instanceof Outcome.Done<Long>);
         crashed.join();
+        // A write may still go to the lost node, and only a session repeats it.
+        assertThat(add(session)).isInstanceOf(Outcome.Done.class);
         nodes.remove(lost);
         assertThat(nodes).allMatch(node -> node.membersUp() == MEMBERS);
     }

@@ -20,7 +20,7 @@ class LostEntriesTest {
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
         nodes.clear();
     }
 

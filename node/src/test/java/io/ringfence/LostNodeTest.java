@@ -41,7 +41,7 @@ class LostNodeTest {
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     @Test

@@ -13,18 +13,26 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member without a replica, with nothing of ours in its configuration but the downing. */
+@Tag("ci")
 class LostServiceTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
+
+    /** Only missing heartbeats reveal the loss of a member without a replica. */
+    private static final Config HEARTBEATS =
+            ConfigFactory.parseString(
+                    "akka.cluster.failure-detector.acceptable-heartbeat-pause = 4 s");
 
     private final List<TestNode> nodes = new ArrayList<>();
 
     @BeforeEach
     void start() {
         for (String replica : VOTERS) {
-            nodes.add(TestNode.start(replica, Disk.empty(), new Counter(false), VOTERS));
+            nodes.add(
+                    TestNode.start(replica, Disk.empty(), new Counter(false), HEARTBEATS, VOTERS));
         }
         nodes.forEach(node -> node.join(nodes.get(0)));
         assertThat(nodes.get(0).done("1")).isEqualTo(1);
@@ -33,7 +41,7 @@ class LostServiceTest {
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private static Config service() {
@@ -50,6 +58,7 @@ class LostServiceTest {
                         }
                         """
                                 .formatted(VotersDowning.class.getName()))
+                .withFallback(TestSettings.QUICK_CLUSTER)
                 .withFallback(ConfigFactory.load());
     }
 

@@ -32,7 +32,7 @@ class MembershipThreadTest {
     @AfterEach
     void stop() {
         over.complete(null);
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private TestNode start(String replica) {

@@ -46,7 +46,7 @@ class OperatorTest {
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private TestNode startNode(int i) {

@@ -39,7 +39,9 @@ class PausedNodeTest {
             ConfigFactory.parseString(
                             """
                             ringfence.downing { replica-margin = 1 h, client-node-margin = 1 h }
+                            ringfence.leader { election-timeout = 1500 ms, silence = 1500 ms }
                             akka.cluster {
+                              failure-detector.heartbeat-interval = 100 ms
                               failure-detector.acceptable-heartbeat-pause = 650 ms
                               quarantine-removed-node-after = 100 ms
                               retry-unsuccessful-join-after = 200 ms
@@ -56,7 +58,7 @@ class PausedNodeTest {
     void stop() {
         resume();
         services.forEach(ActorSystem::terminate);
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
         services.forEach(service -> service.getWhenTerminated().toCompletableFuture().join());
     }
 
@@ -233,7 +235,10 @@ class PausedNodeTest {
                                 + settings);
         ActorSystem<Void> service =
                 ActorSystem.create(
-                        Behaviors.empty(), "test", config.withFallback(ConfigFactory.load()));
+                        Behaviors.empty(),
+                        "test",
+                        config.withFallback(TestSettings.QUICK_CLUSTER)
+                                .withFallback(ConfigFactory.load()));
         services.add(service);
         Cluster.get(service)
                 .manager()

@@ -87,7 +87,10 @@ class PromoteTest {
         reachEpoch5();
         disk.fail(Integer.MAX_VALUE, Event.VoteGranted.class);
         assertThat(promote(SOON)).isInstanceOf(Outcome.Unknown.class);
-        assertThat(node.group().serving()).isInstanceOf(ServingState.NotServing.class);
+        node.await(
+                () ->
+                        assertThat(node.group().serving())
+                                .isInstanceOf(ServingState.NotServing.class));
         assertThat(afterAKill().term()).isEqualTo(5);
     }
 
@@ -97,7 +100,10 @@ class PromoteTest {
         node.join(node).done("1");
         disk.hold(Event.EntriesAppended.class);
         assertThat(promote(SOON)).isInstanceOf(Outcome.Unknown.class);
-        assertThat(node.group().serving()).isInstanceOf(ServingState.NotServing.class);
+        node.await(
+                () ->
+                        assertThat(node.group().serving())
+                                .isInstanceOf(ServingState.NotServing.class));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Context;
@@ -31,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pcollections.ConsPStack;
@@ -45,9 +47,21 @@ import org.pcollections.TreePMap;
  * Three nodes with their PostgreSQL and the default JSON: each replica has what was acknowledged,
  * from the log and after a restart behind a snapshot.
  */
+@Tag("ci")
 class ReadBackTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Duration WITHIN = Duration.ofMinutes(2);
+
+    /** The test keeps the handles of each node's first actor system. */
+    private static final Config KEEPS_ITS_ACTOR_SYSTEM =
+            ConfigFactory.parseString(
+                    """
+                    akka.cluster {
+                      failure-detector.acceptable-heartbeat-pause = 1 minute
+                      shutdown-after-unsuccessful-join-seed-nodes = 10 minutes
+                    }
+                    akka.remote.artery.advanced.shutdown-flush-timeout = 100 ms
+                    """);
 
     record GuestId(String name) {}
 
@@ -281,10 +295,7 @@ class ReadBackTest {
                 ReplicaSetup.of(
                                 Group.of("hotel", new Reception()).withVoters(VOTERS),
                                 root.resolve(VOTERS[number]))
-                        .withOverrides(
-                                ConfigFactory.parseString(
-                                        "akka.cluster.failure-detector.acceptable-heartbeat-pause ="
-                                                + " 1 minute"))
+                        .withOverrides(KEEPS_ITS_ACTOR_SYSTEM)
                         .withNode(VOTERS[number], "127.0.0.1:" + ports.get(number))
                         .withSeeds(
                                 ports.stream()

@@ -140,7 +140,6 @@ class ReleasedDataTest {
                     """
                     ringfence {
                       replica = r1
-                      profile = fast
                       snapshots { every-entries = 20, fingerprint-every-entries = 10 }
                       snapshots { tail-entries = 2, tail-size = 100 }
                     }

@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,25 +101,13 @@ class ReplicaHostTest {
         }
     }
 
-    /** On a busy machine the time to find a cluster may be over before the rest has started. */
+    /**
+     * On a busy machine the time to find a cluster may be over before the rest has started. If such
+     * an actor system kept its connections, the server would soon have none left.
+     */
     @Test
-    void itGoesOnWhenItsActorSystemEndsWhileItStarts() throws Exception {
-        try (var counter = start("r1", nobody().withFallback(settings()))) {
-            ActorSystem<?> first = counter.system();
-            awaitEnd(first);
-            assertThat(counter.submit(new Add(1), Duration.ofSeconds(1)).toCompletableFuture())
-                    .succeedsWithin(PATIENCE)
-                    .isInstanceOf(Outcome.Rejected.class);
-        }
-        assertThat(databases()).isZero();
-        try (var counter = start("r1", settings())) {
-            assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(1);
-        }
-    }
-
-    /** Else the server has none left for the next, after a while. */
-    @Test
-    void whatEndsWhileItStartsLeavesNoConnections() throws Exception {
+    @Tag("ci")
+    void itGoesOnWhenItsActorSystemEndsWhileItStartsAndLeavesNoConnections() throws Exception {
         ActorTestKit waiting = ActorTestKit.create();
         TestProbe<Void> probe = waiting.createTestProbe();
         Set<Object> begun = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -127,11 +116,19 @@ class ReplicaHostTest {
                     PATIENCE,
                     () -> {
                         begun.add(counter.system());
-                        return assertThat(begun).hasSizeGreaterThan(8);
+                        return assertThat(begun).hasSizeGreaterThan(5);
                     });
-            probe.awaitAssert(PATIENCE, () -> assertThat(threads()).isBetween(1L, 8L));
+            probe.awaitAssert(PATIENCE, () -> assertThat(threads()).isBetween(1L, 4L));
+            assertThat(counter.submit(new Add(1), Duration.ofMillis(100)).toCompletableFuture())
+                    .succeedsWithin(PATIENCE)
+                    .isInstanceOf(Outcome.Rejected.class);
         } finally {
             waiting.shutdownTestKit();
+        }
+        assertThat(databases()).isZero();
+
+        try (var counter = start("r1", settings())) {
+            assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(1);
         }
     }
 
@@ -150,6 +147,7 @@ class ReplicaHostTest {
 
     /** What is asked before waits through the end of the actor system that found no cluster. */
     @Test
+    @Tag("ci")
     void itFoundsTheClusterWhenTheFirstSeedIsAway() throws Exception {
         Config own = settings();
         List<String> seeds = new ArrayList<>(List.of("akka://ringfence@127.0.0.1:1"));
@@ -245,6 +243,8 @@ class ReplicaHostTest {
         try (var counter = shop("shop").start()) {
             ActorSystem<?> first = counter.system();
             assertThat(value(fromInside(first))).isEqualTo(1);
+            assertThat(first.settings().config().getString("akka.scheduler.implementation"))
+                    .isEqualTo("akka.actor.LightArrayRevolverScheduler");
             Cluster cluster = Cluster.get(first);
             cluster.manager().tell(new Down(cluster.selfMember().address()));
             awaitEnd(first);
@@ -315,11 +315,12 @@ class ReplicaHostTest {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = socket.getLocalPort();
             return ConfigFactory.parseString(
-                    """
-                    akka.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
-                    akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%d"]
-                    """
-                            .formatted(port, port));
+                            """
+                            akka.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
+                            akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%d"]
+                            """
+                                    .formatted(port, port))
+                    .withFallback(TestSettings.QUICK_CLUSTER);
         }
     }
 

@@ -15,15 +15,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ResolverClusterTest {
     private static final Config RESOLVER =
             ConfigFactory.parseString(
-                    "akka.cluster.downing-provider-class ="
-                            + " akka.cluster.sbr.SplitBrainResolverProvider");
+                            "akka.cluster.downing-provider-class ="
+                                    + " akka.cluster.sbr.SplitBrainResolverProvider")
+                    .withFallback(TestSettings.QUICK_CLUSTER);
 
     private static final Config EXISTING =
             ConfigFactory.parseString(
                     """
                     akka.actor.provider = cluster
                     akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-                    akka.cluster.jmx.enabled = off
+                    akka.coordinated-shutdown.run-by-actor-system-terminate = off
                     """);
 
     @ParameterizedTest

@@ -50,7 +50,7 @@ class ServiceSessionsTest {
 
     private ActorSystem<Void> service() {
         ActorSystem<Void> service =
-                ActorSystem.create(Behaviors.empty(), "test", ServiceTest.config());
+                ActorSystem.create(Behaviors.empty(), "test", TestSettings.service("service"));
         Cluster.get(service)
                 .manager()
                 .tell(Join.create(Cluster.get(node.system()).selfMember().address()));
@@ -156,7 +156,7 @@ class ServiceSessionsTest {
 
         @Override
         public void close() {
-            running.forEach(TestNode::close);
+            TestNode.closeAll(running);
         }
     }
 }

@@ -10,8 +10,6 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.GroupClient;
@@ -45,12 +43,15 @@ class ServiceTest {
     private GroupClient<String, Long> counter;
 
     @BeforeEach
-    void start() {
-        for (int i = 0; i < VOTERS.length; i++) {
-            nodes.add(TestNode.start(VOTERS[i], disks.get(i), new Counter(false), VOTERS));
-        }
-        service = ActorSystem.create(Behaviors.empty(), "test", config());
+    void startService() {
+        service = ActorSystem.create(Behaviors.empty(), "test", TestSettings.service("service"));
         counter = RingfenceClient.get(service).group("counter", CODEC);
+    }
+
+    private void startNodes(String... voters) {
+        for (int i = 0; i < voters.length; i++) {
+            nodes.add(TestNode.start(voters[i], disks.get(i), new Counter(false), voters));
+        }
         nodes.forEach(node -> node.join(nodes.get(0)));
     }
 
@@ -58,21 +59,7 @@ class ServiceTest {
     void stop() {
         service.terminate();
         service.getWhenTerminated().toCompletableFuture().join();
-        nodes.forEach(TestNode::close);
-    }
-
-    /** Of a member without a replica. */
-    static Config config() {
-        String settings =
-                """
-                akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-                akka.cluster { roles = [service], jmx.enabled = off }
-                """;
-        Config own = ConfigFactory.parseString(settings);
-        Config reference = ConfigFactory.load();
-        return own.withFallback(reference.getConfig("ringfence.profiles.fast"))
-                .withFallback(reference.getConfig("ringfence.akka-defaults"))
-                .withFallback(reference);
+        TestNode.closeAll(nodes);
     }
 
     private void join() {
@@ -96,6 +83,7 @@ class ServiceTest {
 
     @Test
     void requestsWaitUntilTheServiceIsInTheCluster() {
+        startNodes("r1");
         CompletableFuture<Outcome<Long>> early =
                 counter.submit("1", TestNode.PATIENCE).toCompletableFuture();
         join();
@@ -106,6 +94,7 @@ class ServiceTest {
 
     @Test
     void aSessionIsClosedByWhateverNode() {
+        startNodes(VOTERS);
         for (TestNode node : nodes) {
             node.awaitMembersUp(VOTERS.length);
             TestProbe.create(node.system())
@@ -128,6 +117,7 @@ class ServiceTest {
     @Test
     @DisplayName("C6 a service sees its own writes at whatever node it asks")
     void aServiceReadsWhatItWrote() {
+        startNodes(VOTERS);
         join();
         Outcome<Long> written = counter.submit("7", TestNode.PATIENCE).toCompletableFuture().join();
         EntryId entry = ((Outcome.Done<Long>) written).at();
@@ -140,6 +130,7 @@ class ServiceTest {
 
     @Test
     void anActorOfTheServiceMayAskToo() {
+        startNodes("r1");
         join();
         Outcome<Long> outcome =
                 AskPattern.<GroupMessage<String, Long>, Outcome<Long>>ask(
@@ -168,6 +159,7 @@ class ServiceTest {
     @Test
     @DisplayName("C10 a service goes on while the leader's node leaves, and when the next crashes")
     void aServiceGoesOnThroughAFailover() {
+        startNodes(VOTERS);
         join();
         assertThat(add("1")).isEqualTo(1);
         TestNode leaves = nodes.get(0);
@@ -190,6 +182,7 @@ class ServiceTest {
     @Test
     @DisplayName("C1 in a session each command of a service is applied once, through a crash")
     void aServiceWithASessionAppliesEachOnce() {
+        startNodes(VOTERS);
         join();
         // A group is founded by all of its replicas.
         assertThat(add("1")).isEqualTo(1);
@@ -198,7 +191,7 @@ class ServiceTest {
         List<CompletableFuture<Outcome<Long>>> all = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             if (i == 100) nodes.get(0).close();
-            all.add(session.submit("1", TestNode.PATIENCE.multipliedBy(2)).toCompletableFuture());
+            all.add(session.submit("1", TestNode.PATIENCE).toCompletableFuture());
         }
         assertThat(all).allMatch(o -> o.join() instanceof Outcome.Done<Long>);
         assertThat(get()).isEqualTo(201);

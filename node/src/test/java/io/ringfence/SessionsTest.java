@@ -1,7 +1,10 @@
 package io.ringfence;
 
+import static akka.actor.testkit.typed.javadsl.FishingOutcomes.complete;
+import static akka.actor.testkit.typed.javadsl.FishingOutcomes.continueAndIgnore;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.GroupSession;
@@ -10,6 +13,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.replica.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,15 +177,16 @@ class SessionsTest {
     @Test
     @DisplayName("C1 a command whose leader lost its quorum meanwhile is sent again, and done once")
     void whatWouldBeUnknownIsDone() {
+        restart("leader.check-quorum = 1 s");
         GroupSession<String, Long> session = node.group().session();
         session.submit("1", TestNode.PATIENCE).toCompletableFuture().join();
-        disk.mute(Event.EntriesAppended.class);
+        TestProbe<ServingState> state = node.serving();
+        disk.hold(Event.EntriesAppended.class);
         CompletableFuture<Outcome<Long>> outcome =
                 session.submit("1", TestNode.PATIENCE).toCompletableFuture();
-        node.serving()
-                .awaitAssert(
-                        TestNode.PATIENCE,
-                        () -> assertThat(node.group().serving().toString()).contains("quorum"));
+        state.fishForMessage(
+                TestNode.PATIENCE,
+                s -> s.toString().contains("quorum") ? complete() : continueAndIgnore());
         assertThat(outcome).isNotDone();
         disk.heal();
         assertThat(outcome.join()).isInstanceOf(Outcome.Done.class);

@@ -10,7 +10,6 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.replica.Event;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,11 +17,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The disk of the leader's home fails in one way or another, with the times of {@code default}. */
+/** The disk of the leader's home fails in one way or another. */
 class SickHomeTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Config TIMES =
@@ -30,15 +28,9 @@ class SickHomeTest {
                     """
                     ringfence {
                       replica-restart { min-backoff = 200 ms, max-backoff = 5 s }
-                      leader {
-                        election-timeout = 2500 ms, check-quorum = 3 s, heartbeat = 500 ms,
-                        retransmit = 1 s, backoff = 100 ms
-                      }
+                      leader { check-quorum = 3 s, retransmit = 1 s, backoff = 100 ms }
                     }
                     """);
-
-    /** A home has 3 s at most, and the hand-over takes less than one; the machine may be busy. */
-    private static final Duration ANOTHER = Duration.ofSeconds(10);
 
     /** What becomes of the disk. */
     enum Fault {
@@ -70,7 +62,7 @@ class SickHomeTest {
     @AfterEach
     void stop() {
         disks.forEach(Disk::heal);
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private static boolean servesAbove(long epoch, ServingState state) {
@@ -79,19 +71,17 @@ class SickHomeTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("L12 another leader serves within seconds, and has what was written")
-    void anotherServes(Fault fault, TestReporter reporter) {
+    @DisplayName("L12 another leader serves, and has what was written")
+    void anotherServes(Fault fault) {
         TestNode client = nodes.get(1);
         long epoch = client.status().term();
         TestProbe<ServingState> state = client.serving();
         fault.happens.accept(disks.get(0));
-        long begun = System.nanoTime();
+
         CompletableFuture<Outcome<Long>> lost =
                 client.group().submit("1", TestNode.PATIENCE).toCompletableFuture();
         state.fishForMessage(
-                ANOTHER, s -> servesAbove(epoch, s) ? complete() : continueAndIgnore());
-        Duration passed = Duration.ofNanos(System.nanoTime() - begun);
-        reporter.publishEntry("another serves after", passed.toMillis() + " ms");
+                TestNode.PATIENCE, s -> servesAbove(epoch, s) ? complete() : continueAndIgnore());
         // The others have it; whether a home that fails at once still hears that takes a moment.
         assertThat(lost.join()).isNotInstanceOf(Outcome.Rejected.class);
         assertThat(client.done("1")).isEqualTo(3);

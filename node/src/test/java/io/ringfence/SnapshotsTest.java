@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Three nodes in this JVM that take a snapshot every ten entries and keep five behind it. */
 class SnapshotsTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
-    private static final int PAST_THE_LOG = 60;
+    private static final int PAST_THE_LOG = 40;
 
     /** A leader keeps nothing in memory for who lags: that one needs a snapshot. */
     private static final Config NOTHING_HELD =
@@ -37,7 +37,7 @@ class SnapshotsTest {
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private TestNode startNode(int i) {
@@ -119,19 +119,10 @@ class SnapshotsTest {
     }
 
     @Test
-    @DisplayName("N3 N5 a replica that fell behind the log gets a snapshot, then the entries after")
-    void aReplicaThatFellBehindGetsASnapshot() {
-        nodes.get(2).close();
-        add(PAST_THE_LOG);
-        nodes.set(2, startNode(2).join(nodes.get(0)));
-        add(5);
-        nodes.get(0).awaitLevel();
-        assertThat(nodes.get(2).local()).isEqualTo(1 + PAST_THE_LOG + 5);
-    }
-
-    @Test
-    @DisplayName("N9 a byte flipped in transit: the snapshot is refused, and asked for again")
-    void aByteFlippedInTransitIsFoundOut() {
+    @DisplayName(
+            "N3 N5 N9 a replica that fell behind the log gets a snapshot, again if a byte flips in"
+                    + " transit, and then the entries after it")
+    void aReplicaThatFellBehindGetsAnIntactSnapshot() {
         nodes.get(2).close();
         add(PAST_THE_LOG);
         List<String> sources = List.of(disks.get(0).name(), disks.get(1).name());
@@ -144,6 +135,10 @@ class SnapshotsTest {
                 .isNotEmpty()
                 .allMatch(snapshot -> MemoryChunks.isWhole(disk, snapshot));
         assertThat(nodes.get(2).local()).isEqualTo(1 + PAST_THE_LOG);
+
+        add(5);
+        nodes.get(0).awaitLevel();
+        assertThat(nodes.get(2).local()).isEqualTo(1 + PAST_THE_LOG + 5);
     }
 
     @Test
@@ -165,7 +160,7 @@ class SnapshotsTest {
     void allGoOnFromTheirSnapshots() {
         add(PAST_THE_LOG + 3);
         nodes.get(0).awaitLevel();
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
         for (int i = 0; i < 3; i++) nodes.set(i, startNode(i));
         nodes.forEach(node -> node.join(nodes.get(0)));
         assertThat(nodes.get(1).get()).isEqualTo(1 + PAST_THE_LOG + 3);

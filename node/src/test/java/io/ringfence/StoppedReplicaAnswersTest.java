@@ -80,7 +80,7 @@ class StoppedReplicaAnswersTest {
 
     @AfterAll
     static void stop() {
-        NODES.forEach(TestNode::close);
+        TestNode.closeAll(NODES);
     }
 
     private static Config journals(String replica) {
@@ -108,7 +108,7 @@ class StoppedReplicaAnswersTest {
         join(r1.transfer("r1", PATIENCE)).orElseThrow();
         EntryId before = at(r1.session().submit("1", PATIENCE));
         join(r3.query("get", Consistency.atLeast(before), PATIENCE)).orElseThrow();
-        var waiting = r3.changes("get", before.index().next(), Duration.ofSeconds(30));
+        var waiting = r3.changes("get", before.index().next(), PATIENCE);
         if (stop == Stop.FAILS) {
             FAILING.breakForGood();
             // An entry without a change, which r3 fails to write.

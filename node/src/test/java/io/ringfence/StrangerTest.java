@@ -9,10 +9,12 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.singleton.ClusterSingletonManager$Internal$HandOverDone$;
 import akka.cluster.singleton.ClusterSingletonManager$Internal$HandOverInProgress$;
 import akka.cluster.singleton.ClusterSingletonManager$Internal$HandOverToMe$;
-import java.time.Duration;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,16 +22,23 @@ import org.junit.jupiter.api.Test;
  * it. It may be no member itself, if it was paused while its cluster ended. Akka's singleton
  * manager does as it is asked.
  */
+@Tag("ci")
 class StrangerTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final String MANAGER = "singletonManagerringfence-leader-counter";
 
-    /** Below the limit of the phase in which a node waits for its singletons, 6 s. */
-    private static final Duration LEAVING = Duration.ofSeconds(5);
+    /** A node that waited in vain for its singleton would not leave during the test. */
+    private static final Config NO_LIMIT =
+            ConfigFactory.parseString(
+                    "akka.coordinated-shutdown.phases.cluster-exiting.timeout = 1 h");
 
-    private final TestNode first = TestNode.start("r1", Disk.empty(), new Counter(false), VOTERS);
-    private final TestNode second = TestNode.start("r2", Disk.empty(), new Counter(false), VOTERS);
-    private final TestNode third = TestNode.start("r3", Disk.empty(), new Counter(false), VOTERS);
+    private final TestNode first = start("r1");
+    private final TestNode second = start("r2");
+    private final TestNode third = start("r3");
+
+    private static TestNode start(String replica) {
+        return TestNode.start(replica, Disk.empty(), new Counter(false), NO_LIMIT, VOTERS);
+    }
 
     @BeforeEach
     void lead() {
@@ -43,9 +52,7 @@ class StrangerTest {
 
     @AfterEach
     void stop() {
-        first.close();
-        second.close();
-        third.close();
+        TestNode.closeAll(List.of(first, second, third));
     }
 
     private void askToHandOver() {
@@ -70,12 +77,11 @@ class StrangerTest {
     @Test
     void aLeaderThatWasAskedByAStrangerMovesWhenItsNodeLeaves() {
         askToHandOver();
-        long before = System.nanoTime();
+
         first.leave();
-        Duration taken = Duration.ofNanos(System.nanoTime() - before);
+
         assertThat(second.done("2")).isEqualTo(3);
         assertThat(List.of(second.status().role(), third.status().role()))
                 .containsExactlyInAnyOrder("leader", "follower");
-        assertThat(taken).as("nothing waited in vain for the leader").isLessThan(LEAVING);
     }
 }

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Groups that are stuck on the build c9f8fa4d start with this build, and have their values. That
  * build wrote the data, by {@link StuckDataRecorder}.
  */
+@Tag("ci")
 class StuckDataTest {
     private static final Path DATA = Path.of("src/test/resources/released/stuck.sql.gz");
 

@@ -30,6 +30,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
@@ -37,7 +38,7 @@ import java.util.stream.StreamSupport;
 /** A node of a cluster in this JVM: an actor system, and a replica whose disk outlives it. */
 public final class TestNode implements AutoCloseable {
     /** How long anything may take. */
-    public static final Duration PATIENCE = Duration.ofSeconds(20);
+    public static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final String GROUP = "counter";
     private static final String VIEW = "clusterEventBusListener";
@@ -58,7 +59,7 @@ public final class TestNode implements AutoCloseable {
     /** The same with settings over those of all such nodes. */
     public static TestNode start(
             String replica, Disk disk, Counter machine, Config over, String... voters) {
-        Config config = config(replica, disk, voters.length == 1, over);
+        Config config = config(replica, disk, over);
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "test", config);
         try {
             return new TestNode(system, Group.of(GROUP, machine).withVoters(voters));
@@ -80,11 +81,10 @@ public final class TestNode implements AutoCloseable {
         return start(replica, disk, new Counter(false), reads, voters);
     }
 
-    private static Config config(String replica, Disk disk, boolean alone, Config over) {
+    private static Config config(String replica, Disk disk, Config over) {
         String settings =
                 """
                 ringfence {
-                  profile = fast
                   replica = %1$s
                   replica-restart { min-backoff = 20 ms, max-backoff = 100 ms }
                   snapshot-store = ${akka.persistence.no-snapshot-store}
@@ -93,23 +93,17 @@ public final class TestNode implements AutoCloseable {
                   chunk-store { provider = io.ringfence.persistence.MemoryChunks, disk = "%3$s" }
                   journals.%2$s.%1$s { class = io.ringfence.DiskJournal, disk = "%3$s" }
                 }
-                akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-                akka.cluster.jmx.enabled = off
-                # To terminate the actor system is to crash: it says no farewell.
-                akka.coordinated-shutdown.run-by-actor-system-terminate = off
-                akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
-                # Several nodes share this JVM's time, which may be short.
-                ringfence.leader.check-quorum = %4$s
-                akka.cluster.failure-detector.acceptable-heartbeat-pause = 4 s
                 """
-                        .formatted(replica, GROUP, disk.name(), alone ? "2 s" : "4 s");
-        return RingfenceConfig.load(over.withFallback(ConfigFactory.parseString(settings)));
+                        .formatted(replica, GROUP, disk.name());
+        return RingfenceConfig.load(
+                over.withFallback(ConfigFactory.parseString(settings))
+                        .withFallback(TestSettings.REPLICA));
     }
 
     /** To read that replica while no node runs it. */
     static Config stopped(String replica, Disk disk) {
         return ConfigFactory.parseString("akka.actor.provider = local")
-                .withFallback(config(replica, disk, false, ConfigFactory.empty()));
+                .withFallback(config(replica, disk, ConfigFactory.empty()));
     }
 
     public ActorSystem<Void> system() {
@@ -210,7 +204,7 @@ public final class TestNode implements AutoCloseable {
     /** Leaves the cluster as one that is asked to, and ends. */
     public void leave() {
         CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
-        system.getWhenTerminated().toCompletableFuture().join();
+        assertThat(system.getWhenTerminated()).succeedsWithin(PATIENCE);
     }
 
     /** The result of a command that must be done. */
@@ -285,6 +279,12 @@ public final class TestNode implements AutoCloseable {
     @Override
     public void close() {
         crash();
+    }
+
+    /** Crashes all of them at the same time. */
+    public static void closeAll(Collection<TestNode> nodes) {
+        nodes.forEach(node -> node.system.terminate());
+        nodes.forEach(TestNode::crash);
     }
 
     /** Ends without a word to the others. */

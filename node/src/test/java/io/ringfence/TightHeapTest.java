@@ -19,6 +19,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A JVM whose state takes more than half of its heap, with codecs that do not override {@code
  * verify}. An {@link OutOfMemoryError} ends that JVM.
  */
+@Tag("ci")
 class TightHeapTest {
     private static final Duration WITHIN = Duration.ofMinutes(3);
     private static final int BLOCK_BYTES = 10_000;

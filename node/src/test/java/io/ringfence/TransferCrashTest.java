@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A replica that fell behind the log receives a snapshot of four pieces, and its process ends: of
  * three nodes in this JVM the last.
  */
+@Tag("ci")
 class TransferCrashTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final int PIECES = 4;
@@ -59,7 +61,7 @@ class TransferCrashTest {
 
     @AfterAll
     static void stop() {
-        NODES.forEach(TestNode::close);
+        TestNode.closeAll(NODES);
     }
 
     private static TestNode startNode(int i) {

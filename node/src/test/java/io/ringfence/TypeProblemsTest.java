@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,7 +67,7 @@ class TypeProblemsTest {
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
         nodes.clear();
     }
 
@@ -120,6 +121,7 @@ class TypeProblemsTest {
     }
 
     @Test
+    @Tag("ci")
     void aHostRejectsANewGroupUnlessAnotherOneHasData() throws Exception {
         var counter = Group.of("counter", new Counter()).withVoters("r1");
         var unsealed = Group.of("unsealed", new Unsealed()).withVoters("r1");

@@ -2,13 +2,17 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.leader.LeaderActor;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.replica.Event;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,15 +20,23 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The disk of a node takes no entries for long, where the leader is or is to go. */
+@Tag("ci")
 class UnfitLeaderTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
 
-    /** More than such a node waits for others, in {@code fast}. */
-    private static final Duration LONG = Duration.ofSeconds(8);
+    private static final Config TIMES =
+            ConfigFactory.parseString("ringfence.leader { election-timeout = 3 s, silence = 3 s }");
+
+    /** Between two writes. */
+    private static final Duration INTERVAL = Duration.ofMillis(100);
+
+    /** They take longer than an unfit node waits for others: the sum of the two times above. */
+    private static final int WRITES = 70;
 
     private final List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
     private final List<TestNode> nodes = new ArrayList<>();
@@ -34,7 +46,7 @@ class UnfitLeaderTest {
     @BeforeEach
     void start() {
         for (int i = 0; i < 3; i++) {
-            nodes.add(TestNode.start(VOTERS[i], disks.get(i), new Counter(), VOTERS));
+            nodes.add(TestNode.start(VOTERS[i], disks.get(i), new Counter(), TIMES, VOTERS));
         }
         nodes.forEach(node -> node.join(nodes.get(0)));
         assertThat(nodes.get(0).done("1")).isEqualTo(1);
@@ -49,7 +61,7 @@ class UnfitLeaderTest {
     void stop() {
         leaders.detachAppender(log);
         leaders.setLevel(null);
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     /** What the leaders said since the last time. */
@@ -76,8 +88,10 @@ class UnfitLeaderTest {
         nodes.get(1).await(() -> assertThat(said()).isEmpty());
         long epoch = nodes.get(1).status().term();
         long sum = nodes.get(1).get();
-        long begun = System.nanoTime();
-        while (System.nanoTime() - begun < LONG.toNanos()) {
+        TestProbe<ServingState> state = nodes.get(1).serving();
+        state.expectMessageClass(ServingState.Serving.class);
+        for (int i = 0; i < WRITES; i++) {
+            state.expectNoMessage(INTERVAL);
             assertThat(nodes.get(1).done("1")).isEqualTo(++sum);
         }
         assertThat(said()).isEmpty();
@@ -96,9 +110,14 @@ class UnfitLeaderTest {
         long epoch = nodes.get(0).status().term();
         assertThat(nodes.get(1).done("1")).isEqualTo(2);
         CompletableFuture<Outcome<EntryId>> transfer =
-                nodes.get(2).group().transfer("r3", Duration.ofSeconds(5)).toCompletableFuture();
+                nodes.get(2).group().transfer("r3", Duration.ofSeconds(2)).toCompletableFuture();
         long sum = 2;
-        while (!transfer.isDone()) assertThat(nodes.get(1).done("1")).isEqualTo(++sum);
+        TestProbe<ServingState> state = nodes.get(1).serving();
+        state.expectMessageClass(ServingState.Serving.class);
+        while (!transfer.isDone()) {
+            state.expectNoMessage(INTERVAL);
+            assertThat(nodes.get(1).done("1")).isEqualTo(++sum);
+        }
         assertThat(transfer.join()).isInstanceOf(Outcome.Unknown.class);
         assertThat(nodes.get(0).status().term()).isEqualTo(epoch);
         disks.get(2).heal();

@@ -10,23 +10,26 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * r2 lets r1 join, and is killed before its gossip has told r3. Akka at r3 ignores the gossip of a
  * node that it does not know, so r1 never becomes a member there.
  */
+@Tag("ci")
 class UnknownMemberTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Config NO_GOSSIP =
             ConfigFactory.parseString(
-                    """
-                    akka.cluster {
-                      downing-provider-class = akka.cluster.sbr.SplitBrainResolverProvider
-                      split-brain-resolver.stable-after = 1 h
-                      gossip-interval = 1 h
-                    }
-                    """);
+                            """
+                            akka.cluster {
+                              downing-provider-class = akka.cluster.sbr.SplitBrainResolverProvider
+                              split-brain-resolver.stable-after = 1 h
+                              gossip-interval = 1 h
+                            }
+                            """)
+                    .withFallback(TestSettings.QUICK_CLUSTER);
 
     @Test
     @DisplayName("G1 a node that no member knows joins again, and those that it leads stay")
@@ -49,6 +52,7 @@ class UnknownMemberTest {
             r2.crash();
             r1.awaitUnreachable(1);
             r3.awaitUnreachable(1);
+            assertThat(r3.get()).isEqualTo(1);
             assertThat(r3.done("1")).isEqualTo(2);
             for (int second = 100; second < 120; second++) {
                 assertThat(survivor.reasonToLeave(seconds(second)))

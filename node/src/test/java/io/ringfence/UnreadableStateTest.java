@@ -27,7 +27,7 @@ class UnreadableStateTest {
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private void start(Counter machine, String... voters) {
@@ -61,7 +61,7 @@ class UnreadableStateTest {
                             assertThat(snapshots()).allSatisfy(s -> assertThat(s).hasSize(2));
                             return null;
                         });
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private void assertEndsAndChangesNothing(UnaryOperator<Long> reading, String... voters)

@@ -11,8 +11,6 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
 import io.ringfence.api.GroupClient;
@@ -24,15 +22,14 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches of a counter to which each command adds one: its changes are 1, 2, 3 and so on. */
@@ -45,13 +42,14 @@ class WatchTest {
     private ActorSystem<Void> service;
     private GroupClient<String, Long> counter;
 
-    @BeforeEach
-    void start() {
-        for (int i = 0; i < VOTERS.length; i++) nodes.add(node(i));
+    private void start(String... voters) {
+        for (int i = 0; i < voters.length; i++) {
+            nodes.add(TestNode.start(voters[i], disks.get(i), new Counter(), voters));
+        }
         nodes.forEach(node -> node.join(nodes.get(0)));
         service = member("service");
         counter = RingfenceClient.get(service).group("counter", new Counter().codec());
-        nodes.get(0).awaitMembersUp(4);
+        nodes.get(0).awaitMembersUp(voters.length + 1);
         nodes.get(0).lead();
     }
 
@@ -59,7 +57,7 @@ class WatchTest {
     void stop() {
         service.terminate();
         service.getWhenTerminated().toCompletableFuture().join();
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     private TestNode node(int i) {
@@ -68,25 +66,12 @@ class WatchTest {
 
     /** A member of the cluster that runs no replica. */
     private ActorSystem<Void> member(String role) {
-        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "test", config(role));
+        ActorSystem<Void> system =
+                ActorSystem.create(Behaviors.empty(), "test", TestSettings.service(role));
         Cluster.get(system)
                 .manager()
                 .tell(Join.create(Cluster.get(nodes.get(0).system()).selfMember().address()));
         return system;
-    }
-
-    private static Config config(String role) {
-        String settings =
-                """
-                akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-                akka.cluster { roles = [%s], jmx.enabled = off }
-                """
-                        .formatted(role);
-        Config own = ConfigFactory.parseString(settings);
-        Config reference = ConfigFactory.load();
-        return own.withFallback(reference.getConfig("ringfence.profiles.fast"))
-                .withFallback(reference.getConfig("ringfence.akka-defaults"))
-                .withFallback(reference);
     }
 
     /** Adds one so many times, at a group that may change its leader meanwhile. */
@@ -94,9 +79,7 @@ class WatchTest {
         var session = counter.session();
         for (int i = 0; i < times; i++) {
             Outcome<Long> outcome =
-                    session.submit("1", TestNode.PATIENCE.multipliedBy(2))
-                            .toCompletableFuture()
-                            .join();
+                    session.submit("1", TestNode.PATIENCE).toCompletableFuture().join();
             assertThat(outcome).isInstanceOf(Outcome.Done.class);
         }
     }
@@ -121,22 +104,24 @@ class WatchTest {
     @Test
     @DisplayName("C7 a service's watch tells each change once, in order, while nodes are lost")
     void aServiceWatchesThroughTheLossOfNodes() {
-        CompletableFuture<List<Change<Long>>> watched = first(120, counter.watch("get", FIRST));
-        add(40);
+        start(VOTERS);
+        CompletableFuture<List<Change<Long>>> watched = first(45, counter.watch("get", FIRST));
+        add(15);
         nodes.get(0).close();
-        add(40);
+        add(15);
         nodes.set(0, node(0));
         nodes.get(0).join(nodes.get(1));
         nodes.get(1).awaitMembersUp(4);
         add(1);
         nodes.get(1).close();
-        add(39);
+        add(14);
         assertAll(watched.join());
     }
 
     @Test
     @DisplayName("C7 a node's replica tells what it applied, whoever leads")
     void everyNodeTellsTheSame() {
+        start(VOTERS);
         add(10);
         for (TestNode node : nodes) assertAll(first(10, node.group().watch("get", FIRST)).join());
         nodes.get(0).leave();
@@ -159,7 +144,7 @@ class WatchTest {
     private Outcome<Changes<Long>> changesAt(int i) {
         return nodes.get(i)
                 .group()
-                .changes("get", FIRST, Duration.ZERO)
+                .changes("get", FIRST, TestNode.PATIENCE)
                 .toCompletableFuture()
                 .join();
     }
@@ -167,13 +152,15 @@ class WatchTest {
     /** Its snapshots, one at each tenth entry, stand for all changes before them. */
     @Test
     @DisplayName("C7 a node that has no more than a snapshot asks the others; then it says so")
+    @Tag("ci")
     void whatANodeDoesNotHaveTheOthersTell() {
+        start(VOTERS);
         add(24);
         restart(2);
         assertAll(first(25, nodes.get(2).group().watch("get", FIRST)).join());
         restart(1);
         // Of the others one has them and one has not, whoever answers last.
-        for (int asked = 0; asked < 50; asked++) {
+        for (int asked = 0; asked < 20; asked++) {
             assertThat(changesAt(2)).isInstanceOf(Outcome.Done.class);
         }
         restart(0);
@@ -189,7 +176,9 @@ class WatchTest {
 
     @Test
     @DisplayName("C7 changes are not gone while a node that may have them does not answer")
+    @Tag("ci")
     void whoDoesNotAnswerMayHaveThem() {
+        start(VOTERS);
         add(24);
         restart(0);
         restart(1);
@@ -212,6 +201,7 @@ class WatchTest {
 
     @Test
     void aWatchIsToldWhatItsQueryShows() {
+        start("r1");
         add(6);
         List<Change<Long>> even = first(3, counter.watch("2", FIRST)).join();
         assertThat(even).extracting(Change::what).containsExactly(2L, 4L, 6L);
@@ -219,6 +209,7 @@ class WatchTest {
 
     @Test
     void whatIsNothingToWatchEndsAWatch() {
+        start("r1");
         assertThatThrownBy(() -> first(1, counter.watch("x", FIRST)).join())
                 .isInstanceOf(CompletionException.class)
                 .cause()
@@ -229,15 +220,14 @@ class WatchTest {
 
     @Test
     void anActorAsksForChangesAndThenForTheNext() {
+        start("r1");
         add(2);
         TestProbe<Outcome<Changes<Long>>> probe = TestProbe.create(service);
         Index from = FIRST;
         List<Change<Long>> all = new ArrayList<>();
         while (all.size() < 2) {
             counter.ref()
-                    .tell(
-                            new GroupMessage.Watch<>(
-                                    "get", from, Duration.ofSeconds(1), probe.getRef()));
+                    .tell(new GroupMessage.Watch<>("get", from, TestNode.PATIENCE, probe.getRef()));
             Outcome<Changes<Long>> outcome = probe.receiveMessage(TestNode.PATIENCE);
             assertThat(outcome).isInstanceOf(Outcome.Done.class);
             Changes<Long> told = ((Outcome.Done<Changes<Long>>) outcome).result();
@@ -250,6 +240,7 @@ class WatchTest {
     @Test
     @DisplayName("L15 a service is told the serving state first, then each change, in order")
     void aServiceIsToldWhetherTheGroupServes() {
+        start(VOTERS);
         add(1);
         TestProbe<ServingState> probe = TestProbe.create(ServingState.class, service);
         counter.ref().tell(new GroupMessage.SubscribeServing<>(probe.getRef()));
@@ -259,7 +250,14 @@ class WatchTest {
         add(1);
         ServingState.Serving after = serving(probe);
         assertThat(after.epoch()).isGreaterThan(before.epoch());
-        probe.expectNoMessage(Duration.ofMillis(200));
+        add(1);
+        assertNotRepeated(probe, after);
+    }
+
+    /** A further election is allowed. */
+    private static void assertNotRepeated(TestProbe<ServingState> probe, ServingState last) {
+        probe.getRef().tell(new ServingState.NotServing("the test is over"));
+        assertThat(probe.receiveMessage(TestNode.PATIENCE)).isNotEqualTo(last);
     }
 
     /** The next that is one; until then, each state is another than the one before. */

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.ringfence.ReplicaHost;
 import io.ringfence.architecture.violations.shell.AsksTheDatabase;
 import io.ringfence.architecture.violations.shell.ComparesTerms;
 import io.ringfence.architecture.violations.shell.LawAbiding;
@@ -16,10 +16,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ImportLawsTest {
     private static final String[] SHELLS = {"io.ringfence", "io.ringfence.internal.."};
+
+    /** The shells are all in this module. */
     private static final JavaClasses MODULE =
             new ClassFileImporter()
-                    .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackages("io.ringfence");
+                    .importUrl(
+                            ReplicaHost.class.getProtectionDomain().getCodeSource().getLocation());
 
     private static final String EVENT = "io.ringfence.protocol.replica.Event";
     private static final String TERM = "io.ringfence.protocol.Term";
@@ -55,8 +57,9 @@ class ImportLawsTest {
     /** The laws above go by names: were one gone, the law would hold of nothing. */
     @ParameterizedTest
     @ValueSource(strings = {EVENT, TERM})
-    void whatTheLawsNameExists(String name) {
-        assertThat(MODULE.contain(name)).isTrue();
+    void whatTheLawsNameExists(String name) throws ClassNotFoundException {
+        assertThat(Class.forName(name)).isNotNull();
+        assertThat(MODULE.contain(ReplicaHost.class)).isTrue();
     }
 
     @Test

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the metrics tell of requests whose fencing token does not hold the lease any more. */
 class FencedTokensTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String[] VOTERS = {"r1", "r2", "r3"};
 
     /** Of all nodes. */

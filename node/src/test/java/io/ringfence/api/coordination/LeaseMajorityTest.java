@@ -11,17 +11,20 @@ import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Gate;
+import io.ringfence.TestSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Akka's Split Brain Resolver, in a cluster whose lease is in a group of another one. */
+@Tag("ci")
 class LeaseMajorityTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Config RESOLVER =
             ConfigFactory.parseString(
                     """
@@ -50,7 +53,10 @@ class LeaseMajorityTest {
 
     /** The group is reached at any time: its cluster is another one. */
     private ActorSystem<Void> start(Gate gate) {
-        Config config = RESOLVER.withFallback(gate.settings()).withFallback(ConfigFactory.load());
+        Config config =
+                RESOLVER.withFallback(gate.settings())
+                        .withFallback(TestSettings.QUICK_CLUSTER)
+                        .withFallback(ConfigFactory.load());
         ActorSystemSetup setup =
                 ActorSystemSetup.create(
                         BootstrapSetup.create(config), LeaseGroupSetup.of(group.group()::submit));

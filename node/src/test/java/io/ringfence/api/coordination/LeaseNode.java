@@ -14,6 +14,7 @@ import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.Ringfence;
 import io.ringfence.RingfenceConfig;
+import io.ringfence.TestSettings;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
@@ -41,23 +42,17 @@ record LeaseNode(ActorSystem<Void> system, GroupHandle<SuiteCommand, SuiteReply>
     static LeaseNode start(String replica, String settings, String... voters) {
         String all =
                 """
-                ringfence.profile = fast
                 ringfence.replica = %1$s
                 ringfence.snapshot-store = ${akka.persistence.no-snapshot-store}
                 ringfence.journals.registry.%1$s = ${akka.persistence.journal.inmem}
                 ringfence.chunk-store.provider = io.ringfence.persistence.MemoryChunks
                 ringfence.chunk-store.disk = lease-%1$s
-                akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-                akka.cluster.jmx.enabled = off
-                # To terminate the actor system is to crash: it says no farewell.
-                akka.coordinated-shutdown.run-by-actor-system-terminate = off
-                akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
-                # Several nodes share this JVM's time, which may be short.
-                ringfence.leader { check-quorum = 4 s, silence = 4 s }
-                akka.cluster.failure-detector.acceptable-heartbeat-pause = 15 s
                 """
                         .formatted(replica);
-        Config config = RingfenceConfig.load(ConfigFactory.parseString(all + settings));
+        Config config =
+                RingfenceConfig.load(
+                        ConfigFactory.parseString(all + settings)
+                                .withFallback(TestSettings.REPLICA));
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "lease", config);
         Group<Suite.State, SuiteCommand, SuiteReply> group =
                 Group.of("registry", Suite.machine()).withVoters(voters);
@@ -72,18 +67,12 @@ record LeaseNode(ActorSystem<Void> system, GroupHandle<SuiteCommand, SuiteReply>
     static ActorSystem<Void> service(String settings) {
         String all =
                 """
-                akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-                akka.cluster { roles = [service], jmx.enabled = off }
-                akka.cluster.failure-detector.acceptable-heartbeat-pause = 15 s
                 akka.coordinated-shutdown.run-by-actor-system-terminate = off
                 akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
                 """;
-        Config reference = ConfigFactory.load();
         Config config =
                 ConfigFactory.parseString(all + settings)
-                        .withFallback(reference.getConfig("ringfence.profiles.fast"))
-                        .withFallback(reference.getConfig("ringfence.akka-defaults"))
-                        .withFallback(reference);
+                        .withFallback(TestSettings.service("service"));
         return ActorSystem.create(Behaviors.empty(), "lease", config);
     }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** On a node that hosts the group whose leases they are. */
 class RingfenceLeaseTest {
     private static final String PATH = "ringfence.coordination.lease";
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final String USED =
             """

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * when one of them joins by way of its seed nodes.
  */
 class ShardingJoinTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final LeaseNode node = WithoutSharding.start(() -> LeaseNode.start("r1", "", "r1"));
     private final ActorSystem<Void> service = LeaseNode.service("");

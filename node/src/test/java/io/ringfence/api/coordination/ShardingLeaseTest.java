@@ -20,6 +20,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.machines.LeaseCommand;
 import io.ringfence.machines.LeaseCommand.Acquire;
 import io.ringfence.machines.LeaseCommand.Release;
+import io.ringfence.machines.LeaseCommand.Renew;
 import io.ringfence.machines.LeaseReply.Granted;
 import io.ringfence.machines.LeaseReply.Released;
 import io.ringfence.machines.SuiteReply;
@@ -27,11 +28,14 @@ import io.ringfence.protocol.EntryId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two services whose shards have leases, in a group of their cluster. */
+@Tag("ci")
 class ShardingLeaseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -42,10 +46,11 @@ class ShardingLeaseTest {
     private static final EntityTypeKey<String> JOBS = EntityTypeKey.create(String.class, "jobs");
     private static final int SHARDS = 10;
 
-    /** Two entities, in two shards. */
+    /** Three entities, in three shards. */
     private static final String A = "a";
 
     private static final String B = "b";
+    private static final String C = "c";
 
     private final List<ActorSystem<Void>> services = new ArrayList<>();
     private final LeaseNode node = LeaseNode.alone("");
@@ -77,6 +82,7 @@ class ShardingLeaseTest {
                   number-of-shards = %d
                   use-lease = "ringfence.coordination.lease"
                   lease-retry-interval = 200 ms
+                  retry-interval = 200 ms
                 }
                 ringfence.coordination.lease {
                   heartbeat-timeout = %d s
@@ -147,8 +153,8 @@ class ShardingLeaseTest {
         return ((Outcome.Done<SuiteReply>) outcome).result();
     }
 
-    private EntryId anotherTakes(Duration ttl) {
-        return ((Granted) reply(new Acquire(leaseOf(A), "another", ttl.toMillis()))).token();
+    private EntryId anotherTakes(String entity) {
+        return ((Granted) reply(new Acquire(leaseOf(entity), "another", LONG.toMillis()))).token();
     }
 
     @Test
@@ -182,27 +188,24 @@ class ShardingLeaseTest {
     }
 
     @Test
-    @DisplayName("a shard does not begin while another has its lease, and does when it is released")
-    void aShardWaitsForARelease() {
-        EntryId held = anotherTakes(LONG);
+    @DisplayName(
+            "a shard does not begin while another has its lease, and does when it is released or"
+                    + " expires")
+    void aShardWaitsForAReleaseOrAnExpiry() {
+        EntryId released = anotherTakes(A);
+        EntryId expiring = anotherTakes(C);
         startServices(LONG);
         beginsAfterWork(services.get(0), B);
-        work(services.get(0), A);
-        probe.expectNoMessage(Duration.ofSeconds(3));
-        assertThat(reply(new Release(leaseOf(A), held))).isEqualTo(new Released(held));
-        assertThat(beginsAfterWork(services.get(0), A).token()).isGreaterThan(held);
-    }
 
-    @Test
-    @DisplayName("a shard does not begin while another has its lease, and does when it expires")
-    void aShardWaitsForAnExpiry() {
-        startServices(LONG);
-        beginsAfterWork(services.get(0), B);
-        long begunNanos = System.nanoTime();
-        EntryId held = anotherTakes(SHORT);
-        assertThat(beginsAfterWork(services.get(0), A).token()).isGreaterThan(held);
-        // By the group's clock, which stands still between two ticks.
-        assertThat(Duration.ofNanos(System.nanoTime() - begunNanos))
-                .isGreaterThan(SHORT.minusMillis(500));
+        work(services.get(0), A);
+        work(services.get(0), C);
+        probe.expectNoMessage(Duration.ofSeconds(1));
+
+        assertThat(reply(new Release(leaseOf(A), released))).isEqualTo(new Released(released));
+        assertThat(beginsAfterWork(services.get(0), A).token()).isGreaterThan(released);
+
+        Renew briefly = new Renew(leaseOf(C), expiring, OptionalLong.of(500));
+        assertThat(reply(briefly)).isInstanceOf(Granted.class);
+        assertThat(beginsAfterWork(services.get(0), C).token()).isGreaterThan(expiring);
     }
 }

@@ -13,11 +13,10 @@ import akka.actor.InternalActorRef;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.typed.Cluster;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.Counter;
 import io.ringfence.Disk;
 import io.ringfence.TestNode;
+import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.LeaderMessage;
@@ -40,9 +39,6 @@ class DrainTest {
     private static final String LEADER =
             "/system/" + GroupNodes.nameOf("counter") + "/" + GroupNodes.SUCCESSION + "/leader";
 
-    private static final Config RECOVERING =
-            ConfigFactory.parseString("ringfence.leader.drain = 20 s");
-
     /** Longer than a leader with nothing to wait for takes to end. */
     private static final Duration LATE = Duration.ofSeconds(1);
 
@@ -54,13 +50,13 @@ class DrainTest {
                                             r,
                                             Disk.empty(),
                                             new Counter(false),
-                                            RECOVERING,
+                                            TestSettings.LONG_SHUTDOWN,
                                             VOTERS))
                     .toList();
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        TestNode.closeAll(nodes);
     }
 
     @BeforeEach

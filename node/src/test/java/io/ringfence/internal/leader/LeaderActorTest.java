@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.ringfence.Counter;
 import io.ringfence.Disk;
 import io.ringfence.Ringfence;
@@ -34,7 +36,11 @@ class LeaderActorTest {
 
     @BeforeEach
     void start() {
-        node = TestNode.start("r1", disk, new Counter(), "r1");
+        // The leader waits that long for a rival. No test here depends on the number of elections.
+        Config brief =
+                ConfigFactory.parseString(
+                        "ringfence.leader { election-timeout = 800 ms, silence = 800 ms }");
+        node = TestNode.start("r1", disk, new Counter(), brief, "r1");
         assertThat(node.join(node).done("1")).isEqualTo(1);
         state = node.serving();
     }

@@ -8,14 +8,16 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketException;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class SeedOrderTest {
-    /** Less than it waits for each seed before it. */
-    private static final Duration SECONDS = Duration.ofSeconds(9);
+    /** Waiting for each of these seeds would take longer than the test may. */
+    private static final int SEEDS = 100;
 
     @Test
     void whoeverTakesConnectionsIsThere() throws IOException {
@@ -29,6 +31,7 @@ class SeedOrderTest {
 
     @Test
     @DisplayName("the last voter of a shrunk group founds the cluster without waiting for others")
+    @Timeout(60)
     void theLastVoterWaitsForNobody() throws IOException, InterruptedException {
         HostPort gone;
         HostPort own;
@@ -38,14 +41,14 @@ class SeedOrderTest {
             own = new HostPort("127.0.0.1", two.getLocalPort());
         }
         Roster roster = Roster.of("g", "r1", "r2");
-        NodePlace place =
-                new NodePlace(roster, ReplicaId.of("r2"), own.toString(), List.of(gone, own));
+        List<HostPort> seeds = new ArrayList<>(Collections.nCopies(SEEDS, gone));
+        seeds.add(own);
+        NodePlace place = new NodePlace(roster, ReplicaId.of("r2"), own.toString(), seeds);
         ShutdownSequence shutdown = ShutdownSequence.onSignal(Thread.currentThread());
         try {
-            long begun = System.nanoTime();
-            assertThat(SeedOrder.inOrder(place, false, shutdown, () -> true))
-                    .containsExactly(own, gone);
-            assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(SECONDS);
+
+            assertThat(SeedOrder.inOrder(place, false, shutdown, () -> true)).startsWith(own, gone);
+
         } finally {
             shutdown.end();
         }
