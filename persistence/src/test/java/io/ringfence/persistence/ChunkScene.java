@@ -70,6 +70,24 @@ public final class ChunkScene {
         return DatabaseChunkStore.open(database, Timeouts.GENEROUS.withFallback(config), GROUP, R1);
     }
 
+    /** A store that soon stops waiting for a connection. On a busy machine opening is repeated. */
+    DatabaseChunkStore openImpatient() throws Exception {
+        Config config =
+                ConfigFactory.parseString("ringfence.chunk-store.connection-timeout = 500 ms")
+                        .withFallback(SMALL);
+        List<DatabaseChunkStore> opened = new ArrayList<>();
+        Eventually.until(
+                "the store is open",
+                () -> {
+                    try {
+                        return opened.add(DatabaseChunkStore.open(database, config, GROUP, R1));
+                    } catch (ChunkFailure.Unavailable e) {
+                        return false;
+                    }
+                });
+        return opened.get(0);
+    }
+
     /** Records of up to three chunks each, equal for equal seeds. */
     public static List<byte[]> records(int count, int seed) {
         Random random = new Random(seed);

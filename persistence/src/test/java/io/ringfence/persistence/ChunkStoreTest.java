@@ -282,7 +282,7 @@ public class ChunkStoreTest {
 
     @Test
     void aDatabaseThatIsAwayIsSaidAndUsedAgain() throws Exception {
-        try (ChunkStore store = scene.open()) {
+        try (ChunkStore store = scene.openImpatient()) {
             SERVER.stop();
             try {
                 assertThatThrownBy(() -> done(store.write(SNAPSHOT, 0, CHUNKS.get(0))))
@@ -292,6 +292,8 @@ public class ChunkStoreTest {
                 SERVER.start();
             }
             Eventually.until("it is used again", () -> written(store));
+        }
+        try (ChunkStore store = scene.open()) {
             assertThat(done(store.read(SNAPSHOT, 0))).isEqualTo(CHUNKS.get(0));
         }
     }

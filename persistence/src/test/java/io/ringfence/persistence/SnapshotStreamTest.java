@@ -257,7 +257,9 @@ class SnapshotStreamTest {
                                     return new byte[ChunkScene.CHUNK_BYTES];
                                 })
                         .iterator();
-        assertThatThrownBy(() -> done(SnapshotWriter.write(ended, NEW, of(state), HERE)))
+        // Not on a thread of the store: closing waits for those.
+        Executor other = ForkJoinPool.commonPool();
+        assertThatThrownBy(() -> done(SnapshotWriter.write(ended, NEW, of(state), other)))
                 .isInstanceOf(ChunkFailure.Unavailable.class);
         try (ChunkStore store = scene.open()) {
             assertThat(done(store.list())).isEmpty();

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ class PostgresBinariesTest {
     }
 
     @Test
+    @Tag("ci")
     void damagedFilesAreUnpackedAgainAndProgramsThatRunStay() throws Exception {
         Object running = Files.getAttribute(home.resolve("bin/postgres"), "unix:ino");
         Path link = aLink();
