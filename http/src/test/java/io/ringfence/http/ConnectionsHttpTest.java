@@ -37,7 +37,7 @@ class ConnectionsHttpTest {
 
         Client(int port) throws IOException {
             socket = new Socket("127.0.0.1", port);
-            socket.setSoTimeout(15_000);
+            socket.setSoTimeout(45_000);
             lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
         }
 

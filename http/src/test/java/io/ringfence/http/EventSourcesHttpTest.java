@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ class EventSourcesHttpTest {
 
     /** Watches that wait are requests, of which a node takes so many. */
     @Test
+    @Tag("ci")
     void aBrowserThatWasRefusedHasItsWatchLater() throws Exception {
         Optional<Path> program = Chromium.program();
         assumeThat(program).as("in Chromium: apt-get install chromium").isPresent();

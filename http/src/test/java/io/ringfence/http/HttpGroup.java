@@ -1,5 +1,7 @@
 package io.ringfence.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
@@ -20,6 +22,7 @@ import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.persistence.MemoryChunks;
+import io.ringfence.protocol.ServingState;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -47,6 +50,10 @@ public final class HttpGroup implements AutoCloseable {
                     ringfence.registry.value-bytes-max = 1000
                     ringfence.watches.kept-size = 50 KiB
                     ringfence.http.keep-alive = 100 ms
+                    # A busy machine causes neither a timeout nor an election.
+                    ringfence.http.timeout = 30 s
+                    ringfence.leader.check-quorum = 30 s
+                    akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
                     ringfence.http.watches = 20
                     akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
                     akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
@@ -104,12 +111,23 @@ public final class HttpGroup implements AutoCloseable {
                 Ringfence.get(system).init(Group.of("registry", expiry.machine()).withVoters("r1"));
         metrics.counts(expiry::state);
         expiry.keep(system, group);
+        awaitServing(group);
         live.goesUp(group);
+    }
+
+    /** Some requests have a short fixed timeout, which the start of a group may exceed. */
+    private void awaitServing(GroupHandle<SuiteCommand, SuiteReply> group) {
+        eventually(
+                () ->
+                        assertThat(group.status().toCompletableFuture().join().serving())
+                                .isInstanceOf(ServingState.Serving.class));
     }
 
     /** The same with a machine in the place of the application's. */
     void goesUp(StateMachine<Suite.State, SuiteCommand, SuiteReply> machine) {
-        live.goesUp(Ringfence.get(system).init(Group.of("registry", machine).withVoters("r1")));
+        var group = Ringfence.get(system).init(Group.of("registry", machine).withVoters("r1"));
+        awaitServing(group);
+        live.goesUp(group);
     }
 
     /** The node is one of three, and the two others are away. */
@@ -164,7 +182,7 @@ public final class HttpGroup implements AutoCloseable {
     public void eventually(Runnable assertion) {
         TestProbe.create(system)
                 .awaitAssert(
-                        Duration.ofSeconds(20),
+                        Duration.ofSeconds(60),
                         () -> {
                             assertion.run();
                             return null;

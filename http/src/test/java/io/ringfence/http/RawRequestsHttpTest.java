@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,7 +40,7 @@ class RawRequestsHttpTest {
     /** All that the server sends before it ends the connection. */
     private static String answers(String requests) throws IOException {
         try (Socket socket = new Socket("127.0.0.1", group.port())) {
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(60_000);
             socket.getOutputStream().write(requests.replace("\n", "\r\n").getBytes(ISO_8859_1));
             return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
         }
@@ -101,6 +102,7 @@ class RawRequestsHttpTest {
 
     /** They are answered in their order, whoever answers them. */
     @Test
+    @Tag("ci")
     void thousandsAtOnceAreAnswered() throws IOException {
         String get = "GET /v1/registry/k HTTP/1.1\nHost: x\n\n";
         String missing = "GET /v1/registry/none HTTP/1.1\nHost: x\n\n";

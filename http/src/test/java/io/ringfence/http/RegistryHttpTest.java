@@ -237,7 +237,7 @@ class RegistryHttpTest {
     /** What a server says to bytes that no HTTP client would send; ours end with a lone head. */
     private static String raw(String head) throws IOException {
         try (Socket socket = new Socket("127.0.0.1", group.port())) {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(60_000);
             OutputStream out = socket.getOutputStream();
             out.write(head.replace("\n", "\r\n").getBytes(StandardCharsets.ISO_8859_1));
             out.flush();

@@ -2,6 +2,8 @@ package io.ringfence.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.ringfence.http.HttpGroup.Answer;
 import java.net.http.HttpRequest.BodyPublishers;
 import org.junit.jupiter.api.AutoClose;
@@ -12,7 +14,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SessionHttpTest {
-    @AutoClose private static final HttpGroup GROUP = HttpGroup.serving();
+    private static final int SESSIONS_MAX = 20;
+
+    @AutoClose private static final HttpGroup GROUP = serving();
+
+    private static HttpGroup serving() {
+        Config few = ConfigFactory.parseString("ringfence.sessions.open = " + SESSIONS_MAX);
+        HttpGroup group = new HttpGroup(HttpListening.at("127.0.0.1", 0), few);
+        group.goesUp();
+        return group;
+    }
 
     private static String open() {
         Answer opened =
@@ -95,10 +106,9 @@ class SessionHttpTest {
         assertThat(refused.json().path("outcome").asText()).isEqualTo("rejected");
     }
 
-    /** A group has a thousand at a time. */
     @Test
     void eachOfManyShortLivedClientsHasASession() {
-        for (int client = 0; client < 1_100; client++) {
+        for (int client = 0; client < 2 * SESSIONS_MAX; client++) {
             String session = open();
             Answer written = GROUP.put("/v1/registry/short-lived", "1", headers(session, 1));
             assertThat(written.status()).as(written.toString()).isEqualTo(200);

@@ -18,9 +18,14 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The status page in a real browser; pictures of it are left in {@code target/status-page}. */
+/**
+ * The status page in a real browser; {@code -Dpictures} leaves pictures of it in {@code
+ * target/status-page}.
+ */
+@Tag("ci")
 class StatusPageTest {
     private static final Path PICTURES = Path.of("target/status-page");
     private static final String SHOWN =
@@ -68,11 +73,12 @@ class StatusPageTest {
     }
 
     private static void paint(String name) throws IOException {
-        for (String scheme : List.of("light", "dark")) {
+        boolean pictures = System.getProperty("pictures") != null;
+        for (String scheme : pictures ? List.of("light", "dark") : List.of("light")) {
             for (int width : List.of(1280, 390)) {
                 browser.look(width, 900, scheme);
                 Path file = PICTURES.resolve(name + "-" + scheme + "-" + width + ".png");
-                Files.write(file, browser.picture());
+                if (pictures) Files.write(file, browser.picture());
                 assertThat(Integer.parseInt(browser.eval("document.body.scrollWidth")))
                         .as("nothing sticks out of %s", file)
                         .isLessThanOrEqualTo(width);

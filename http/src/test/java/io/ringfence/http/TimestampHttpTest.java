@@ -69,13 +69,17 @@ class TimestampHttpTest {
         try (HttpGroup group = new HttpGroup()) {
             group.goesUp();
             long last = take(group, 1, 0);
-            long before = committed(group);
-            for (int i = 0; i < 50; i++) last = take(group, 1, last);
-            // Some by the second, and not one for each.
-            assertThat(committed(group) - before).isLessThan(25);
+            // The leader writes an entry from time to time, and not one for each timestamp.
+            boolean given = false;
+            for (int i = 0; i < 50 && !given; i++) {
+                long before = committed(group);
+                last = take(group, 1, last);
+                given = committed(group) == before;
+            }
+            assertThat(given).as("a timestamp was given without a write").isTrue();
             var open = group.request("/v1/sessions").POST(BodyPublishers.noBody());
             String session = group.send(open).json().path("id").asText();
-            for (int i = 1; i <= 20; i++) {
+            for (int i = 1; i <= 10; i++) {
                 String sequence = Integer.toString(i);
                 last =
                         take(

@@ -1,29 +1,61 @@
 package io.ringfence.http.tls;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.util.ArrayList;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
-import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.security.auth.x500.X500Principal;
 
-/** An authority of a test's own, and what it vouches for; the JDK's keytool makes the keys. */
+/** A CA for tests. It encodes certificates itself (RFC 5280), because keytool takes seconds. */
 public final class Authority {
-    private static final String PASSWORD = "changeit";
-    private static final String OWN = "authority";
+    private static final byte[] ECDSA_WITH_SHA256 =
+            Der.sequence(Der.identifier("2a8648ce3d040302"));
+    private static final byte[] BASIC_CONSTRAINTS = Der.identifier("551d13");
+    private static final byte[] ALTERNATIVE_NAMES = Der.identifier("551d11");
+    private static final byte[] LOOPBACK = Der.value(0x87, new byte[] {127, 0, 0, 1});
+    private static final Duration VALIDITY = Duration.ofDays(90);
+
+    /** The contents of a certificate. It is valid for 90 days, and for 127.0.0.1. */
+    public record Request(String subject, KeyPair keys, Instant from, Optional<String> dnsName) {
+        /** Generating an RSA key takes up to a second, so certificates share this one. */
+        private static final KeyPair SHARED = generate("RSA");
+
+        public static Request of(String subject) {
+            return new Request(subject, SHARED, anHourAgo(), Optional.empty());
+        }
+
+        Request withNewKey(String algorithm) {
+            return new Request(subject, generate(algorithm), from, dnsName);
+        }
+
+        Request validFrom(Instant time) {
+            return new Request(subject, keys, time, dnsName);
+        }
+
+        Request withDnsName(String name) {
+            return new Request(subject, keys, from, Optional.of(name));
+        }
+    }
 
     private final Path directory;
-    private final Path store;
+    private final String name;
+    private final KeyPair keys = generate("EC");
+    private final AtomicLong serial = new AtomicLong();
 
     private Authority(Path directory, String name) {
         this.directory = directory;
-        this.store = directory.resolve(name + ".p12");
+        this.name = name;
     }
 
     /**
@@ -31,89 +63,81 @@ public final class Authority {
      */
     public static Authority in(Path directory, String name) {
         Authority authority = new Authority(directory, name);
-        authority.generate(OWN, "-keyalg", "RSA", "-dname", "CN=" + name, "-ext", "bc:c");
-        authority.write(name + ".ca.pem", authority.certificate(OWN));
+        Request own = new Request("CN=" + name, authority.keys, anHourAgo(), Optional.empty());
+        byte[] isCa = Der.sequence(BASIC_CONSTRAINTS, Der.TRUE, Der.octets(Der.sequence(Der.TRUE)));
+        write(authority.certificate(), "CERTIFICATE", authority.sign(own, isCa));
         return authority;
     }
 
     /** What others are told to trust. */
     public Path certificate() {
-        return Path.of(store.toString().replace(".p12", ".ca.pem"));
+        return directory.resolve(name + ".ca.pem");
     }
 
     /** For a server that is reached at loopback, and for whoever talks to it. */
-    public PemFiles issue(String name) {
-        return issue(name, "-keyalg", "RSA", "-dname", "CN=ringfence");
+    public PemFiles issue(String file) {
+        return issue(file, Request.of("CN=ringfence"));
     }
 
-    /**
-     * @param more words of keytool's command line
-     */
-    public PemFiles issue(String name, String... more) {
-        List<String> words = new ArrayList<>(List.of("-signer", OWN));
-        words.addAll(List.of("-ext", "san=ip:127.0.0.1", "-signerkeypass", PASSWORD));
-        words.addAll(List.of(more));
-        generate(name, words.toArray(String[]::new));
+    public PemFiles issue(String file, Request request) {
+        byte[] dns =
+                request.dnsName()
+                        .map(host -> Der.value(0x82, host.getBytes(US_ASCII)))
+                        .orElse(new byte[0]);
+        byte[] names = Der.sequence(ALTERNATIVE_NAMES, Der.octets(Der.sequence(dns, LOOPBACK)));
         return new PemFiles(
-                write(name + ".pem", certificate(name)), write(name + ".key", key(name)));
+                write(directory.resolve(file + ".pem"), "CERTIFICATE", sign(request, names)),
+                write(
+                        directory.resolve(file + ".key"),
+                        "PRIVATE KEY",
+                        request.keys().getPrivate().getEncoded()));
     }
 
-    private void generate(String alias, String... more) {
-        Path keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");
-        List<String> command = new ArrayList<>(List.of(keytool.toString(), "-genkeypair"));
-        command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
-        command.addAll(List.of("-alias", alias));
-        command.addAll(List.of(more));
+    private byte[] sign(Request request, byte[] extension) {
+        byte[] version3 = Der.value(0xa0, Der.integer(2));
+        byte[] contents =
+                Der.sequence(
+                        version3,
+                        Der.integer(serial.incrementAndGet()),
+                        ECDSA_WITH_SHA256,
+                        new X500Principal("CN=" + name).getEncoded(),
+                        Der.sequence(
+                                Der.time(request.from()), Der.time(request.from().plus(VALIDITY))),
+                        new X500Principal(request.subject()).getEncoded(),
+                        request.keys().getPublic().getEncoded(),
+                        Der.value(0xa3, Der.sequence(extension)));
         try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-            String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-            if (process.waitFor() != 0) throw new AssertionError(command + ": " + said);
-        } catch (IOException e) {
-            throw new AssertionError("no keytool", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", e);
-        }
-    }
-
-    private String certificate(String alias) {
-        try {
-            return pem("CERTIFICATE", opened().getCertificate(alias).getEncoded());
+            Signature signature = Signature.getInstance("SHA256withECDSA");
+            signature.initSign(keys.getPrivate());
+            signature.update(contents);
+            return Der.sequence(contents, ECDSA_WITH_SHA256, Der.bits(signature.sign()));
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);
         }
     }
 
-    private String key(String alias) {
+    private static KeyPair generate(String algorithm) {
         try {
-            char[] password = PASSWORD.toCharArray();
-            return pem("PRIVATE KEY", opened().getKey(alias, password).getEncoded());
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+            generator.initialize(algorithm.equals("RSA") ? 2048 : 256);
+            return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);
         }
     }
 
-    private KeyStore opened() throws GeneralSecurityException {
-        try (InputStream in = Files.newInputStream(store)) {
-            KeyStore opened = KeyStore.getInstance("PKCS12");
-            opened.load(in, PASSWORD.toCharArray());
-            return opened;
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+    private static Instant anHourAgo() {
+        return Instant.now().minus(Duration.ofHours(1));
     }
 
-    private static String pem(String label, byte[] bytes) {
-        byte[] lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encode(bytes);
-        String text = new String(lines, StandardCharsets.US_ASCII);
-        return "-----BEGIN " + label + "-----\n" + text + "\n-----END " + label + "-----\n";
-    }
-
-    private Path write(String name, String text) {
+    private static Path write(Path file, String label, byte[] bytes) {
+        String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes);
         try {
-            return Files.writeString(directory.resolve(name), text);
+            return Files.writeString(
+                    file,
+                    "-----BEGIN " + label + "-----\n" + text + "\n-----END " + label + "-----\n");
         } catch (IOException e) {
-            throw new AssertionError(e);
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -3,14 +3,14 @@ package io.ringfence.http.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringfence.http.tls.Authority.Request;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.time.Instant;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -81,8 +81,8 @@ class TlsFilesTest {
 
     @Test
     void aKeyOfAnotherCertificateIsRefused() {
-        PemFiles second = authority.issue("second");
-        PemFiles curved = authority.issue("curved", "-keyalg", "EC", "-dname", "CN=ringfence");
+        PemFiles second = authority.issue("second", usual().withNewKey("RSA"));
+        PemFiles curved = authority.issue("curved", usual().withNewKey("EC"));
         assertRefused(new PemFiles(node.certificate(), second.key()), "is not that of");
         assertRefused(new PemFiles(node.certificate(), curved.key()), "is not that of");
         Tls.context(Optional.of(curved), Optional.empty());
@@ -91,16 +91,18 @@ class TlsFilesTest {
 
     @Test
     void whatIsOutOfItsTimeIsRefused() {
-        PemFiles past = issued("past", "-startdate", "-2d", "-validity", "1");
-        PemFiles future = issued("future", "-startdate", "+1d");
+        PemFiles past = issued("past", Duration.ofDays(-100));
+        PemFiles future = issued("future", Duration.ofDays(1));
         assertRefused(past, past.certificate() + " expired at ");
         assertRefused(future, future.certificate() + " is not valid before ");
     }
 
-    private static PemFiles issued(String name, String... when) {
-        List<String> words = new ArrayList<>(List.of("-keyalg", "RSA", "-dname", "CN=ringfence"));
-        words.addAll(List.of(when));
-        return authority.issue(name, words.toArray(String[]::new));
+    private static PemFiles issued(String name, Duration fromNow) {
+        return authority.issue(name, usual().validFrom(Instant.now().plus(fromNow)));
+    }
+
+    private static Request usual() {
+        return Request.of("CN=ringfence");
     }
 
     @Test
@@ -108,13 +110,11 @@ class TlsFilesTest {
         assertRefused(
                 () -> PeerIdentity.check(node, other.certificate()),
                 "is not signed by the one in " + other.certificate());
-        PemFiles nameless = authority.issue("nameless", "-keyalg", "RSA", "-dname", "O=x");
+        PemFiles nameless = authority.issue("nameless", Request.of("O=x"));
         assertRefused(
                 () -> PeerIdentity.check(nameless, authority.certificate()),
                 "has neither a common name nor a DNS name");
-        PemFiles named =
-                authority.issue(
-                        "named", "-keyalg", "RSA", "-dname", "O=x", "-ext", "san:c=dns:ringfence");
+        PemFiles named = authority.issue("named", Request.of("O=x").withDnsName("ringfence"));
         PeerIdentity.check(named, authority.certificate());
     }
 
@@ -126,7 +126,7 @@ class TlsFilesTest {
         assertThat(Handshake.certificate(tls, authority.certificate())).isEqualTo(before);
         Files.writeString(first.key(), "half of a");
         assertThat(Handshake.certificate(tls, authority.certificate())).isEqualTo(before);
-        PemFiles next = authority.issue("next");
+        PemFiles next = authority.issue("next", usual().withNewKey("EC"));
         Files.copy(next.key(), first.key(), StandardCopyOption.REPLACE_EXISTING);
         Files.copy(next.certificate(), first.certificate(), StandardCopyOption.REPLACE_EXISTING);
         assertThat(Handshake.certificate(tls, authority.certificate()))

@@ -81,7 +81,7 @@ class TlsIT {
         long epoch = cluster.awaitLevel(TestCluster.FORMING).servingEpoch();
         Path ca = TLS.authority().certificate();
         Authority theirs = Authority.in(TLS.directory(), "theirs");
-        PemFiles other = TLS.authority().issue("other", "-keyalg", "RSA", "-dname", "CN=other");
+        PemFiles other = TLS.authority().issue("other", Authority.Request.of("CN=other"));
         try (Stranger plain = Stranger.plain(cluster);
                 Stranger foreign = Stranger.showing(cluster, theirs.issue("foreign"), ca);
                 Stranger neighbour = Stranger.showing(cluster, other, ca);
