@@ -56,7 +56,7 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <!-- Most of these tests wait: for servers to start, for pauses to pass. -->
-                    <forkCount>3</forkCount>
+                    <forkCount>2</forkCount>
                     <systemPropertyVariables>
                         <!-- A busy machine may take its time; the default is 3 s. -->
                         <akka.actor.testkit.typed.single-expect-default>20s</akka.actor.testkit.typed.single-expect-default>

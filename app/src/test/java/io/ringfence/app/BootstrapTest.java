@@ -39,13 +39,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes in this JVM that find one another by their HTTP. */
+@Tag("ci")
 class BootstrapTest {
     private static final String HERE = "127.0.0.1";
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final List<String> VOTERS = List.of("r1", "r2", "r3");
 
     private static final Config FILE =
@@ -59,7 +61,8 @@ class BootstrapTest {
                       r3 = ${akka.persistence.journal.inmem}
                     }
                     akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
-                    akka.cluster.failure-detector.acceptable-heartbeat-pause = 4 s
+                    akka.cluster.failure-detector.acceptable-heartbeat-pause = 20 s
+                    akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
                     akka.management.cluster.bootstrap.contact-point-discovery.stable-margin = 1 s
                     """);
 

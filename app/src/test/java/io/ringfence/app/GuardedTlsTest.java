@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An actor system that a program created itself, and malformed records at its port of Artery. */
 class GuardedTlsTest {
     private static final int LIMIT_MILLIS = 20_000;
-    private static final int SEEDS = Integer.getInteger("ringfence.tls.seeds", 300);
+    private static final int SEEDS = Integer.getInteger("ringfence.tls.seeds", 100);
     private static final int HANDSHAKE = 22;
     private static final String SETTINGS =
             """

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that go away, and a group that does not serve for a while. */
 class FailoverTest {
-    private static final Duration WITHIN = Duration.ofSeconds(20);
+    private static final Duration WITHIN = Duration.ofSeconds(30);
 
     private GroupNode node;
 
@@ -45,14 +45,14 @@ class FailoverTest {
     }
 
     @Test
-    void itGoesOnAtANodeThatItLearnedOf() {
+    void itGoesOnAtANodeThatItLearnedOf() throws InterruptedException {
         try (RegistryClient client = connect(node.url())) {
             Watch watch = client.watch("w/").orElseThrow();
             client.put("w/1", "before").orElseThrow();
             client.put("other", "x").orElseThrow();
             List<Change> seen = new ArrayList<>(next(watch));
             Deadline deadline = Deadline.in(WITHIN);
-            while (client.nodes().size() < 2 && !deadline.isOver()) Thread.onSpinWait();
+            while (client.nodes().size() < 2 && !deadline.isOver()) Thread.sleep(20);
             assertThat(client.nodes())
                     .containsExactly(URI.create(node.url()), URI.create(node.secondUrl()));
 

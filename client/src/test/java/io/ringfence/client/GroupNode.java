@@ -11,12 +11,15 @@ import io.ringfence.GroupHandle;
 import io.ringfence.KeyExpiry;
 import io.ringfence.Ringfence;
 import io.ringfence.RingfenceConfig;
+import io.ringfence.api.Consistency;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.HttpServer;
 import io.ringfence.http.LiveGroup;
 import io.ringfence.http.NodeMetrics;
+import io.ringfence.machines.RegistryCommand;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -51,6 +54,13 @@ final class GroupNode implements AutoCloseable {
         handle =
                 Ringfence.get(system).init(Group.of("registry", expiry.machine()).withVoters("r1"));
         expiry.keep(system, handle);
+        // The answer shows that the group serves.
+        handle.query(
+                        new RegistryCommand.Get("any"),
+                        Consistency.LINEARIZABLE,
+                        Duration.ofSeconds(60))
+                .toCompletableFuture()
+                .join();
         serve();
     }
 
@@ -67,6 +77,10 @@ final class GroupNode implements AutoCloseable {
                 ringfence.journals.registry.r1 = ${akka.persistence.journal.inmem}
                 ringfence.watches.kept-size = 50 KiB
                 ringfence.http.keep-alive = 100 ms
+                # A busy machine causes neither a timeout nor an election.
+                ringfence.http.timeout = 30 s
+                ringfence.leader.check-quorum = 30 s
+                akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
                 ringfence.sessions.open = %d
                 ringfence.status.page = "%s"
                 akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** Leases that a client keeps. */
 class HeldLeaseTest {
-    private static final Duration LASTING = Duration.ofSeconds(3);
-    private static final Duration WITHIN = Duration.ofSeconds(20);
+    private static final Duration LASTING = Duration.ofSeconds(6);
+    private static final Duration WITHIN = Duration.ofSeconds(30);
 
     private static GroupNode node;
     private static RegistryClient client;
@@ -36,12 +36,20 @@ class HeldLeaseTest {
         return client.hold(name, "a", LASTING, lost::countDown).orElseThrow();
     }
 
+    private void awaitRenewal(HeldLease lease) throws InterruptedException {
+        Duration before;
+        do {
+            before = lease.left();
+            assertThat(lost.await(50, TimeUnit.MILLISECONDS)).as("lost").isFalse();
+        } while (lease.left().compareTo(before) <= 0);
+    }
+
     @Test
     void itIsRenewedUntilItIsClosed() throws InterruptedException {
         try (HeldLease lease = hold("renewed")) {
             Optional<EntryId> token = lease.token();
             assertThat(token).isPresent();
-            assertThat(lost.await(LASTING.toMillis() * 3 / 2, TimeUnit.MILLISECONDS)).isFalse();
+            awaitRenewal(lease);
             assertThat(lease.token()).isEqualTo(token);
             assertThat(client.hold("renewed", "b", LASTING, () -> {}))
                     .isInstanceOf(Outcome.Rejected.class);
@@ -60,7 +68,8 @@ class HeldLeaseTest {
 
     @Test
     void itTellsWhenItCannotBeRenewed() throws InterruptedException {
-        HeldLease lease = hold("cut-off");
+        HeldLease lease =
+                client.hold("cut-off", "a", Duration.ofSeconds(3), lost::countDown).orElseThrow();
         node.stopServing();
         try {
             assertThat(lost.await(WITHIN.toSeconds(), TimeUnit.SECONDS)).isTrue();

@@ -33,7 +33,9 @@ final class SelfSigned {
 
     private static void generate(Path store) throws IOException {
         String keytool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-        String options = "-genkeypair -keyalg RSA -alias node -dname CN=node -ext san=ip:127.0.0.1";
+        String options =
+                "-J-XX:TieredStopAtLevel=1 -genkeypair -keyalg EC -alias node -dname CN=node -ext"
+                        + " san=ip:127.0.0.1";
         String[] words = (keytool + " " + options + " -storepass " + PASSWORD).split(" ");
         ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
         builder.command().add("-keystore");

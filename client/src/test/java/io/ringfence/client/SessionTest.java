@@ -1,7 +1,7 @@
 package io.ringfence.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -107,18 +107,23 @@ class SessionTest {
     void whoOpensTooManyIsToldToShareOne() {
         List<Session> sessions = new ArrayList<>();
         try {
-            assertThatThrownBy(() -> openTooMany(sessions))
-                    .isInstanceOf(NotDone.class)
-                    .hasMessageContaining("share one");
+            do {
+                assertThat(sessions).hasSizeLessThanOrEqualTo(GroupNode.SESSIONS_MAX);
+                sessions.add(client.session());
+            } while (!isOneTooMany(sessions.get(sessions.size() - 1)));
         } finally {
             sessions.forEach(Session::close);
         }
     }
 
-    private static void openTooMany(List<Session> sessions) {
-        for (int i = 0; i <= GroupNode.SESSIONS_MAX; i++) {
-            sessions.add(client.session());
-            sessions.get(i).withTimeout(Duration.ofSeconds(5)).put("many", "x").orElseThrow();
+    /** The client tries until its timeout, and only a response within that time has the reason. */
+    private static boolean isOneTooMany(Session session) {
+        for (int millis = 500; millis <= 32_000; millis *= 2) {
+            Outcome<EntryId> put = session.withTimeout(Duration.ofMillis(millis)).put("many", "x");
+            if (put instanceof Outcome.Done) return false;
+            String reason = assertThrows(NotDone.class, put::orElseThrow).getMessage();
+            if (reason.contains("share one")) return true;
         }
+        throw new AssertionError("the write was neither done nor rejected");
     }
 }

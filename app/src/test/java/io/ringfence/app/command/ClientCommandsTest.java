@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.DisplayName;
@@ -46,9 +47,14 @@ class ClientCommandsTest extends ServedCommands {
         assertThat(run("member", "promote", "r44")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).contains("there is no replica r44, only r1: correct the name");
         assertThat(run("member", "add", "r44")).as(terminal.err()).isZero();
-        assertThat(run("member", "promote", "r44", "--timeout", "5s")).isEqualTo(Exit.UNKNOWN);
-        assertThat(terminal.err()).contains("no answer of r44, only of r1\n");
+        assertThat(run("member", "promote", "r44", "--timeout", "500ms")).isEqualTo(Exit.UNKNOWN);
+        Terminal waiting = new Terminal();
+        String[] promote = {"member", "promote", "r44", "--timeout", "60s"};
+        var promoted = CompletableFuture.supplyAsync(() -> waiting.run(group().port(), promote));
+        group().eventually(
+                        () -> assertThat(waiting.err()).contains("no answer of r44, only of r1\n"));
         assertThat(run("member", "remove", "r44")).as(terminal.err()).isZero();
+        assertThat(promoted.join()).isNotZero();
     }
 
     /** Also where there is such a file. */

@@ -11,6 +11,8 @@ import java.util.List;
 
 /** The command line in a JVM of its own, called by a shell. */
 record CommandProcess(HttpGroup group, Path directory, String locale, List<String> jvmOptions) {
+    static final List<String> QUICK_START = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+
     /** How it ended, and all that it wrote. */
     record Ended(int exit, String said) {}
 
@@ -24,7 +26,7 @@ record CommandProcess(HttpGroup group, Path directory, String locale, List<Strin
     Ended runIn(String rest, String... args) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.add("-XX:TieredStopAtLevel=1");
+        words.addAll(QUICK_START);
         words.addAll(jvmOptions);
         words.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
         words.addAll(List.of(args));
@@ -35,6 +37,7 @@ record CommandProcess(HttpGroup group, Path directory, String locale, List<Strin
         ProcessBuilder command = new ProcessBuilder("sh", script.toString());
         command.environment().put("LC_ALL", locale);
         command.environment().put("RINGFENCE_URL", "http://127.0.0.1:" + group.port());
+        command.environment().put("RINGFENCE_TIMEOUT", "30s");
         Process process = command.redirectErrorStream(true).redirectOutput(out.toFile()).start();
         int exit = process.waitFor();
         return new Ended(exit, Files.readString(out, StandardCharsets.UTF_8));

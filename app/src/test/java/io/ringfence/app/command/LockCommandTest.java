@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -55,11 +57,21 @@ class LockCommandTest extends ServedCommands {
 
     @Test
     void whatIsHeldIsWaitedFor() {
-        run("lease", "acquire", "busy", "--holder", "another", "--ttl", "2s");
+        assertThat(run("lease", "acquire", "busy", "--holder", "another", "--ttl", "10m")).isZero();
         assertThat(run("lock", "busy", "--wait", "0s", "--", "true")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).startsWith("ringfence: busy is held by another for another ");
-        assertThat(run("lock", "busy", "--", "true")).isZero();
-        assertThat(terminal.err()).startsWith("waiting: busy is held by another for another ");
+        Terminal waiting = new Terminal();
+        var locked =
+                CompletableFuture.supplyAsync(
+                        () -> waiting.run(group().port(), "lock", "busy", "--", "true"));
+        group().eventually(
+                        () ->
+                                assertThat(waiting.err())
+                                        .startsWith(
+                                                "waiting: busy is held by another for another "));
+        // The lease expires.
+        assertThat(run("lease", "acquire", "busy", "--holder", "another", "--ttl", "1s")).isZero();
+        assertThat(locked.join()).as(waiting.err()).isZero();
     }
 
     @Test
@@ -67,7 +79,7 @@ class LockCommandTest extends ServedCommands {
         String script = "echo $RINGFENCE_LOCK_TOKEN >" + file("token") + "; exec sleep 100";
         var locked =
                 CompletableFuture.supplyAsync(
-                        () -> run("lock", "lost", "--ttl", "3s", "--", "sh", "-c", script));
+                        () -> run("lock", "lost", "--ttl", "6s", "--", "sh", "-c", script));
         String[] release = {"lease", "release", "lost", "--token", written("token")};
         assertThat(new Terminal().run(group().port(), release)).isZero();
         assertThat(locked.join()).isEqualTo(Exit.UNKNOWN);
@@ -87,15 +99,20 @@ class LockCommandTest extends ServedCommands {
         String classes = System.getProperty("java.class.path");
         ProcessBuilder builder =
                 new ProcessBuilder(java.toString(), "-cp", classes, Main.class.getName(), "lock");
+        builder.command().addAll(1, CommandProcess.QUICK_START);
         builder.command().addAll(List.of(words));
         builder.environment().putAll(Terminal.environment(group().port()));
         return builder.redirectErrorStream(true);
     }
 
-    /** It is held, and for longer than it was at first. */
+    /** It is held, and for longer than it was a moment before. */
     private static void awaitRenewal(String lease) {
-        long first = expiresInMillis(lease);
-        group().eventually(() -> assertThat(expiresInMillis(lease)).isGreaterThan(first));
+        AtomicLong last = new AtomicLong(Long.MAX_VALUE);
+        group().eventually(
+                        () -> {
+                            long now = expiresInMillis(lease);
+                            assertThat(now).isGreaterThan(last.getAndSet(now));
+                        });
     }
 
     private static long expiresInMillis(String lease) {
@@ -130,6 +147,7 @@ class LockCommandTest extends ServedCommands {
     }
 
     @Test
+    @Tag("ci")
     void whatTheCommandLeftToNobodyEndsBeforeTheLeaseIsReleased() throws Exception {
         Process lock = lock("orphans", "--ttl", "1m", "--", "sh", "-c", orphan()).start();
         String pid = written("pid");
@@ -139,6 +157,7 @@ class LockCommandTest extends ServedCommands {
     }
 
     @Test
+    @Tag("ci")
     void whatTheCommandLeftToNobodyEndsWhenTheLeaseIsLost() throws IOException {
         String script = "echo $RINGFENCE_LOCK_TOKEN >" + file("token") + "; " + orphan();
         var locked =
@@ -161,6 +180,7 @@ class LockCommandTest extends ServedCommands {
     }
 
     @Test
+    @Tag("ci")
     void aCleanUpThatHangsIsKilledBeforeTheLeaseIsReleased() throws Exception {
         String cleanUp = "sleep 99 & echo $! >" + file("pid") + "; wait; wait";
         String script =
@@ -174,6 +194,7 @@ class LockCommandTest extends ServedCommands {
     }
 
     @Test
+    @Tag("ci")
     void whatWorksOnInTheBackgroundIsWaitedFor() throws IOException {
         String work =
                 "until [ -e " + file("go") + " ]; do sleep 0.1; done; echo done >" + file("x");
@@ -201,6 +222,7 @@ class LockCommandTest extends ServedCommands {
 
     /** As a person types it: the terminal sends it to the lock and to the command. */
     @Test
+    @Tag("ci")
     void aCommandThatCleansUpAfterCtrlCIsWaitedFor() throws Exception {
         String script =
                 "trap 'echo x >%s; until [ -e %s ]; do sleep 0.1; done; echo y >%s; exit 5' INT;"

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -137,7 +138,8 @@ class OperatorHttpTest {
         try (RegistryClient client = RegistryClient.connect(url("/groups/stock"))) {
             client.put("chair", "3 legs").orElseThrow();
             long end = System.nanoTime() + PATIENCE.toNanos();
-            while (client.nodes().size() < 2 && System.nanoTime() - end < 0) Thread.onSpinWait();
+            while (client.nodes().size() < 2 && System.nanoTime() - end < 0)
+                LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
             assertThat(client.nodes())
                     .containsExactly(
                             URI.create(url("/groups/stock")), URI.create(PAGE + "/groups/stock"));

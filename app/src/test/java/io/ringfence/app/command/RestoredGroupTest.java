@@ -33,10 +33,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients hold of a group means nothing else after it was restored. */
+@Tag("ci")
 class RestoredGroupTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -92,6 +94,7 @@ class RestoredGroupTest {
                 """
                 ringfence.replica = r1
                 akka.remote.artery.canonical { hostname = 127.0.0.1, port = %1$d }
+                akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
                 akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%1$d"]
                 """;
         return ReplicaHost.start(
@@ -133,7 +136,7 @@ class RestoredGroupTest {
 
     /** Until the entry at that index is the last, and stored its own index. */
     private static void writeTo(ReplicaHost<SuiteCommand, SuiteReply> host, long index) {
-        long next = handle(host).status().toCompletableFuture().join().last().index().value() + 1;
+        long next = put(handle(host), "k", "first").index().value() + 1;
         while (next <= index) {
             next = put(handle(host), "k", Long.toString(next)).index().value() + 1;
         }

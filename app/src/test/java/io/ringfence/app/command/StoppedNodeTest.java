@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,7 @@ class StoppedNodeTest {
                         """
                         ringfence.replica = r1
                         akka.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
+                        akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
                         akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%d"]
                         """
                                 .formatted(port, port));
@@ -138,6 +140,7 @@ class StoppedNodeTest {
     }
 
     @Test
+    @Tag("ci")
     void rootMayLookAtTheJournalOfAServiceThatStartsAgain() throws Exception {
         Path directory = ofAService();
         assertOwnersStay(directory, Exit.OK, "journal", "inspect");
@@ -148,6 +151,7 @@ class StoppedNodeTest {
 
     /** There, root has no user namespaces, and the server runs as nobody. */
     @Test
+    @Tag("ci")
     void rootMayLookFromAContainerAtWhatBelongsToRoot() throws Exception {
         assumeTrue(Files.getAttribute(made, "unix:uid").equals(0), "only root can do that");
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -185,6 +189,7 @@ class StoppedNodeTest {
     }
 
     @Test
+    @Tag("ci")
     void rootRestoresABackupForTheUserWhoseDirectoryItIs() throws Exception {
         Path directory = ofAService();
         Files.move(directory, temporary.resolve("old"));

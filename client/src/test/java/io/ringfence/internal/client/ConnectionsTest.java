@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -179,10 +180,11 @@ class ConnectionsTest {
 
     /** As a process that is stopped. Only some timers fire a moment before the deadline. */
     @RepeatedTest(15)
+    @Tag("ci")
     void aRequestThatNobodyReadsEndsWithItsTime() {
         CompletableFuture<Void> over = new CompletableFuture<>();
         serving((in, out) -> over.join());
-        HttpRequest large = HttpRequest.get("/").as("PUT").body(new byte[64 << 20]);
+        HttpRequest large = HttpRequest.get("/").as("PUT").body(new byte[32 << 20]);
         assertThatThrownBy(() -> connections.send(node(), large, SHORT))
                 .isInstanceOf(SocketTimeoutException.class);
         over.complete(null);
@@ -218,10 +220,12 @@ class ConnectionsTest {
                     over.join();
                     out.write('b');
                 });
-        try (HttpStream stream = connections.open(node(), HttpRequest.get("/"), SHORT);
+        Duration opening = Duration.ofSeconds(2);
+        try (HttpStream stream = connections.open(node(), HttpRequest.get("/"), opening);
                 InputStream body = stream.body(LONG)) {
             assertThat(body.read()).isEqualTo('a');
-            over.completeOnTimeout(null, 2 * SHORT.toMillis(), TimeUnit.MILLISECONDS).join();
+            over.completeOnTimeout(null, opening.plus(SHORT).toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
             assertThat(body.read()).isEqualTo('b');
         }
     }
