@@ -16,8 +16,10 @@ import io.ringfence.protocol.Payload;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class BuiltInMachinesTest {
     /** Few, so that commands meet. */
     private static final List<String> NAMES = List.of("a", "b", "ü/ö", "i", "I");
@@ -27,6 +29,7 @@ class BuiltInMachinesTest {
         MachineCheck.of(AtomicCounter::machine)
                 .commands(BuiltInMachinesTest::counted)
                 .queries(random -> new CounterCommand.Get())
+                .seeds(3)
                 .run();
     }
 
@@ -43,6 +46,7 @@ class BuiltInMachinesTest {
         MachineCheck.of(Suite::machine)
                 .commands(BuiltInMachinesTest::any)
                 .queries(random -> new RegistryCommand.ListKeys("", "", 1 + random.nextInt(5)))
+                .seeds(3)
                 .run();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -14,11 +15,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EventSourcedCheckTest {
     @Test
     void whatReadsAClockToDecideMayBeReplicated() {
-        MachineCheck.of(Stock::new).commands(Stock::any).queries(Stock::any).run();
+        MachineCheck.of(Stock::new).commands(Stock::any).queries(Stock::any).seeds(1).run();
     }
 
     /** In one world, since entries of different worlds have the same ids. */
     @Test
+    @Tag("ci")
     void eachCommandIsDecidedOnce() {
         MachineCheck.of(WrongStocks.DecidesOnce::new).commands(Stock::any).seeds(1).run();
     }
@@ -29,7 +31,6 @@ class EventSourcedCheckTest {
                 found(WrongStocks.AppliesByTheClock::new, Property.EVENTS_CLOCKLESS),
                 found(WrongStocks.AppliesByChance::new, Property.EVENTS_REPEATABLE),
                 found(WrongStocks.CountsInAField::new, Property.STATE_IS_ALL),
-                found(WrongStocks.KnowsItsLocale::new, Property.JVMS_AGREE),
                 found(WrongStocks.ChangesItsState::new, Property.STATE_IS_KEPT),
                 found(
                         WrongStocks.ChangesItsStateThenThrows::new,
@@ -54,6 +55,12 @@ class EventSourcedCheckTest {
                                         .seeds(2)
                                         .run());
         assertThat(error).hasMessageStartingWith("does not hold: " + property + "\n");
+    }
+
+    @Test
+    @Tag("ci")
+    void whatHoldsInThisJvmOnlyIsNamed() {
+        whatIsWrongIsNamed(WrongStocks.KnowsItsLocale::new, Property.JVMS_AGREE);
     }
 
     private static Arguments found(

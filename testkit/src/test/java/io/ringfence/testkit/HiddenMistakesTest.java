@@ -22,6 +22,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -66,6 +67,7 @@ class HiddenMistakesTest {
 
     /** Its apply throws a NullPointerException for a null item, which is a valid rejection. */
     @Test
+    @Tag("ci")
     void aCorrectStateMachinePasses() {
         check(Shop::new);
     }
@@ -283,6 +285,7 @@ class HiddenMistakesTest {
     }
 
     @Test
+    @Tag("ci")
     void aNullReplyPassesIfTheCodecSupportsIt() {
         check(SupportsNullReplies::new);
     }
@@ -366,6 +369,7 @@ class HiddenMistakesTest {
     }
 
     @Test
+    @Tag("ci")
     void aNullKeyIsNoMistakeWithTheDefaultJson() {
         check(KeepsNullItems::new);
     }
@@ -411,6 +415,7 @@ class HiddenMistakesTest {
     }
 
     @Test
+    @Tag("ci")
     void aCommandThatNeverFinishesIsFound() {
         Clients<Command> clients = new Clients<>(random -> new Add("tea", 1), Optional.empty());
         var check =

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A codec that loses only values which the generator never produces is found. */
@@ -132,6 +133,7 @@ class LossyCodecTest {
     }
 
     @Test
+    @Tag("ci")
     void anEventEncoderMayRejectAValue() {
         check(Part.EVENTS, "name", (Loss<String>) LossyCodecTest::latinOnly);
     }
@@ -154,6 +156,7 @@ class LossyCodecTest {
     }
 
     @Test
+    @Tag("ci")
     void theDefaultJsonLosesNoVariedValue() {
         MachineCheck.of(JsonDepot::new).commands(Parcel::tame).seeds(1).run();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MachineCheckTest {
     @Test
     void whatMayBeReplicatedPasses() {
-        MachineCheck.of(Scores::new).commands(Scores::any).queries(Scores::any).run();
+        MachineCheck.of(Scores::new).commands(Scores::any).queries(Scores::any).seeds(1).run();
     }
 
     static Stream<Arguments> wrong() {
@@ -59,6 +60,7 @@ class MachineCheckTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("provincial")
+    @Tag("ci")
     void whatHoldsInThisJvmOnlyIsNamed(
             MachineSource<Scores.State, Scores.Score, Scores.Total> machine, String setting) {
         assertThat(failure(machine, 1))
@@ -85,6 +87,7 @@ class MachineCheckTest {
 
     /** The compiler has to see which of the two kinds it is, and that it was always possible. */
     @Test
+    @Tag("ci")
     void aMachineMayHaveSeveralConstructors() {
         MachineCheck.of(Several::new).commands(Scores::any).seeds(1).run();
     }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ class ReleasedHistoryTest {
     }
 
     @Test
+    @Tag("ci")
     void variedCommandsAreNotWrittenToAHistory() throws IOException {
         check(false, false, 0);
         String withoutVariants = Files.readString(folder.resolve(COMMANDS));
