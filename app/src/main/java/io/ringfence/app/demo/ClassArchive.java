@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * <p>{@code java -cp ringfence.jar io.ringfence.app.demo.ClassArchive FILE}
  */
 public final class ClassArchive {
-    private static final Duration START = Duration.ofSeconds(90);
+    private static final Duration START = Duration.ofMinutes(4);
     private static final Duration LOOK = Duration.ofMillis(100);
 
     /** A JVM writes the archive when it ends. */

@@ -19,7 +19,7 @@ public final class SharedClasses {
     private static final Path ARCHIVE = NodeProcess.jar().resolveSibling("ringfence.jsa");
 
     /** It takes 10 s, and several times that when others want the processors. */
-    private static final Duration RECORD = Duration.ofMinutes(4);
+    private static final Duration RECORD = Duration.ofMinutes(15);
 
     private SharedClasses() {}
 
