@@ -31,7 +31,7 @@ class PauseIT {
     private static final int ASKED_WHILE_PAUSED = 5;
 
     /** Of those that wait at the paused node's door: longer than the pause. */
-    private static final Duration PATIENCE = TestCluster.FAILOVER;
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @RegisterExtension
     static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.SHORT_LOG);

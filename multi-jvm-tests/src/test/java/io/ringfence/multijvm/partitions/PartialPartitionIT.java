@@ -33,6 +33,9 @@ class PartialPartitionIT {
     /** After which a node would have left a cluster in which it reaches no quorum. */
     private static final Duration ISLAND = Duration.ofSeconds(16);
 
+    /** The longest timeout that a request may have. */
+    private static final Duration OUTCOME = Duration.ofSeconds(30);
+
     /** A short margin, so that a wrong downing shows. A busy machine causes no election. */
     private static final ClusterPlan PLAN =
             ClusterPlan.three("partial")
@@ -157,8 +160,7 @@ class PartialPartitionIT {
         List<String> names = healthy.stream().map(Node::replica).toList();
         Lives before = Lives.of(cluster, healthy);
         String prefix = what.replace(' ', '-');
-        try (WriteLoad load =
-                WriteLoad.startSettled(cluster, prefix, 1, 60, TestCluster.FAILOVER)) {
+        try (WriteLoad load = WriteLoad.startSettled(cluster, prefix, 1, 60, OUTCOME)) {
             load.awaitMore(30, TestCluster.FAILOVER);
             fault.accept(load);
             load.awaitMore(50, TestCluster.FAILOVER);
