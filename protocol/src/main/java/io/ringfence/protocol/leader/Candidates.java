@@ -89,14 +89,16 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
     }
 
     /**
-     * Of two candidates that probe at the same time, the one with the earlier turn continues. The
-     * lost leader's node is not awaited until it gets a vote: it may be cut off in one direction.
+     * Of two candidates that probe at the same time, the first by name continues: replicas may
+     * disagree on who led last, but not on names. The lost leader's node is not awaited until it
+     * gets a vote, because it may be cut off in one direction.
      */
     private boolean hasToYield(ReplicaId candidate, ReplicaId here, long nowMillis) {
+        if (candidate.equals(here)) return false;
         if (hasLed(candidate)) return true;
         Step own = steps.get(here);
         boolean probes = own != null && nowMillis < own.untilMillis();
-        return probes && !hasLed(here) && here.compareTo(candidate) < 0;
+        return probes && here.compareTo(candidate) < 0;
     }
 
     /**

@@ -130,14 +130,18 @@ class CandidatesTest {
     }
 
     @Test
-    void theLostLeadersNodeIsTheLast() {
+    void theLostLeadersNodeIsAwaitedOnlyOnceItHasAVote() {
         isProgress(appended(R1));
         assertThat(isProgress(probed(R1))).isFalse();
         assertThat(isProgress(granted(R1))).isTrue();
+    }
 
+    /** The other replica may have acknowledged a later leader, and then goes by names. */
+    @Test
+    void aNodeThatHasLedKeepsItsPlaceAmongNames() {
         isProgress(appended(R2));
         isProgress(probed(R2));
-        assertThat(isProgress(probed(R3))).isTrue();
+        assertThat(isProgress(probed(R3))).isFalse();
     }
 
     private static LeaderState starting() {
