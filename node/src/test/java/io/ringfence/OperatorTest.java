@@ -7,8 +7,6 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Rejection;
@@ -26,11 +24,6 @@ import org.junit.jupiter.api.Test;
 class OperatorTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Duration WITHIN = Duration.ofSeconds(60);
-
-    /** The tests compare epochs, so a leader that waits for a CPU must not count as lost. */
-    private static final Config PATIENT =
-            ConfigFactory.parseString(
-                    "ringfence.leader { election-timeout = 5 s, silence = 60 s }");
 
     private final List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
     private final List<TestNode> nodes = new ArrayList<>();
@@ -50,7 +43,7 @@ class OperatorTest {
     }
 
     private TestNode startNode(int i) {
-        return TestNode.start(VOTERS[i], disks.get(i), new Counter(), PATIENT, VOTERS);
+        return TestNode.start(VOTERS[i], disks.get(i), new Counter(), VOTERS);
     }
 
     /** It ends without a word. */
