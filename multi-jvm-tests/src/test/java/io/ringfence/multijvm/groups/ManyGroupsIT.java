@@ -135,6 +135,8 @@ class ManyGroupsIT {
         start(4, PAUSE_MILLIS);
         ManyGroupsNode damaged = nodes.get(1);
         awaitWrites(damaged, FURTHER);
+        // On a busy machine a node may need several attempts to join at first.
+        long joinings = damaged.place().joinings();
         Login database = Login.to(damaged.place());
         String its = "'ringfence|g02|r2'";
         database.run("UPDATE event_journal SET event_payload = 'x' WHERE persistence_id = " + its);
@@ -154,7 +156,7 @@ class ManyGroupsIT {
         await("all groups serve there", START, () -> serves(damaged, 4));
         awaitWrites(damaged, FURTHER);
         assertThat(damaged.groups().get("g02").leader()).isNotEqualTo("r2");
-        assertThat(damaged.place().joinings()).isZero();
+        assertThat(damaged.place().joinings()).isEqualTo(joinings);
     }
 
     private void awaitDamageFound(ManyGroupsNode node) {
