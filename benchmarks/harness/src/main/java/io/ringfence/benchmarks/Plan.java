@@ -1,6 +1,7 @@
 package io.ringfence.benchmarks;
 
 import io.ringfence.benchmarks.load.CommandTimes;
+import io.ringfence.benchmarks.load.FailoverTimes;
 import io.ringfence.benchmarks.load.Figure;
 import io.ringfence.benchmarks.load.Measurement;
 import io.ringfence.benchmarks.load.Task;
@@ -9,7 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** What to measure, as the command line says it, and in which order. */
@@ -19,17 +22,20 @@ final class Plan {
     private static final int IDLE_SECONDS = 110;
     private static final int COMMANDS_SECONDS = 100;
     private static final int OPERATE_SECONDS = 30;
+    private static final int RESTART_SECONDS = 15;
     private static final int FILLED_PER_SECOND = 5_000;
+    private static final String JAR = "node/target/ringfence.jar";
     private static final String BASELINE = "baseline";
 
-    /** What there is to measure; the last three are Ringfence's alone. */
+    /** What there is to measure; those from {@code COMMANDS} on are Ringfence's alone. */
     private enum Kind {
         WRITES,
         READS,
         IDLE,
         COMMANDS,
         SIZES,
-        WRK;
+        WRK,
+        FAILOVER;
 
         /** Whoever asks them, the processes are the same. */
         boolean isOfServers() {
@@ -61,10 +67,11 @@ final class Plan {
             defaultValue = "writes,reads,idle,commands",
             description =
                     "Of writes, reads (linearizable), idle (a node's processor time a minute after"
-                            + " its start), commands (what ./ringfence get and ./ringfence demo"
-                            + " take); default: all of these. Also sizes (writes, heap, backup and"
-                            + " restart with --keys and --value-bytes), and wrk (writes of"
-                            + " ringfence-client and of wrk at the same node).")
+                        + " its start), commands (what ./ringfence get and ./ringfence demo take);"
+                        + " default: all of these. Also sizes (writes, heap, backup and restart"
+                        + " with --keys and --value-bytes), wrk (writes of ringfence-client and of"
+                        + " wrk at the same node), and failover (the first write after kill -9 of"
+                        + " the leader, and the number of elections).")
     private List<String> figures;
 
     @Option(
@@ -72,6 +79,32 @@ final class Plan {
             paramLabel = "DIR",
             description = "Another clone of Ringfence, to measure right after this one.")
     private Path baseline;
+
+    @Option(
+            names = "--jars",
+            paramLabel = "LIST",
+            split = ",",
+            description =
+                    "For failover: other builds of ringfence.jar, to measure in turns with this"
+                            + " one. Their file names are the titles of their columns.")
+    private List<Path> jars = List.of();
+
+    @Option(
+            names = "--kills",
+            paramLabel = "N",
+            defaultValue = "4",
+            description =
+                    "For failover: kills of young JVMs in each round (default: ${DEFAULT-VALUE}).")
+    private int kills;
+
+    @Option(
+            names = "--warm-kills",
+            paramLabel = "N",
+            defaultValue = "4",
+            description =
+                    "For failover: further kills, each after --warm-up-seconds of load (default:"
+                            + " ${DEFAULT-VALUE}).")
+    private int warmKills;
 
     @Option(
             names = "--rounds",
@@ -139,6 +172,9 @@ final class Plan {
         require(seconds > 0, "--seconds", "1 or more");
         require(keys > 0, "--keys", "1 or more");
         require(valueBytes > 0, "--value-bytes", "1 or more");
+        require(kills > 0, "--kills", "1 or more");
+        require(warmKills >= 0, "--warm-kills", "0 or more");
+        require(jars.stream().allMatch(Files::isRegularFile), "--jars", "files that exist");
         List<Kind> kinds = figures.stream().map(Plan::kind).toList();
         require(interleave >= 0, "--interleave", "0 or more");
         require(
@@ -149,6 +185,10 @@ final class Plan {
         List<Turn> turns = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
             for (Kind kind : kinds) {
+                if (kind == Kind.FAILOVER) {
+                    addFailovers(turns, benchmarks);
+                    continue;
+                }
                 for (Column column : columns) {
                     if (kind.isOfServers() && column.subject().isOnlyAnotherClient()) continue;
                     if (kind.isOfRingfence() && !column.subject().isRingfence()) continue;
@@ -159,6 +199,33 @@ final class Plan {
             }
         }
         return turns;
+    }
+
+    /** This build, the baseline, and the other jars. */
+    private void addFailovers(List<Turn> turns, Path benchmarks) {
+        Path home = benchmarks.getParent();
+        Map<String, Path> builds = new LinkedHashMap<>();
+        builds.put(Subject.RINGFENCE.title(), home.resolve(JAR));
+        if (baseline != null) builds.put(BASELINE, baseline.resolve(JAR));
+        for (Path jar : jars) {
+            boolean distinct = builds.put(jar.getFileName().toString(), jar) == null;
+            require(distinct, "--jars", "files with different names");
+        }
+        for (Map.Entry<String, Path> build : builds.entrySet()) {
+            List<String> arguments =
+                    List.of(
+                            build.getValue().toAbsolutePath().toString(),
+                            benchmarks.resolve("target/runs/" + turns.size()).toString(),
+                            String.valueOf(kills),
+                            String.valueOf(warmKills),
+                            String.valueOf(warmUpSeconds));
+            int duration =
+                    START_SECONDS
+                            + (kills + warmKills) * RESTART_SECONDS
+                            + warmKills * warmUpSeconds;
+            Column column = new Column(build.getKey(), Subject.RINGFENCE, home);
+            turns.add(turn(column, FailoverTimes.class, arguments, duration));
+        }
     }
 
     /** How many turns that follow one another run at the same time. */
@@ -216,7 +283,7 @@ final class Plan {
             if (baseline == null || !subject.isRingfence()) continue;
             Path other = baseline.toAbsolutePath().normalize();
             require(
-                    Files.exists(other.resolve("node/target/ringfence.jar")),
+                    Files.exists(other.resolve(JAR)),
                     "--baseline",
                     "a clone of Ringfence whose jar is built: run its ./ringfence once");
             columns.add(new Column(baselineTitle(subject), subject, other));
@@ -233,7 +300,10 @@ final class Plan {
                 .filter(kind -> kind.name().toLowerCase().equals(name))
                 .findFirst()
                 .orElseThrow(
-                        () -> refusal("--figures", "of writes, reads, idle, commands, sizes, wrk"));
+                        () ->
+                                refusal(
+                                        "--figures",
+                                        "of writes, reads, idle, commands, sizes, wrk, failover"));
     }
 
     private static void require(boolean holds, String option, String wanted) {

@@ -1,6 +1,7 @@
 package io.ringfence.benchmarks;
 
 import io.ringfence.benchmarks.load.CommandTimes;
+import io.ringfence.benchmarks.load.FailoverTimes;
 import io.ringfence.benchmarks.load.Measurement;
 import io.ringfence.benchmarks.load.Tethered;
 import java.io.File;
@@ -14,7 +15,7 @@ import java.util.List;
  *
  * @param system the title of its column
  * @param home the Ringfence that it starts; for other systems the one that these sources are in
- * @param main either {@link Measurement} or {@link CommandTimes}
+ * @param main {@link Measurement}, {@link CommandTimes} or {@link FailoverTimes}
  * @param seconds that it takes, about
  */
 record Turn(

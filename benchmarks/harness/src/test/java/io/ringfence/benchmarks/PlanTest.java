@@ -73,6 +73,13 @@ class PlanTest {
                 .containsExactly("ringfence-http", "baseline-http", "zookeeper");
     }
 
+    @Test
+    void jarsTakeTurnsAtFailover() throws Exception {
+        Path old = Files.createFile(root.resolve("old.jar"));
+        assertThat(systems("--rounds=2", "--figures=failover", "--jars=" + old))
+                .containsExactly("ringfence", "old.jar", "ringfence", "old.jar");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "--systems=raft, no system 'raft'; there are ringfence",
@@ -80,6 +87,8 @@ class PlanTest {
         "--outstanding=0, --outstanding has to be 1 or more",
         "--interleave=3, --figures has to be of writes and reads with --interleave",
         "--seconds=0, --seconds has to be 1 or more",
+        "--kills=0, --kills has to be 1 or more",
+        "--jars=missing.jar, --jars has to be files that exist",
         "--baseline=., a clone of Ringfence whose jar is built"
     })
     void whatMakesNoSenseIsRefusedWithWhatWould(String option, String said) {

@@ -58,23 +58,13 @@ public final class Measurement {
     }
 
     private void run() throws Exception {
-        Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop-servers"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> servers.end(done), "stop-servers"));
         servers.start();
         if (task.figure() == Figure.IDLE) idle();
         else load();
         if (task.figure() == Figure.SIZES) operate();
         servers.requireAlive();
         done = true;
-    }
-
-    private void stop() {
-        try {
-            servers.close();
-            if (done) site.delete();
-            else say("what the servers said is in " + site.directory());
-        } catch (IOException e) {
-            e.printStackTrace();
-        }
     }
 
     private void idle() throws Exception {

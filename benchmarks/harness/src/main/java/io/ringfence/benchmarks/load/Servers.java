@@ -39,6 +39,11 @@ final class Servers implements AutoCloseable {
                 .start();
     }
 
+    /** Sends {@code kill -9}, and does not wait for the process to end. */
+    synchronized void kill(int server) {
+        processes.get(server).destroyForcibly();
+    }
+
     /** Kills it first. */
     synchronized void restart(int server) throws IOException {
         if (closed) throw new IOException("the run was ended");
@@ -106,6 +111,17 @@ final class Servers implements AutoCloseable {
                 .arguments()
                 .filter(words -> Stream.of(words).anyMatch(word -> word.contains(directory)))
                 .isPresent();
+    }
+
+    /** Stops all. Their data and logs are deleted only after a run that was done. */
+    void end(boolean done) {
+        try {
+            close();
+            if (done) site.delete();
+            else Measurement.say("what the servers said is in " + site.directory());
+        } catch (IOException e) {
+            e.printStackTrace();
+        }
     }
 
     /** Asks all to stop, and kills what has not stopped in time. */
