@@ -45,14 +45,14 @@ class FailoverTest {
     }
 
     @Test
-    void itGoesOnAtANodeThatItLearnedOf() throws InterruptedException {
+    void itGoesOnAtANodeThatItLearnedOf() {
         try (RegistryClient client = connect(node.url())) {
             Watch watch = client.watch("w/").orElseThrow();
             client.put("w/1", "before").orElseThrow();
             client.put("other", "x").orElseThrow();
             List<Change> seen = new ArrayList<>(next(watch));
             Deadline deadline = Deadline.in(WITHIN);
-            while (client.nodes().size() < 2 && !deadline.isOver()) Thread.sleep(20);
+            while (client.nodes().size() < 2 && !deadline.isOver()) client.get("other");
             assertThat(client.nodes())
                     .containsExactly(URI.create(node.url()), URI.create(node.secondUrl()));
 
