@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Nodes whose actor system is theirs alone, with one thread for actors, as on two processors. */
 class MembershipThreadTest {
     private static final String[] VOTERS = {"r1", "r2"};
+    private static final int THREADS = 2;
     private static final Config ALONE =
             ConfigFactory.parseString(
                     """
@@ -63,11 +64,23 @@ class MembershipThreadTest {
         for (String voter : VOTERS) start(voter);
         assertThat(nodes.get(0).done("1")).isEqualTo(1);
 
-        nodes.forEach(this::occupyMembership);
+        for (int thread = 0; thread < THREADS; thread++) nodes.forEach(this::occupyMembership);
 
         assertThat(nodes.get(0).group().submit("1", TestNode.PATIENCE))
                 .succeedsWithin(TestNode.PATIENCE)
                 .isInstanceOf(Outcome.Done.class);
+    }
+
+    /** One actor answers all requests to join, and a slow node may take seconds for a burst. */
+    @Test
+    void heartbeatsAreAnsweredWhileOneActorOfMembershipIsBusy() {
+        TestNode node = start("r1");
+        ActorSystem system = Adapter.toClassic(node.system());
+
+        occupyMembership(node);
+
+        var receiver = system.actorSelection("/system/cluster/heartbeatReceiver");
+        assertThat(receiver.resolveOne(TestNode.PATIENCE)).succeedsWithin(TestNode.PATIENCE);
     }
 
     @Test
