@@ -131,11 +131,7 @@ class MovingLeaderIT {
             Leadership after = Await.done("it is transferred", () -> client.lead("transfer", to));
             assertThat(after.leader()).isEqualTo(next.replica());
         } else {
-            // If the successor is slow, the old leader's node may win the election.
-            cluster.await(
-                    "another node leads than " + old,
-                    TestCluster.FORMING,
-                    () -> !client.lead("step-down", "").done().leader().equals(old));
+            assertThat(client.lead("step-down", "").done().leader()).isNotEqualTo(old);
         }
     }
 
