@@ -7,10 +7,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.ringfence.architecture.violations.multijvm.KnowsTheInside;
 import io.ringfence.architecture.violations.multijvm.LawAbiding;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("ci")
 class ImportLawsTest {
     private static final ArchRule THEIR_LAW =
             ImportLaws.standsOutside(

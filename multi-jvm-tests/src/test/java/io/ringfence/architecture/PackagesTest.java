@@ -10,11 +10,13 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.ringfence.architecture.violations.rooms.one.One;
 import io.ringfence.architecture.violations.rooms.two.Two;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dependencies between packages run one way, so that each can be read after those it uses. */
+@Tag("ci")
 class PackagesTest {
     private static final JavaClasses PRODUCT =
             new ClassFileImporter()

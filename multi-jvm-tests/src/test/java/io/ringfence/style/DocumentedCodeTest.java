@@ -23,10 +23,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The code that a reader copies out of the documents. */
+@Tag("ci")
 class DocumentedCodeTest {
     private static final String API = "docs/use/java-api.md";
     private static final String EXAMPLE = "examples/spring-boot/";
@@ -73,7 +75,8 @@ class DocumentedCodeTest {
             import java.util.Optional;
             import java.util.concurrent.CompletionStage;
             import java.util.function.Function;
-            import org.junit.jupiter.api.Test;
+            import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
             import org.junit.jupiter.api.io.TempDir;
             import org.pcollections.HashTreePMap;
             import org.pcollections.PMap;

@@ -10,10 +10,12 @@ import io.ringfence.architecture.violations.shell.AsksTheDatabase;
 import io.ringfence.architecture.violations.shell.ComparesTerms;
 import io.ringfence.architecture.violations.shell.LawAbiding;
 import io.ringfence.architecture.violations.shell.MakesEvents;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("ci")
 class ImportLawsTest {
     private static final String[] SHELLS = {"io.ringfence", "io.ringfence.internal.."};
 

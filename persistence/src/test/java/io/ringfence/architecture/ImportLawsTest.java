@@ -9,10 +9,12 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.ringfence.architecture.violations.persistence.KnowsTheCluster;
 import io.ringfence.architecture.violations.persistence.KnowsTheRules;
 import io.ringfence.architecture.violations.persistence.LawAbiding;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("ci")
 class ImportLawsTest {
     private static final JavaClasses MODULE =
             new ClassFileImporter()

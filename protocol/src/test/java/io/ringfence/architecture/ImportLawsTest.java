@@ -10,10 +10,12 @@ import io.ringfence.architecture.violations.protocol.CallsWhatVaries;
 import io.ringfence.architecture.violations.protocol.ImportsTheWorld;
 import io.ringfence.architecture.violations.protocol.KnowsAkka;
 import io.ringfence.architecture.violations.protocol.LawAbiding;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("ci")
 class ImportLawsTest {
     private static final JavaClasses MODULE =
             new ClassFileImporter()
