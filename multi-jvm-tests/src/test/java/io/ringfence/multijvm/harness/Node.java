@@ -19,6 +19,7 @@ public final class Node {
     private final ClientAccess access;
     private NodeProcess process;
     private boolean paused;
+    private volatile boolean stopped;
 
     /** One whose clients need nothing to be let in. */
     public Node(String replica, Path directory) {
@@ -101,6 +102,7 @@ public final class Node {
         if (isRunning()) throw new IllegalStateException(replica + " runs already");
         process = NodeProcess.start(jvm, arguments, directory, replica);
         paused = false;
+        stopped = false;
     }
 
     /**
@@ -122,8 +124,14 @@ public final class Node {
      * @param atMost for a process that has more to do at its end than a node
      */
     public int stop(Duration atMost) {
+        stopped = true;
         process.terminate();
         return process.exitCode(atMost);
+    }
+
+    /** Whether its last process was sent SIGTERM. That process may still be running. */
+    public boolean wasStopped() {
+        return stopped;
     }
 
     public synchronized void pause() {

@@ -9,6 +9,7 @@ import io.ringfence.multijvm.harness.Registry.Value;
 import io.ringfence.multijvm.harness.Registry.Written;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import org.apache.hc.client5.http.ConnectTimeoutException;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
+import org.apache.hc.core5.http.NoHttpResponseException;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 
 /**
@@ -30,6 +32,9 @@ import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
  * @param access by which it reaches the node, and is let in
  */
 public record NodeClient(URI base, Duration within, ClientAccess access) {
+    /** The start of the reason of an unknown outcome, if the node closed the connection. */
+    public static final String CLOSED = "the connection was closed";
+
     /** What an answer may come late before the node counts as silent. */
     private static final Duration GRACE = Duration.ofSeconds(3);
 
@@ -198,6 +203,8 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
             return answer(access.http().send(request, within.plus(GRACE)), reading);
         } catch (ConnectException | ConnectTimeoutException e) {
             return new Answer.Rejected<>(Answer.UNREACHED, "not connected: " + e, JSON.nullNode());
+        } catch (NoHttpResponseException | SocketException e) {
+            return new Answer.Unknown<>(CLOSED + ": " + e);
         } catch (IOException e) {
             return new Answer.Unknown<>(e.toString());
         }

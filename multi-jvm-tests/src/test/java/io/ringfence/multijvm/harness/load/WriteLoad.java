@@ -1,7 +1,9 @@
 package io.ringfence.multijvm.harness.load;
 
 import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Condition;
 import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.time.Duration;
@@ -184,20 +186,23 @@ public final class WriteLoad implements AutoCloseable {
         String key = prefix + "/" + client + "/" + number;
         long sent = System.nanoTime();
         int turn = settled ? client : client + number;
-        Attempt attempt = attempt(key, turn, sent);
+        Condition condition = Condition.NONE;
+        Attempt attempt = attempt(key, turn, sent, condition);
         for (int moved = 1; goesOn(attempt); moved++) {
             if (moved % cluster.nodes().size() == 0) LockSupport.parkNanos(PAUSE.toNanos());
-            attempt = attempt(key, turn + moved, sent);
+            // If the stopping node applied the write after all, the repetition is an error.
+            if (metClosingServer(attempt)) condition = Condition.ABSENT;
+            attempt = attempt(key, turn + moved, sent, condition);
         }
         return attempt;
     }
 
-    private Attempt attempt(String key, int turn, long sent) {
+    private Attempt attempt(String key, int turn, long sent, Condition condition) {
         String value = "value of " + key;
         List<Node> nodes = candidates();
         if (nodes.isEmpty()) return Attempt.nobodyThere(key, value);
         Node node = nodes.get(turn % nodes.size());
-        Answer<Written> answer = node.client().within(patience).put(key, value);
+        Answer<Written> answer = node.client().within(patience).put(key, value, condition);
         if (answer.isRejected(NOT_SERVING)) rest(node, answer.rejected());
         return new Attempt(key, value, node.replica(), answer, sent, System.nanoTime());
     }
@@ -216,10 +221,18 @@ public final class WriteLoad implements AutoCloseable {
         restUntilNanos.put(node, System.nanoTime() + Duration.ofMillis(millis).toNanos());
     }
 
+    /** HTTP/1.1 has no way to close an idle connection while the client may not be sending. */
+    private boolean metClosingServer(Attempt attempt) {
+        return attempt.answer() instanceof Answer.Unknown<?> unknown
+                && unknown.reason().startsWith(NodeClient.CLOSED)
+                && cluster.node(attempt.node()).wasStopped();
+    }
+
     private boolean goesOn(Attempt attempt) {
         boolean elsewhere =
                 attempt.answer().isRejected(NOT_SERVING)
-                        || attempt.answer().isRejected(Answer.UNREACHED);
+                        || attempt.answer().isRejected(Answer.UNREACHED)
+                        || metClosingServer(attempt);
         long waited = attempt.answeredNanos() - attempt.sentNanos();
         return elsewhere && waited <= moves.toNanos() && !stopped;
     }
