@@ -75,8 +75,7 @@ class DocumentedCodeTest {
             import java.util.Optional;
             import java.util.concurrent.CompletionStage;
             import java.util.function.Function;
-            import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+            import org.junit.jupiter.api.Test;
             import org.junit.jupiter.api.io.TempDir;
             import org.pcollections.HashTreePMap;
             import org.pcollections.PMap;
