@@ -37,6 +37,8 @@ class RemovedMembersIT {
             assertThat(MemberRequests.of(cluster).change("remove", "r2"))
                     .containsExactly("r1", "r3");
             String removal = MemberRequests.of(cluster).changedAt();
+            // Only the leader that removed a replica still sends it the log for a while.
+            client.lead("step-down", "").done();
             List<String> before = Inspection.ofSound(away, cluster.directory()).lastButVotes();
 
             cluster.start("r2");
