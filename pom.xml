@@ -29,12 +29,14 @@
 
     <properties>
         <!-- Tests are over before it pays to compile well. -->
-        <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</tests.jvm>
+        <tests.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</tests.jvm>
         <!-- Tests copy their databases from a template in this directory. -->
         <tests.postgres>${maven.multiModuleProjectDirectory}/target/postgres</tests.postgres>
         <!-- Tags of the *Test classes to run, where empty means all, and of those to leave out. -->
         <tests/>
         <tests.excluded>ci,release</tests.excluded>
+        <!-- The build directory of each module. With another one, a second build can run beside the first. -->
+        <build.output>target</build.output>
         <maven.compiler.release>17</maven.compiler.release>
         <!-- A warning is an error, in main and test code alike. The profile later-jdk says where not. -->
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
@@ -239,6 +241,7 @@
     </dependencies>
 
     <build>
+        <directory>${project.basedir}/${build.output}</directory>
         <pluginManagement>
             <plugins>
                 <plugin>
@@ -433,7 +436,7 @@
                         <executions>
                             <execution>
                                 <id>layout</id>
-                                <phase>verify</phase>
+                                <phase>validate</phase>
                                 <goals>
                                     <goal>check</goal>
                                 </goals>

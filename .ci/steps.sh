@@ -58,6 +58,16 @@ run() {
     maven "$@" || result=1
 }
 
+# Runs a build without tests, at a lower priority, so that it can run beside another step.
+build() {
+    local command="mvn -B -ntp $*" begun=$SECONDS code
+    say "$command"
+    nice -n 5 mvn -B -ntp "$@" </dev/null
+    code=$?
+    say "$command: exited with $code after $((SECONDS - begun)) s" | tee -a "$summary"
+    return "$code"
+}
+
 maven() {
     local command="mvn -B -ntp $*" begun=$SECONDS code left id
     before=$(ours | sort -u)

@@ -12,6 +12,11 @@
     <name>Ringfence: application</name>
     <description>The runnable application: a node, its commands and the demo.</description>
 
+    <properties>
+        <!-- Keeps ringfence.jar from the last build, and with it the archive of its classes. -->
+        <application.keep>false</application.keep>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.ringfence</groupId>
@@ -86,6 +91,7 @@
                             <goal>clean</goal>
                         </goals>
                         <configuration>
+                            <skip>${application.keep}</skip>
                             <excludeDefaultDirectories>true</excludeDefaultDirectories>
                             <filesets>
                                 <fileset>
@@ -111,6 +117,7 @@
                             <goal>shade</goal>
                         </goals>
                         <configuration>
+                            <skip>${application.keep}</skip>
                             <outputFile>${project.basedir}/../node/target/ringfence.jar</outputFile>
                             <createDependencyReducedPom>false</createDependencyReducedPom>
                             <filters>

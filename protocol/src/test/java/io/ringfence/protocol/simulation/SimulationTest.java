@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * for one. A failure prints the seed, the step, the property and the command that replays it, and
  * writes its steps as a script.
  */
+@Tag("seeded")
 class SimulationTest {
     private static final int SCRIPT_TAIL = 40;
     private static final long SEEDS = Long.getLong("seeds", 25);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * Only a value of a type that the manual excludes may be rejected instead. {@code -Dseed=7} runs
  * one seed, {@code -Dseeds=100000} more of them.
  */
+@Tag("seeded")
 class JsonPropertyTest {
     private static final int VALUES_OF_A_TYPE = 4;
 
