@@ -25,7 +25,9 @@ import picocli.CommandLine.Spec;
             "Measures Ringfence and other replicated systems in turns, each with three servers and"
                     + " one client on this machine, and prints one table.",
             "Let nothing else run. Absolute figures differ between machines and days: compare"
-                    + " ratios."
+                    + " ratios.",
+            "'benchmarks/run targets [TEST...]' instead prints the times that multi-JVM tests"
+                    + " measure, each beside its target."
         })
 final class Main implements Callable<Integer> {
     @Spec private CommandSpec spec;
