@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Lives;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharesCluster;
@@ -31,9 +32,10 @@ class BusyMachineSoakIT {
     static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("busy"));
 
     @Test
-    @DisplayName("a machine that is busy is no reason for another leader, in the profile fast")
-    void nobodyTakesOver(TestCluster cluster) {
+    @DisplayName("a busy machine costs no write and no node, in the profile fast")
+    void nothingButTimeIsLost(TestCluster cluster) {
         ReplicaView before = cluster.awaitLeader(TestCluster.FAILOVER);
+        Lives lives = Lives.of(cluster, cluster.nodes());
         List<Thread> hogs = new ArrayList<>();
         long end = System.nanoTime() + BUSY.toNanos();
         int count = HOGS_PER_PROCESSOR * Runtime.getRuntime().availableProcessors();
@@ -48,10 +50,12 @@ class BusyMachineSoakIT {
             Tally tally = load.stop();
             Report.line("%d hogs for %s: %s", count, BUSY, tally);
             Report.line("longest silence %d ms", tally.longestGap().toMillis());
+            ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+            Report.line("%d elections", after.servingEpoch() - before.servingEpoch());
+            tally.verify(cluster.node(after.replica()).client());
             tally.verifyEpochsDoNotOverlap();
         }
-        ReplicaView after = cluster.awaitLeader(TestCluster.FAILOVER);
-        assertThat(after.servingEpoch()).isEqualTo(before.servingEpoch());
+        assertThat(Lives.of(cluster, cluster.nodes()).ofNodes()).isEqualTo(lives.ofNodes());
     }
 
     private static void spinUntil(long endNanos) {

@@ -74,6 +74,8 @@ class MovedNodeIT {
         words.addAll(List.of("--bind", address + ":" + node.port()));
         List<String> jvm = new ArrayList<>(SharedClasses.options());
         jvm.add("-Djdk.net.hosts.file=" + hosts());
+        // This replaces the 30 s, so a node that relied on the default would never find r2.
+        jvm.add("-Dsun.net.inetaddr.ttl=86400");
         node.start(words, jvm);
     }
 }
