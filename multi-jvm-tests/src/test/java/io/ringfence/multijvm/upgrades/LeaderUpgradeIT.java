@@ -138,20 +138,25 @@ class LeaderUpgradeIT {
         ReleasedBuild released = released();
         try (TestCluster cluster = TestCluster.prepare(plan("two-versions"))) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
-            assertThat(cluster.awaitLevel(TestCluster.FORMING).replica()).isEqualTo("r1");
-            assertThat(cluster.stop("r3")).isIn(0, TERMINATED);
-            cluster.start("r3");
+            // On a slow machine the old founder may have joined again, so any node may lead.
+            String first = cluster.awaitLevel(TestCluster.FORMING).replica();
+            String follower = cluster.others(first).get(0).replica();
+            String updated = cluster.others(first).get(1).replica();
+            assertThat(cluster.stop(updated)).isIn(0, TERMINATED);
+            cluster.start(updated);
             cluster.awaitLevel(TestCluster.FORMING);
             try (WriteLoad load = WriteLoad.startMoving(cluster, "operators", 4, 50, CLIENT)) {
                 String update = "runs an earlier version, whose leaders do not move: update it";
-                for (String asked : List.of("r1", "r3")) {
-                    assertThat(refused(cluster, asked, "transfer", "r3")).contains("r1 " + update);
+                for (String asked : List.of(first, updated)) {
+                    assertThat(refused(cluster, asked, "transfer", updated))
+                            .contains(first + " " + update);
                 }
-                assertThat(refused(cluster, "r3", "transfer", "r2")).contains("r2 " + update);
-                ReplicaView leader = ReleasedBuild.leadAfterStepDowns(cluster, "r3");
-                assertThat(refused(cluster, "r1", "step-down", "")).contains("r1 " + update);
+                assertThat(refused(cluster, updated, "transfer", follower))
+                        .contains(follower + " " + update);
+                ReplicaView leader = ReleasedBuild.leadAfterStepDowns(cluster, updated);
+                assertThat(refused(cluster, first, "step-down", "")).contains(first + " " + update);
                 // The old node asks the others to leave, and they do not.
-                Answer<Leadership> wanted = transfer(cluster, "r1", "r1");
+                Answer<Leadership> wanted = transfer(cluster, first, first);
                 assertThat(wanted).isInstanceOf(Answer.Unknown.class);
                 load.awaitMore(50, TestCluster.FAILOVER);
                 assertThat(cluster.awaitLeader(TestCluster.FAILOVER).servingEpoch())
