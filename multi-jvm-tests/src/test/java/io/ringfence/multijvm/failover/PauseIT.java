@@ -191,8 +191,8 @@ class PauseIT {
                 "r1 joins r2, or r2 joins r1",
                 TestCluster.FORMING,
                 () -> first.joinings() > joined || second.joinings() > secondJoined);
-        ReplicaView leader = cluster.awaitLeader(TestCluster.FORMING);
-        cluster.node(leader.replica()).client().put("apart", "written by two").done();
+        // The earlier leader reports that it serves until it notices that r3 is paused.
+        awaitWritten(cluster, second, "apart", "written by two");
         cluster.resume("r3");
         cluster.awaitLevel(TestCluster.FORMING);
     }
