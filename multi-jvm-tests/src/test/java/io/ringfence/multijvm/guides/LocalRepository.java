@@ -112,7 +112,10 @@ final class LocalRepository {
                     @Override
                     public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes of)
                             throws IOException {
-                        if (!isWanted(directory)) return FileVisitResult.SKIP_SUBTREE;
+                        // The tree for Pekko is itself in a target directory.
+                        if (!directory.equals(from) && !isWanted(directory)) {
+                            return FileVisitResult.SKIP_SUBTREE;
+                        }
                         Files.createDirectories(to.resolve(from.relativize(directory)));
                         return FileVisitResult.CONTINUE;
                     }
