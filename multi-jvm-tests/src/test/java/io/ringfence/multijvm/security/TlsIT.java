@@ -18,7 +18,9 @@ import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.TlsPlan;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -106,21 +108,28 @@ class TlsIT {
         Optional<Path> ca = Optional.of(TLS.authority().certificate());
         PemFiles foreign = Authority.in(TLS.directory(), "foreign-ca").issue("foreigner");
         int port = cluster.node("r1").port();
-        handshake(port, Tls.context(Optional.of(TLS.own()), ca));
+        try (SSLSocket socket = connect(port, Tls.context(Optional.of(TLS.own()), ca))) {
+            socket.startHandshake();
+        }
         for (Optional<PemFiles> shown : List.of(Optional.<PemFiles>empty(), Optional.of(foreign))) {
-            assertThatThrownBy(() -> handshake(port, Tls.context(shown, ca)))
-                    .isInstanceOf(IOException.class);
+            try (SSLSocket socket = connect(port, Tls.context(shown, ca))) {
+                assertThatThrownBy(() -> awaitEnd(socket))
+                        .isInstanceOf(IOException.class)
+                        .isNotInstanceOf(SocketTimeoutException.class);
+            }
         }
     }
 
-    /** Of TLS 1.2, in which a client learns at its end that it is not wanted. */
-    private static void handshake(int port, SSLContext context) throws IOException {
-        try (SSLSocket socket =
-                (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port)) {
-            socket.setEnabledProtocols(new String[] {"TLSv1.2"});
-            socket.setSoTimeout((int) TestCluster.FAILOVER.toMillis());
-            socket.startHandshake();
-        }
+    private static SSLSocket connect(int port, SSLContext context) throws IOException {
+        SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port);
+        socket.setSoTimeout((int) TestCluster.FAILOVER.toMillis());
+        return socket;
+    }
+
+    /** In TLS 1.3 a client is rejected after its handshake. An accepted client would time out. */
+    private static void awaitEnd(SSLSocket socket) throws IOException {
+        socket.startHandshake();
+        if (socket.getInputStream().read() < 0) throw new EOFException("closed by the node");
     }
 
     @Test
