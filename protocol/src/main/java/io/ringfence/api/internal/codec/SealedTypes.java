@@ -39,7 +39,10 @@ class SealedTypes extends JacksonAnnotationIntrospector {
                 .toList();
     }
 
+    /** Later JDKs seal classes such as {@code ZoneId}, and their JSON must not depend on that. */
     private static boolean isSealed(Annotated type) {
-        return type.getAnnotated() instanceof Class<?> named && named.isSealed();
+        return type.getAnnotated() instanceof Class<?> named
+                && named.isSealed()
+                && (named.isEnum() || !named.getName().startsWith("java."));
     }
 }
