@@ -16,6 +16,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.GetCurrentState;
 import akka.cluster.typed.Subscribe;
 import io.ringfence.RingfenceConfig;
+import io.ringfence.api.internal.Asks;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.StatusMessage;
@@ -132,13 +133,13 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
         sole.isUncertain();
         if (!asked.add(other.uniqueAddress())) return this;
         Duration timeout = shared.settings().statusTimeout().multipliedBy(2);
-        getContext()
-                .ask(
-                        StatusMessage.Reported.class,
-                        GroupNodes.statusAt(other.address(), getContext().getSystem(), shared),
-                        timeout,
-                        StatusMessage.Report::new,
-                        (reported, failure) -> new Asked(other, failure == null));
+        Asks.ask(
+                getContext(),
+                GroupNodes.statusAt(other.address(), getContext().getSystem(), shared),
+                timeout,
+                StatusMessage.Report::new,
+                (StatusMessage.Reported reported, Throwable failure) ->
+                        new Asked(other, failure == null));
         return this;
     }
 

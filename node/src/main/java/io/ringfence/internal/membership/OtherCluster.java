@@ -75,8 +75,10 @@ public final class OtherCluster {
         ActorRef<StatusMessage> there = ActorRefResolver.get(system).resolveActorRef(path);
         return AskPattern.<StatusMessage, StatusMessage.Reported>ask(
                         there, StatusMessage.Report::new, ANSWER, system.scheduler())
-                .thenApply(reported -> Optional.of(reported.status()))
-                .exceptionally(late -> Optional.empty())
+                .handleAsync(
+                        (reported, late) ->
+                                Optional.ofNullable(reported).map(StatusMessage.Reported::status),
+                        Runnable::run)
                 .toCompletableFuture();
     }
 

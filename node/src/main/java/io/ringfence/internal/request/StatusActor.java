@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.cluster.typed.Cluster;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.api.internal.Asks;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.ReplicaStatusMapper;
 import io.ringfence.internal.context.ThisProcess;
@@ -80,16 +81,13 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
     }
 
     private Behavior<StatusMessage> onReport(Report m) {
-        getContext()
-                .ask(
-                        ReplicaView.class,
-                        replica,
-                        shared.settings().statusTimeout(),
-                        ReplicaMessage.Look::new,
-                        (view, failure) ->
-                                failure == null
-                                        ? new Seen(view, m.replyTo())
-                                        : new Silent(m.replyTo()));
+        Asks.ask(
+                getContext(),
+                replica,
+                shared.settings().statusTimeout(),
+                ReplicaMessage.Look::new,
+                (ReplicaView view, Throwable failure) ->
+                        failure == null ? new Seen(view, m.replyTo()) : new Silent(m.replyTo()));
         return this;
     }
 
@@ -124,17 +122,14 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
         // The other side waits that long for its replica, and answers in any case.
         Duration timeout =
                 shared.settings().statusTimeout().plus(shared.settings().statusTimeout());
-        getContext()
-                .ask(
-                        Reported.class,
-                        of,
-                        timeout,
-                        Report::new,
-                        (reported, failure) ->
-                                new Heard(
-                                        round,
-                                        asked,
-                                        Optional.ofNullable(reported).map(Reported::status)));
+        Asks.ask(
+                getContext(),
+                of,
+                timeout,
+                Report::new,
+                (Reported reported, Throwable failure) ->
+                        new Heard(
+                                round, asked, Optional.ofNullable(reported).map(Reported::status)));
     }
 
     private Behavior<StatusMessage> onHeard(Heard m) {

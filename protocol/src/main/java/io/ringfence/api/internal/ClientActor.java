@@ -189,13 +189,13 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private void doubt(String address, String reason) {
         if (!doubted.add(address)) return;
         nodes.ended(address);
-        getContext()
-                .ask(
-                        ClientWire.ToService.class,
-                        nodes.doorAt(address),
-                        SIGN_OF_LIFE,
-                        replyTo -> new ClientWire.Connect(replyTo, false),
-                        (answer, late) -> new Judged(address, reason, Optional.ofNullable(answer)));
+        Asks.ask(
+                getContext(),
+                nodes.doorAt(address),
+                SIGN_OF_LIFE,
+                replyTo -> new ClientWire.Connect(replyTo, false),
+                (ClientWire.ToService answer, Throwable late) ->
+                        new Judged(address, reason, Optional.ofNullable(answer)));
         holdersAt(address).forEach(holder -> pendingRequests.takeBackFrom(holder, reason));
         if (door.filter(ref -> nodes.addressOf(ref).equals(address)).isEmpty()) return;
         door = Optional.empty();
