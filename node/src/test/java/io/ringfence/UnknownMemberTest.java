@@ -42,7 +42,7 @@ class UnknownMemberTest {
             r3.join(r2);
             r2.awaitMembersUp(2);
             r1.join(r2);
-            assertThat(r2.done("1")).isEqualTo(1);
+            assertThat(addOne(r2)).isEqualTo(1);
             r2.lead().awaitLevel();
             IsolationMonitor joined = r1.monitor(seeds, VOTERS);
             IsolationMonitor survivor = r3.monitor(seeds, VOTERS);
@@ -53,7 +53,7 @@ class UnknownMemberTest {
             r1.awaitUnreachable(1);
             r3.awaitUnreachable(1);
             assertThat(r3.get()).isEqualTo(1);
-            assertThat(r3.done("1")).isEqualTo(2);
+            assertThat(addOne(r3)).isEqualTo(2);
             for (int second = 100; second < 120; second++) {
                 assertThat(survivor.reasonToLeave(seconds(second)))
                         .as("r3 at %d s", second)
@@ -73,6 +73,12 @@ class UnknownMemberTest {
 
     private static long seconds(int count) {
         return Duration.ofSeconds(count).toNanos();
+    }
+
+    /** In a session: nodes that do not know each other may each start a leader. */
+    private static long addOne(TestNode node) {
+        var outcome = node.group().session().submit("1", TestNode.PATIENCE);
+        return outcome.toCompletableFuture().join().orElseThrow();
     }
 
     private static TestNode start(String replica) {
