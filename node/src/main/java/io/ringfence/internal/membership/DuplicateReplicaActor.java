@@ -49,7 +49,7 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
     private final ActorRef<CurrentClusterState> members;
     private final ReachabilityState reachability;
 
-    /** Those that answered, those that did not, and those who may still. */
+    /** Those that have responded, those that were silent, and those that are being asked. */
     private final Set<UniqueAddress> alive = new HashSet<>();
 
     private final Set<UniqueAddress> silent = new HashSet<>();
@@ -106,8 +106,11 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
         Set<Member> all = new HashSet<>();
         m.state().getMembers().forEach(all::add);
         if (!all.contains(self)) return this;
+        all.removeIf(member -> !mayBeThisReplica(member, m.state()));
+        // A member that was silent may only be slow, so it is asked until it responds or is gone.
+        all.stream().filter(member -> !alive.contains(member.uniqueAddress())).forEach(this::ask);
         Optional<Member> other =
-                all.stream().filter(member -> mayBeThisReplica(member, m.state())).findAny();
+                all.stream().filter(member -> !silent.contains(member.uniqueAddress())).findAny();
         if (other.isPresent()) return meet(self, other.get());
         sole.isSole();
         return this;
@@ -119,7 +122,6 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
                 && !member.status().equals(MemberStatus.down())
                 && !member.status().equals(MemberStatus.removed())
                 && !state.getUnreachable().contains(member)
-                && !silent.contains(member.uniqueAddress())
                 && !reachability.isGone(member.address().toString());
     }
 
@@ -131,7 +133,11 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
             return Behaviors.stopped();
         }
         sole.isUncertain();
-        if (!asked.add(other.uniqueAddress())) return this;
+        return this;
+    }
+
+    private void ask(Member other) {
+        if (!asked.add(other.uniqueAddress())) return;
         Duration timeout = shared.settings().statusTimeout().multipliedBy(2);
         Asks.ask(
                 getContext(),
@@ -140,7 +146,6 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
                 StatusMessage.Report::new,
                 (StatusMessage.Reported reported, Throwable failure) ->
                         new Asked(other, failure == null));
-        return this;
     }
 
     /** It gives its place to this one, and is gone in a moment. */
@@ -150,8 +155,11 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
     }
 
     private Behavior<Command> onAsked(Asked m) {
-        (m.answered() ? alive : silent).add(m.other().uniqueAddress());
+        UniqueAddress other = m.other().uniqueAddress();
+        asked.remove(other);
+        (m.answered() ? alive : silent).add(other);
         if (m.answered()) {
+            silent.remove(other);
             getContext()
                     .getLog()
                     .warn(
