@@ -172,7 +172,8 @@ public final class MemoryChunks implements ChunkStores {
     private record Store(String disk, Map<ChunkedSnapshot, SortedMap<Integer, Payload>> held)
             implements ChunkStore {
         private static <T> CompletionStage<T> done(Supplier<T> work) {
-            return CompletableFuture.supplyAsync(work);
+            // Not in the common pool, whose only thread a test may be blocking.
+            return CompletableFuture.supplyAsync(work, task -> new Thread(task).start());
         }
 
         private SortedMap<Integer, Payload> of(ChunkedSnapshot snapshot) {
