@@ -60,7 +60,6 @@
         <dependency>
             <groupId>org.apache.httpcomponents.client5</groupId>
             <artifactId>httpclient5</artifactId>
-            <version>${httpclient.version}</version>
             <scope>test</scope>
         </dependency>
         <dependency>

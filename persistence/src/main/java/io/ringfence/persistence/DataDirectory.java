@@ -2,6 +2,7 @@ package io.ringfence.persistence;
 
 import io.ringfence.fence.internal.DurableFile;
 import io.ringfence.persistence.journal.DirectoryLock;
+import io.ringfence.persistence.journal.StoreRecord;
 import io.ringfence.persistence.postgres.FileOwner;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.Properties;
  * <ul>
  *   <li>{@code lock}, see {@link DirectoryLock};
  *   <li>{@code replica.properties}, whose directory this is, written once;
+ *   <li>{@code store.properties}, where the journal is, see {@link StoreRecord};
  *   <li>{@code postgres}, the embedded database, if there is one.
  * </ul>
  */
@@ -154,6 +156,7 @@ public final class DataDirectory implements AutoCloseable {
                             + ", so nobody can tell whose it is: put that file back, or move the"
                             + " directory away");
         }
+        new StoreRecord(path(), postgres()).recordNone();
         DurableFile.write(identity, identity(groups.get(0), replica));
         FileOwner.inherit(identity);
     }

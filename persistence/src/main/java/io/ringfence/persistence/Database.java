@@ -1,10 +1,14 @@
 package io.ringfence.persistence;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.persistence.postgres.JdbcUrl;
+import io.ringfence.persistence.postgres.SessionSettings;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;
@@ -23,26 +27,16 @@ public record Database(String jdbcUrl, String user, String password, Optional<Pa
         this(jdbcUrl, user, password, Optional.empty());
     }
 
-    private static final String SCHEME = "jdbc:postgresql:";
-
+    /**
+     * @throws StartupException when the URL is invalid; its message has no secret
+     */
     public Database {
-        if (!jdbcUrl.startsWith(SCHEME)) {
-            throw new StartupException(
-                    "'"
-                            + withoutSecrets(jdbcUrl)
-                            + "' is not an address of a PostgreSQL database: it has to be like "
-                            + SCHEME
-                            + "//host:5432/name");
-        }
+        JdbcUrl.check(jdbcUrl);
     }
 
-    /** The URL without what may hold a secret: its parameters, and a user before the host. */
+    /** The URL without its parameters, which may hold a secret. */
     public String address() {
-        return withoutSecrets(jdbcUrl);
-    }
-
-    private static String withoutSecrets(String url) {
-        return url.replaceFirst("\\?.*$", "").replaceFirst("//[^/]*@", "//");
+        return JdbcUrl.address(jdbcUrl);
     }
 
     @Override
@@ -60,7 +54,7 @@ public record Database(String jdbcUrl, String user, String password, Optional<Pa
         properties.setProperty("connectTimeout", seconds);
         properties.setProperty("loginTimeout", seconds);
         properties.setProperty("socketTimeout", seconds);
-        return DriverManager.getConnection(jdbcUrl, properties);
+        return connect(properties, SessionSettings.of(ConfigFactory.empty()));
     }
 
     /**
@@ -71,13 +65,26 @@ public record Database(String jdbcUrl, String user, String password, Optional<Pa
      */
     public Connection connect(Config more, String name) throws SQLException {
         Properties properties = login(name);
-        more.entrySet()
+        SessionSettings session = SessionSettings.of(more);
+        session.properties()
+                .entrySet()
                 .forEach(
                         property ->
                                 properties.setProperty(
                                         property.getKey(),
                                         String.valueOf(property.getValue().unwrapped())));
-        return DriverManager.getConnection(jdbcUrl, properties);
+        return connect(properties, session);
+    }
+
+    private Connection connect(Properties properties, SessionSettings session) throws SQLException {
+        Connection connection = DriverManager.getConnection(jdbcUrl, properties);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(session.statement());
+            return connection;
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
+        }
     }
 
     private Properties login(String name) {

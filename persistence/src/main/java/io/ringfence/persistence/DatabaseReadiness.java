@@ -18,8 +18,7 @@ public final class DatabaseReadiness {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
     private static final int SERVER_VERSION_MIN = 120000;
     private static final String ASK =
-            "SELECT current_setting('fsync'), current_setting('synchronous_commit'),"
-                + " current_setting('transaction_read_only'),"
+            "SELECT current_setting('fsync'), current_setting('transaction_read_only'),"
                 + " current_setting('server_version_num')::int, current_setting('server_version')";
 
     private DatabaseReadiness() {}
@@ -69,24 +68,20 @@ public final class DatabaseReadiness {
 
     private static Optional<String> hindrance(ResultSet row, Database database)
             throws SQLException {
-        if (row.getInt(4) < SERVER_VERSION_MIN) {
+        if (row.getInt(3) < SERVER_VERSION_MIN) {
             throw new StartupException(
                     "PostgreSQL 12 or newer is needed, and "
                             + database
                             + " is "
-                            + row.getString(5));
+                            + row.getString(4));
         }
-        if (row.getString(1).equals("off") || row.getString(2).equals("off")) {
+        if (row.getString(1).equals("off")) {
             throw new StartupException(
                     "the database "
                             + database
-                            + " may lose what it acknowledged: fsync is "
-                            + row.getString(1)
-                            + " and synchronous_commit is "
-                            + row.getString(2)
-                            + "; both have to be on");
+                            + " may lose what it acknowledged: fsync is off, and has to be on");
         }
-        boolean readOnly = row.getString(3).equals("on");
+        boolean readOnly = row.getString(2).equals("on");
         return readOnly
                 ? Optional.of("the database " + database + " is read-only: a standby, perhaps")
                 : Optional.empty();

@@ -3,6 +3,7 @@ package io.ringfence.persistence;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.ringfence.persistence.postgres.SessionSettings;
 import io.ringfence.protocol.ReplicaId;
 import java.nio.file.Path;
 import java.util.Map;
@@ -21,6 +22,8 @@ public final class Journal {
     private static final String PLUGINS = "ringfence.journals";
     private static final String FILES = "ringfence.chunk-store.files";
     private static final String POOL = "akka-persistence-jdbc.shared-databases.ringfence.db";
+    private static final String PROPERTIES = "properties";
+    private static final String INIT_SQL = "connectionInitSql";
 
     /** Settings of the pool that only writes events. */
     private static final Config WRITER =
@@ -87,7 +90,18 @@ public final class Journal {
                                 database.password()));
         String files = database.files().map(Path::toString).orElse("");
         return base.withValue(FILES, ConfigValueFactory.fromAnyRef(files))
-                .withValue(POOL, login.withFallback(base.getConfig(POOL)).root());
+                .withValue(POOL, login.withFallback(withSession(base.getConfig(POOL))).root());
+    }
+
+    /** The pool's own first statement runs before ours. A second call changes nothing. */
+    private static Config withSession(Config pool) {
+        String before = pool.hasPath(INIT_SQL) ? pool.getString(INIT_SQL) : "";
+        SessionSettings session = SessionSettings.of(pool.getConfig(PROPERTIES));
+        if (before.endsWith(session.statement())) return pool;
+        String statements = before.isEmpty() ? "" : before + "\n;";
+        return pool.withValue(PROPERTIES, session.properties().root())
+                .withValue(
+                        INIT_SQL, ConfigValueFactory.fromAnyRef(statements + session.statement()));
     }
 
     /** The connection over which events are written; otherwise as the others. */

@@ -126,6 +126,23 @@ public final class Schema {
                 for (String command : script(step)) statement.execute(command);
             }
             checkColumns(statement, database);
+            checkLogged(statement, database);
+        }
+    }
+
+    /** PostgreSQL empties an unlogged table after a crash. */
+    private static void checkLogged(Statement statement, Database database) throws SQLException {
+        try (ResultSet row =
+                statement.executeQuery(
+                        "SELECT relname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace"
+                                + " WHERE nspname = current_schema() AND relpersistence = 'u'")) {
+            while (row.next()) {
+                String table = row.getString(1);
+                if (!COLUMNS.containsKey(table)) continue;
+                throw new StartupException(
+                        "the table %s in %s is lost in a crash: run ALTER TABLE %s SET LOGGED"
+                                .formatted(table, database, table));
+            }
         }
     }
 

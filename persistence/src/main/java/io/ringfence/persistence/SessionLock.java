@@ -93,6 +93,7 @@ public final class SessionLock implements Ownership, AutoCloseable {
     private void await(Duration limit) throws SQLException, InterruptedException {
         Deadline deadline = Deadline.after(limit);
         try {
+            session.confirm();
             Optional<Holder> holder = attempt();
             holder.ifPresent(h -> LOG.warn("{} is in use by {}; waiting for its end", what, h));
             while (holder.isPresent()) {

@@ -105,17 +105,14 @@ class DatabaseReadinessTest {
 
     @Test
     void aDatabaseThatMayLoseWhatItAcknowledgedIsRefused() throws Exception {
-        Database database = SERVER.fresh();
-        SharedServer.run(
-                database,
-                "CREATE ROLE hasty LOGIN PASSWORD 'h'",
-                "ALTER ROLE hasty SET synchronous_commit = off");
-        assertThatThrownBy(
-                        () ->
-                                DatabaseReadiness.await(
-                                        new Database(database.jdbcUrl(), "hasty", "h"), LIMIT))
-                .isInstanceOf(StartupException.class)
-                .hasMessageContaining("synchronous_commit is off");
+        try {
+            SERVER.reload("fsync", "off");
+            assertThatThrownBy(() -> DatabaseReadiness.await(SERVER.main(), LIMIT))
+                    .isInstanceOf(StartupException.class)
+                    .hasMessageContaining("fsync is off");
+        } finally {
+            SERVER.reload("fsync", "on");
+        }
     }
 
     @Test
@@ -132,17 +129,6 @@ class DatabaseReadinessTest {
                                         Duration.ofMillis(300)))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContainingAll("read-only", "has not been ready for");
-    }
-
-    @Test
-    void anAddressOfAnotherKindIsRefusedWithoutItsSecrets() {
-        assertThatThrownBy(
-                        () ->
-                                new Database(
-                                        "jdbc:mysql://me:secret@host/db?password=secret", "u", "p"))
-                .isInstanceOf(StartupException.class)
-                .hasMessageContaining("jdbc:mysql://host/db")
-                .hasMessageNotContaining("secret");
     }
 
     private static Logger log() {

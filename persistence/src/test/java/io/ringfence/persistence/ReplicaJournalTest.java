@@ -67,6 +67,20 @@ class ReplicaJournalTest {
             "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname ="
                     + " current_database() AND query LIKE 'INSERT INTO \"event_journal\"%'";
 
+    private static final String INSERT =
+            "INSERT INTO event_journal (persistence_id, sequence_number, writer, event_ser_id,"
+                    + " event_ser_manifest, event_payload) VALUES ('%s', %d, 'w', 1, '', '')";
+    private static final String ONLY_SYNCHRONOUS =
+            "ALTER TABLE event_journal ADD CONSTRAINT synchronous"
+                    + " CHECK (current_setting('synchronous_commit') = 'on')";
+
+    /** The server's timeouts are the defaults, and those of the driver are generous. */
+    private static final Config DEFAULT_LOCK_TIMEOUT =
+            ConfigFactory.load(
+                    Timeouts.GENEROUS.withoutPath(
+                            "akka-persistence-jdbc.shared-databases.ringfence.db.properties"
+                                    + ".options"));
+
     private static Database database;
     private static ActorSystem system;
 
@@ -173,6 +187,50 @@ class ReplicaJournalTest {
         assertThat(rows()).hasSize(4);
     }
 
+    @Test
+    void aLockedRowHarmsItsOwnReplicaOnly() throws Exception {
+        ActorSystem withDefaultTimeouts =
+                ActorSystem.create("locks", Journal.configure(DEFAULT_LOCK_TIMEOUT, database));
+        try (Connection holder = database.connect(Duration.ofSeconds(60));
+                Statement statement = holder.createStatement()) {
+            holder.setAutoCommit(false);
+            statement.execute(INSERT.formatted(Journal.persistenceId(GROUP, R1), 1));
+            statement.execute(INSERT.formatted(Journal.persistenceId(GROUP, R1), 2));
+            // While the journal waits for the first row, the other writes become one batch.
+            List<TestProbe> writers = new ArrayList<>();
+            for (PersistentRepr event :
+                    List.of(event(R1, 1, "x"), event(R1, 2, "x"), event(R2, 1, "x"))) {
+                TestProbe writer = new TestProbe(withDefaultTimeouts);
+                writers.add(writer);
+                write(withDefaultTimeouts, "ringfence.journal", List.of(event), writer);
+            }
+            assertThat(writers)
+                    .<Class<?>>extracting(writer -> answers(writer, 1).get(0).getClass())
+                    .containsExactly(
+                            WriteMessageFailure.class,
+                            WriteMessageFailure.class,
+                            WriteMessageSuccess.class);
+        } finally {
+            withDefaultTimeouts.terminate();
+            withDefaultTimeouts.getWhenTerminated().toCompletableFuture().join();
+        }
+    }
+
+    @Test
+    void noWriteCommitsAsynchronouslyAfterAReload() throws Exception {
+        written(events(1, 1));
+        try {
+            SERVER.reload("synchronous_commit", "off");
+            SharedServer.run(database, ONLY_SYNCHRONOUS);
+            written(events(2, 2));
+            assertThat(write(PLUGIN, events(3, 3)))
+                    .hasOnlyElementsOfType(WriteMessageSuccess.class);
+        } finally {
+            SharedServer.run(database, "ALTER TABLE event_journal DROP CONSTRAINT synchronous");
+            SERVER.reload("synchronous_commit", "on");
+        }
+    }
+
     /** What became of the second event of each, which wait for the journal at the same time. */
     private static List<Class<?>> writtenTogether(ReplicaId... replicas) throws Exception {
         String shared = Journal.pluginIn(system.settings().config(), "another", R1).orElseThrow();
@@ -247,9 +305,14 @@ class ReplicaJournalTest {
     }
 
     private static void write(String journal, List<PersistentRepr> events, TestProbe writer) {
+        write(system, journal, events, writer);
+    }
+
+    private static void write(
+            ActorSystem on, String journal, List<PersistentRepr> events, TestProbe writer) {
         List<PersistentEnvelope> writes =
                 List.of(AtomicWrite.apply(CollectionConverters.asScala(events).toList()));
-        Persistence.get(system)
+        Persistence.get(on)
                 .journalFor(journal, ConfigFactory.empty())
                 .tell(
                         new WriteMessages(

@@ -127,6 +127,16 @@ class SchemaTest {
     }
 
     @Test
+    void aTableThatIsLostInACrashIsRejected() throws Exception {
+        Database database = SERVER.fresh();
+        Schema.prepare(database);
+        SharedServer.run(database, "ALTER TABLE snapshot SET UNLOGGED");
+        assertThatThrownBy(() -> Schema.prepare(database))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContaining("ALTER TABLE snapshot SET LOGGED");
+    }
+
+    @Test
     void aUserWhoMayNotMakeTablesIsTold() throws Exception {
         Database database = SERVER.fresh();
         SharedServer.run(database, "CREATE ROLE guest LOGIN PASSWORD 'g'");

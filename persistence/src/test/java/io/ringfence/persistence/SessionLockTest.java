@@ -100,6 +100,20 @@ class SessionLockTest {
         second.join().close();
     }
 
+    @Test
+    void nothingIsProvenWhileFsyncIsOff() throws Exception {
+        try (SessionLock lock = take(R1)) {
+            SERVER.reload("fsync", "off");
+            assertThat(lock.lost()).succeedsWithin(LIMIT).asString().contains("fsync is off");
+            assertThatThrownBy(() -> take(R1)).hasMessageContaining("fsync is off");
+        } finally {
+            SERVER.reload("fsync", "on");
+        }
+        try (SessionLock again = taken(database, PATIENT)) {
+            assertThat(proven(again)).succeedsWithin(LIMIT);
+        }
+    }
+
     private static SessionLock taken(Database database, Config config) {
         try {
             return SessionLock.take(database, config, GROUP, R1);

@@ -116,6 +116,13 @@ public final class SharedServer implements BeforeAllCallback, AfterEachCallback 
         }
     }
 
+    /** Changes a setting of the running server, and returns when new sessions have it. */
+    void reload(String name, String value) throws Exception {
+        run(main(), "ALTER SYSTEM SET " + name + " = " + value, "SELECT pg_reload_conf()");
+        String query = "SELECT reset_val FROM pg_settings WHERE name = '" + name + "'";
+        Eventually.until(name + " is " + value, () -> rows(main(), query).contains(value));
+    }
+
     /** Where it keeps its databases. */
     public Path files() {
         return instance.directory.postgres();

@@ -14,6 +14,8 @@ public record HostPort(String host, int port) {
             throw new IllegalArgumentException(
                     "a port is from 1 to " + PORT_MAX + ", but was " + port);
         }
+        // Before a port, an IPv6 address is in brackets.
+        if (host.contains(":") && !host.startsWith("[")) host = "[" + host + "]";
     }
 
     /**

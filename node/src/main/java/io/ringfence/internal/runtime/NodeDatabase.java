@@ -7,6 +7,7 @@ import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.SessionLock;
+import io.ringfence.persistence.journal.StoreRecord;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,7 @@ public final class NodeDatabase implements AutoCloseable {
     private final DataDirectory directory;
     private final Optional<Database> given;
     private final Config config;
+    private final StoreRecord store;
     private Optional<SessionLock> lock = Optional.empty();
     private Optional<EmbeddedPostgres> embedded = Optional.empty();
 
@@ -28,6 +30,7 @@ public final class NodeDatabase implements AutoCloseable {
         this.directory = directory;
         this.given = given;
         this.config = config;
+        this.store = new StoreRecord(directory.path(), directory.postgres());
     }
 
     /**
@@ -38,14 +41,16 @@ public final class NodeDatabase implements AutoCloseable {
         if (given.isPresent()) return given.get();
         if (embedded.filter(EmbeddedPostgres::alive).isEmpty()) {
             if (embedded.isPresent()) LOG.warn("PostgreSQL has ended; starting it again");
+            store.checkEmbedded();
             embedded = Optional.of(EmbeddedPostgres.start(directory, config));
         }
         return embedded.get().database();
     }
 
     /**
-     * Makes sure that this process alone runs the replicas. With a database of your own, takes the
-     * lock if it is not held. Called on a thread that may block.
+     * Makes sure that this process alone runs the replicas. With a database of your own, checks
+     * that it is the recorded one and takes the lock, if that is not held. Called on a thread that
+     * may block.
      *
      * @throws io.ringfence.persistence.ReplicaTaken when another process is the replica
      */
@@ -62,12 +67,18 @@ public final class NodeDatabase implements AutoCloseable {
             throws InterruptedException {
         if (given.isEmpty()) return Ownership.BY_DIRECTORY;
         if (lock.filter(SessionLock::isHeld).isEmpty()) {
+            store.check(given.get(), place.persistenceIds());
             lock =
                     Optional.of(
                             SessionLock.take(
                                     given.get(), settings, place.groups(), place.replica()));
         }
         return lock.get();
+    }
+
+    /** Records the store in the data directory, after its tables were prepared. */
+    synchronized void recordStore() {
+        given.ifPresentOrElse(store::record, store::recordEmbedded);
     }
 
     /** Stops the embedded server, or gives a lock up; the actor system has ended by then. */

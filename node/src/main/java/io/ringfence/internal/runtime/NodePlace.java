@@ -1,5 +1,6 @@
 package io.ringfence.internal.runtime;
 
+import io.ringfence.persistence.Journal;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import java.util.List;
@@ -19,6 +20,10 @@ public record NodePlace(
     /** With one group. */
     public NodePlace(Roster roster, ReplicaId replica, String own, List<HostPort> seeds) {
         this(List.of(roster.group()), roster, replica, own, seeds);
+    }
+
+    List<String> persistenceIds() {
+        return groups.stream().map(group -> Journal.persistenceId(group, replica)).toList();
     }
 
     /**

@@ -102,6 +102,7 @@ public final class NodeRuntime {
         DatabaseReadiness.await(running, DATABASE_LIMIT);
         database.owned(place);
         Schema.prepare(running);
+        database.recordStore();
         return running;
     }
 

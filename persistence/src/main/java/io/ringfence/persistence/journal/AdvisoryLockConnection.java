@@ -30,7 +30,7 @@ import java.util.Optional;
 public final class AdvisoryLockConnection implements AutoCloseable {
     private static final String HERE = "SELECT pg_backend_pid(), current_schema()";
     private static final String TRY = "SELECT pg_try_advisory_lock(?)";
-    private static final String ANSWER = "SELECT pg_backend_pid()";
+    private static final String ANSWER = "SELECT pg_backend_pid(), current_setting('fsync')";
 
     /** A lock of one number shows as its halves, with {@code objsubid} 1. */
     private static final String HOLDER =
@@ -43,6 +43,9 @@ public final class AdvisoryLockConnection implements AutoCloseable {
     private static final String SHARED =
             "the connection to the database is shared with another process, by a pooler in between:"
                     + " connect to PostgreSQL itself, for the lock on a replica is a session's";
+
+    private static final String NO_FSYNC =
+            "the database may lose what it acknowledged: fsync is off, and has to be on";
 
     /** The owner of the lock, as far as the server tells. */
     public record Holder(
@@ -155,11 +158,16 @@ public final class AdvisoryLockConnection implements AutoCloseable {
         }
     }
 
-    /** Returns when the server has confirmed that this session lives, and still has its locks. */
+    /**
+     * Returns when the server has confirmed that this session lives, that it still has its locks,
+     * and that commits reach the disk. A reload can turn {@code fsync} off, and no session can
+     * prevent that.
+     */
     public void confirm() throws SQLException {
         try (ResultSet row = answer.executeQuery()) {
             row.next();
             if (row.getInt(1) != pid) throw new SQLException("another session answers");
+            if (row.getString(2).equals("off")) throw new SQLException(NO_FSYNC);
         }
     }
 

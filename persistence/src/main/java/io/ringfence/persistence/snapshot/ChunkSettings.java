@@ -6,6 +6,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
+import io.ringfence.persistence.postgres.SessionSettings;
 
 /**
  * The section {@code ringfence.chunk-store}: what each setting means is written in {@code
@@ -66,7 +67,9 @@ public record ChunkSettings(
         pool.setConnectionTimeout(connectionTimeoutMillis);
         pool.setValidationTimeout(connectionTimeoutMillis);
         pool.setInitializationFailTimeout(-1);
-        properties
+        SessionSettings session = SessionSettings.of(properties);
+        pool.setConnectionInitSql(session.statement());
+        session.properties()
                 .entrySet()
                 .forEach(
                         property ->
