@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * One group of a {@link ReplicaHost}, through all of its actor systems. Safe for use by any thread.
@@ -36,6 +37,8 @@ public final class HostedGroup<C, R> {
     private static final Duration STATUS_LIMIT = Duration.ofSeconds(5);
     private static final ServingState.NotServing AWAY =
             new ServingState.NotServing("this node is in no cluster");
+    private static final ServingState.NotServing CLOSED =
+            new ServingState.NotServing("the host is closed");
 
     private final Group<?, C, R> group;
     private final BooleanSupplier closes;
@@ -45,6 +48,7 @@ public final class HostedGroup<C, R> {
     private GroupHandle<C, R> sessionOf;
     private volatile CompletableFuture<GroupHandle<C, R>> handle = new CompletableFuture<>();
 
+    private final CompletableFuture<Optional<GroupHandle<C, R>>> ended = new CompletableFuture<>();
     private volatile ServingState absence = AWAY;
     private volatile Optional<CoordinatedShutdown> lastSystem = Optional.empty();
     private volatile Optional<GroupHandle<C, R>> lastHandle = Optional.empty();
@@ -100,6 +104,20 @@ public final class HostedGroup<C, R> {
     /** The host has no actor system for that reason. */
     void unavailable(ServingState why) {
         absence = why;
+    }
+
+    /** The host has ended, so no other actor system follows. */
+    void end() {
+        if (absence instanceof ServingState.NotServing) absence = CLOSED;
+        ended.complete(Optional.empty());
+    }
+
+    /** The handle once there is one; empty when the host ends first. */
+    private CompletableFuture<Optional<GroupHandle<C, R>>> unlessEnded(
+            CompletableFuture<GroupHandle<C, R>> awaited) {
+        if (ended.isDone()) return ended.copy();
+        CompletableFuture<Optional<GroupHandle<C, R>>> some = awaited.thenApply(Optional::of);
+        return some.isDone() ? some : some.applyToEither(ended, Function.identity());
     }
 
     /** The serving state while there is no handle. */
@@ -213,10 +231,16 @@ public final class HostedGroup<C, R> {
 
     /**
      * The handle on the current actor system, once there is one. Ask for it each time, because
-     * there is another one after the cluster downed this node.
+     * there is another one after the cluster downed this node. Fails with an {@link
+     * IllegalStateException} when the host has ended.
      */
     public CompletionStage<GroupHandle<C, R>> handle() {
-        return callbacks.deliver(handle);
+        return callbacks.deliver(
+                unlessEnded(handle)
+                        .thenApply(
+                                here ->
+                                        here.orElseThrow(
+                                                () -> new IllegalStateException(whyAway()))));
     }
 
     /** What an actor system has certainly not applied when it ends goes to the next one. */
@@ -264,7 +288,7 @@ public final class HostedGroup<C, R> {
         Outcome<R> silent = new Outcome.Unknown<>("this node left its cluster meanwhile");
         return callbacks
                 .deliver(
-                        used.thenApply(Optional::of)
+                        unlessEnded(used)
                                 .completeOnTimeout(
                                         Optional.empty(),
                                         end - System.nanoTime(),

@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Sees that keys go when their lease has expired, though nobody writes. The replicated clock moves
  * with entries only: so when keys are due, the leader's node appends an entry. Without such keys it
- * does nothing.
+ * does nothing. A group of {@link Suite#machine} has one by itself, so this class is needed only to
+ * see the {@link #state}.
  *
  * <pre>{@code
  * var expiry = new KeyExpiry();

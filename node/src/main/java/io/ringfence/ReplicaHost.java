@@ -325,6 +325,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     }
 
     private void release(boolean interrupted) {
+        all.forEach(HostedGroup::end);
         try {
             database.close();
             directory.close();

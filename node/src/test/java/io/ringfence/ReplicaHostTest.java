@@ -15,6 +15,7 @@ import akka.cluster.typed.Down;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.internal.membership.GroupNodes;
@@ -25,17 +26,28 @@ import io.ringfence.machines.CounterCommand.Add;
 import io.ringfence.machines.CounterCommand.Get;
 import io.ringfence.machines.CounterReply;
 import io.ringfence.machines.CounterReply.Value;
+import io.ringfence.machines.EphemeralCommand.PutEphemeral;
+import io.ringfence.machines.LeaseCommand.Acquire;
+import io.ringfence.machines.LeaseReply.Granted;
+import io.ringfence.machines.RegistryCommand;
+import io.ringfence.machines.RegistryReply;
+import io.ringfence.machines.Suite;
+import io.ringfence.machines.SuiteCommand;
+import io.ringfence.machines.SuiteReply;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.Invariants;
+import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -77,6 +89,51 @@ class ReplicaHostTest {
         try (var counter = start("r1", settings)) {
             assertThat(value(counter.query(new Get(), PATIENCE))).isEqualTo(5);
         }
+    }
+
+    @Test
+    void itTellsItsStatusWhileItStartsAndRejectsRequestsOnceItIsClosed() throws Exception {
+        Config hasty = ConfigFactory.parseString("ringfence.status-timeout = 1 ms");
+        var counter = start("r1", hasty.withFallback(settings()));
+        try (counter) {
+            assertThat(counter.group().thenCompose(GroupHandle::status)).succeedsWithin(PATIENCE);
+        }
+        assertThat(counter.submit(new Add(1), Duration.ofHours(1)))
+                .succeedsWithin(PATIENCE)
+                .isEqualTo(new Outcome.Rejected<>(new Rejection.NotServing("the host is closed")));
+        assertThat(counter.group()).failsWithin(PATIENCE);
+    }
+
+    @Test
+    void keysOfTheBuiltInMachineExpireInAnIdleGroup() throws Exception {
+        var group = Group.of("registry", Suite.machine()).withVoters("r1");
+        Config r1 = ConfigFactory.parseString("ringfence.replica = r1").withFallback(settings());
+        try (var host = ReplicaHost.start(group, root, r1)) {
+            // On a slow machine the lease may expire before its key is written.
+            SuiteReply put;
+            do {
+                Granted lease =
+                        (Granted) reply(host.submit(new Acquire("l", "a", 1_000), PATIENCE));
+                var key = new RegistryCommand.Put("k", new byte[0]);
+                put = reply(host.submit(new PutEphemeral(key, "l", lease.token()), PATIENCE));
+            } while (!(put instanceof RegistryReply.Stored));
+            var get = new RegistryCommand.Get("k");
+            TestProbe.create(host.system())
+                    .awaitAssert(
+                            PATIENCE,
+                            () ->
+                                    assertThat(reply(local(host, get)))
+                                            .isInstanceOf(RegistryReply.NotFound.class));
+        }
+    }
+
+    private static CompletionStage<Outcome<SuiteReply>> local(
+            ReplicaHost<SuiteCommand, SuiteReply> host, SuiteCommand query) {
+        return host.group().thenCompose(here -> here.query(query, Consistency.LOCAL, PATIENCE));
+    }
+
+    private static <R> R reply(CompletionStage<Outcome<R>> outcome) {
+        return outcome.toCompletableFuture().join().orElseThrow();
     }
 
     @Test
@@ -261,9 +318,24 @@ class ReplicaHostTest {
             EmbeddedPostgres server = EmbeddedPostgres.start(elsewhere);
             Database login = server.database();
             Database given = new Database(login.jdbcUrl(), login.user(), login.password());
-            try (var counter = shop("shop").withDatabase(given).start()) {
-                assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(1);
-                assertThat(databases()).as("that one alone").isEqualTo(1);
+            try {
+                try (var counter = shop("shop").withDatabase(given).start()) {
+                    assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(1);
+                    assertThat(databases()).as("that one alone").isEqualTo(1);
+                }
+                assertThatThrownBy(shop("shop")::start)
+                        .as("without its database")
+                        .hasMessageContainingAll(given.address(), "no database is configured");
+                try (var again = shop("shop").withDatabase(given).start()) {
+                    assertThat(value(again.submit(new Add(1), PATIENCE))).isEqualTo(2);
+                }
+                try (Connection connection = given.connect(PATIENCE);
+                        Statement statement = connection.createStatement()) {
+                    statement.execute("CREATE SCHEMA AUTHORIZATION " + given.user());
+                }
+                assertThatThrownBy(shop("shop").withDatabase(given)::start)
+                        .as("with another schema")
+                        .hasMessageContaining("Put the schema 'public' first");
             } finally {
                 server.stop();
             }

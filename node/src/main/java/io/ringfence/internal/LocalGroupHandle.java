@@ -50,6 +50,7 @@ import java.util.function.Function;
 
 /** The {@link GroupHandle} of a node that hosts a replica of the group. */
 final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
+    private static final Duration BUSY = Duration.ofMinutes(1);
     private static final String STOPS = "this node stops";
 
     /** The actor's name. Group names have no dot, so no group's actors have such a name. */
@@ -72,13 +73,15 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
         this.shared = shared;
         Executor dispatcher =
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("ringfence.dispatcher"));
+        Callbacks callbacks = new Callbacks(shared.group(), dispatcher);
+        Executor afterOutcomes = callbacks::afterOutcomes;
         this.requester =
                 new Requester<>(
-                        new Callbacks(shared.group(), dispatcher),
+                        callbacks,
                         codec,
                         shared.settings().leader().commandBytesMax(),
                         system,
-                        refs::take);
+                        request -> refs.take(request, afterOutcomes));
         this.watches = new Watches<>(requester, () -> shared.published().stopped().isPresent());
         this.refs = refs;
         this.end = system.getWhenTerminated().toCompletableFuture();
@@ -253,8 +256,9 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
                         });
     }
 
+    /** The actor always responds, but late while the node starts or is short of CPU. */
     private Duration patience() {
-        return shared.settings().statusTimeout().multipliedBy(4);
+        return shared.settings().statusTimeout().multipliedBy(4).plus(BUSY);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.ringfence.FailoverBound;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
+import io.ringfence.KeyExpiry;
 import io.ringfence.OwnershipSetup;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
@@ -45,6 +46,9 @@ import io.ringfence.internal.replica.ChangeHistory;
 import io.ringfence.internal.replica.Machine;
 import io.ringfence.internal.replica.Storage;
 import io.ringfence.internal.runtime.StoredState;
+import io.ringfence.machines.Suite;
+import io.ringfence.machines.SuiteCommand;
+import io.ringfence.machines.SuiteReply;
 import io.ringfence.persistence.ChunkStores;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.Ownership;
@@ -168,14 +172,23 @@ public final class NodeGroups {
         return ((Started<C, R>) before).handle();
     }
 
+    /** The built-in state machine needs an entry when keys expire in a group without writes. */
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the same machine has the same types
     private <S, C, R> LocalGroupHandle<C, R> start(Group<S, C, R> group, GroupContext shared) {
+        if (group.machine() != Suite.machine()) return start(group.machine(), shared);
+        KeyExpiry expiry = new KeyExpiry();
+        LocalGroupHandle<SuiteCommand, SuiteReply> handle = start(expiry.machine(), shared);
+        expiry.keep(system, handle);
+        return (LocalGroupHandle<C, R>) handle;
+    }
+
+    private <S, C, R> LocalGroupHandle<C, R> start(
+            StateMachine<S, C, R> rules, GroupContext shared) {
         int replyBytesMax = settings.replyBytesMax();
         long keptBytes = system.settings().config().getBytes("ringfence.watches.kept-size");
         ChangeHistory<R> changes =
-                new ChangeHistory<>(
-                        group.machine().codec(), replyBytesMax, () -> keptBytes / hosted.count());
-        Machine<S, C, R> machine =
-                new Machine<>(group.machine(), replyBytesMax, changes, shared.decisions());
+                new ChangeHistory<>(rules.codec(), replyBytesMax, () -> keptBytes / hosted.count());
+        Machine<S, C, R> machine = new Machine<>(rules, replyBytesMax, changes, shared.decisions());
         SoleOwnership sole = new SoleOwnership(OwnershipSetup.of(system));
         ActorRef<GroupActorMessage> parent =
                 system.systemActorOf(
@@ -194,7 +207,7 @@ public final class NodeGroups {
                         SingletonActor.of(placeholder(), "ringfence-leader-" + shared.group())
                                 .withSettings(leaderSettings(system))
                                 .withStopMessage(new LeaderMessage.Stop()));
-        return new LocalGroupHandle<>(system, shared, group.machine().codec(), refs);
+        return new LocalGroupHandle<>(system, shared, rules.codec(), refs);
     }
 
     private Storage storage(GroupContext shared, Ownership ownership, SoleOwnership sole) {

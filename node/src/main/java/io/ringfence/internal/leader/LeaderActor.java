@@ -14,6 +14,7 @@ import akka.cluster.ClusterEvent;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.RuleLog;
+import io.ringfence.internal.context.ServingText;
 import io.ringfence.internal.context.Ticks;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.membership.ReachabilityState;
@@ -45,7 +46,6 @@ import io.ringfence.internal.message.LeadershipTransferMessage;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
-import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.LeaderId;
@@ -298,7 +298,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private void publish(ServingState serving) {
-        logger().info("{} of group {}: {}", state.id(), shared.group(), Describe.serving(serving));
+        logger().info("{} of group {}: {}", state.id(), shared.group(), ServingText.of(serving));
         shared.published().fence(state.fence());
         if (serving instanceof ServingState.Serving s) {
             localReplica.tell(new ReplicaMessage.ReportResults(s.epoch(), getContext().getSelf()));
@@ -397,7 +397,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private Behavior<LeaderMessage> refuse(Requests.Asker asker) {
-        String reason = drain.begun() ? HANDS_OVER : Describe.serving(state.serving());
+        String reason = drain.begun() ? HANDS_OVER : ServingText.of(state.serving());
         answers.add(asker, new Outcome.Rejected<>(new Rejection.NotServing(reason)));
         return drained();
     }

@@ -5,6 +5,7 @@ import akka.cluster.Member;
 import io.ringfence.api.internal.ClientRequest;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Term;
+import java.util.concurrent.Executor;
 
 /** The messages of {@code GroupActor}. */
 public interface GroupActorMessage {
@@ -63,8 +64,15 @@ public interface GroupActorMessage {
             ActorRef<WatchersMessage> watchers) {
         /** Gives the request to the leader, or to this node if it can answer. */
         public void take(ClientRequest request) {
+            take(request, Runnable::run);
+        }
+
+        /**
+         * @param afterOutcomes runs a task when the client has been given its earlier outcomes
+         */
+        public void take(ClientRequest request, Executor afterOutcomes) {
             if (request.kind() == ClientRequest.Kind.WATCH)
-                watchers.tell(new WatchersMessage.Take(request));
+                watchers.tell(new WatchersMessage.Take(request, afterOutcomes));
             else if (request.consistency().isByReplica())
                 reader.tell(new ReaderMessage.Take(request));
             else router.tell(new RouterMessage.Take(request));

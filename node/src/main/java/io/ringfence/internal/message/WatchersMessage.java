@@ -2,11 +2,19 @@ package io.ringfence.internal.message;
 
 import io.ringfence.api.internal.ClientRequest;
 import io.ringfence.protocol.ServingState;
+import java.util.concurrent.Executor;
 
 /** The messages of the actor that serves watches. */
 public interface WatchersMessage {
-    /** A watch, of a client of this node's or of a service. */
-    record Take(ClientRequest request) implements WatchersMessage {}
+    /**
+     * A watch, of a client of this node's or of a service.
+     *
+     * @param afterOutcomes runs a task when that client has been given its earlier outcomes
+     */
+    record Take(ClientRequest request, Executor afterOutcomes) implements WatchersMessage {}
+
+    /** The clients have been given the changes that were sent so far. */
+    record Delivered() implements WatchersMessage {}
 
     /** More was applied. */
     record Applied() implements WatchersMessage {}

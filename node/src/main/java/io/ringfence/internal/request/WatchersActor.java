@@ -18,6 +18,7 @@ import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.WatchersMessage;
 import io.ringfence.internal.message.WatchersMessage.Applied;
+import io.ringfence.internal.message.WatchersMessage.Delivered;
 import io.ringfence.internal.message.WatchersMessage.Leave;
 import io.ringfence.internal.message.WatchersMessage.ServingSeen;
 import io.ringfence.internal.message.WatchersMessage.Take;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -38,9 +40,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * remembered any longer than he waits.
  */
 public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
-    private record Watcher(ClientRequest request, PendingWatch pendingWatch, long deadlineMillis) {}
+    private record Watcher(
+            ClientRequest request,
+            PendingWatch pendingWatch,
+            long deadlineMillis,
+            Executor afterOutcomes) {}
 
     private static final String LEAVES = "this node leaves the cluster";
+
+    /** Each watcher gets its own copy of a change, so many watchers are served in portions. */
+    private static final long UNDELIVERED_BYTES_MAX = 4 << 20;
 
     private final GroupContext shared;
     private final TimerScheduler<WatchersMessage> timers;
@@ -53,6 +62,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
 
     private List<Watcher> watchers = new ArrayList<>();
     private boolean leaves;
+    private long undeliveredBytes;
     private long wakesAtMillis = Long.MAX_VALUE;
 
     public static Behavior<WatchersMessage> create(
@@ -98,6 +108,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     public Receive<WatchersMessage> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Take.class, this::onTake)
+                .onMessage(Delivered.class, m -> onDelivered())
                 .onMessage(Applied.class, m -> onApplied())
                 .onMessage(ServingSeen.class, this::onServingSeen)
                 .onMessage(Leave.class, m -> onLeave())
@@ -119,7 +130,9 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         } catch (Throwable e) {
             return reject(m.request(), machine.rejection("starting a watch", e));
         }
-        Watcher watcher = new Watcher(m.request(), pendingWatch, deadlineMillis(m.request()));
+        Watcher watcher =
+                new Watcher(
+                        m.request(), pendingWatch, deadlineMillis(m.request()), m.afterOutcomes());
         if (isTold(watcher)) return this;
         watchers.add(watcher);
         if (watcher.deadlineMillis() < wakesAtMillis) wakeAt(watcher.deadlineMillis());
@@ -145,6 +158,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     }
 
     private boolean isTold(Watcher watcher) {
+        if (awaitsDelivery()) return false;
         Optional<Outcome<Payload>> outcome = looked(watcher.pendingWatch());
         // Another node that asks only wants to know which changes are kept here.
         if (outcome.isEmpty() && watcher.pendingWatch().elsewhere().isPresent()) {
@@ -153,8 +167,26 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         if (outcome.isEmpty() && shared.timers().nowMillis() >= watcher.deadlineMillis()) {
             outcome = Optional.of(watcher.pendingWatch().none());
         }
-        outcome.ifPresent(o -> tell(watcher, o));
-        return outcome.isPresent();
+        if (outcome.isEmpty()) return false;
+        tell(watcher, outcome.get());
+        if (outcome.get() instanceof Outcome.Done<Payload> done) sent(done.result(), watcher);
+        return true;
+    }
+
+    private boolean awaitsDelivery() {
+        return undeliveredBytes > UNDELIVERED_BYTES_MAX;
+    }
+
+    private void sent(Payload changes, Watcher watcher) {
+        undeliveredBytes += changes.size();
+        if (!awaitsDelivery()) return;
+        ActorRef<WatchersMessage> self = getContext().getSelf();
+        watcher.afterOutcomes().execute(() -> self.tell(new Delivered()));
+    }
+
+    private Behavior<WatchersMessage> onDelivered() {
+        undeliveredBytes = 0;
+        return onWake();
     }
 
     /** Why this replica gets no more changes, although the group may have some. */
@@ -213,6 +245,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     private Behavior<WatchersMessage> onWake() {
         tellNews();
         wakesAtMillis = Long.MAX_VALUE;
+        if (awaitsDelivery()) return this;
         watchers.stream().mapToLong(Watcher::deadlineMillis).min().ifPresent(this::wakeAt);
         return this;
     }

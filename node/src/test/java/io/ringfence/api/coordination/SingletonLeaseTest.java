@@ -9,13 +9,20 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
+import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Routers;
+import akka.actor.typed.receptionist.Receptionist;
+import akka.actor.typed.receptionist.ServiceKey;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.ClusterSingleton;
 import akka.cluster.typed.ClusterSingletonSettings;
 import akka.cluster.typed.Down;
 import akka.cluster.typed.SingletonActor;
 import io.ringfence.api.Outcome;
+import io.ringfence.machines.LeaseCommand.Release;
+import io.ringfence.machines.LeaseListing;
+import io.ringfence.machines.ListLeases;
 import io.ringfence.machines.TimestampCommand.Take;
 import io.ringfence.protocol.EntryId;
 import java.time.Duration;
@@ -33,6 +40,7 @@ class SingletonLeaseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
     private static final String[] VOTERS = {"r1", "r2", "r3"};
+    private static final ServiceKey<String> JOBS = ServiceKey.create(String.class, "jobs");
     private static final String SERVICE =
             """
             akka.cluster.singleton {
@@ -84,9 +92,16 @@ class SingletonLeaseTest {
                 context -> {
                     ActorSystem<?> here = context.getSystem();
                     EntryId token = FencingTokens.get(here).ofSingleton("jobs").orElseThrow();
+                    here.receptionist().tell(Receptionist.register(JOBS, context.getSelf()));
                     to.tell(new Word(here, true, token));
                     return Behaviors.receive(String.class)
                             .onMessageEquals("stop", Behaviors::stopped)
+                            .onMessageEquals(
+                                    "speak",
+                                    () -> {
+                                        to.tell(new Word(here, true, token));
+                                        return Behaviors.same();
+                                    })
                             .onSignal(
                                     PostStop.class,
                                     stopped -> {
@@ -120,6 +135,27 @@ class SingletonLeaseTest {
         Word next = probe.fishForMessage(PATIENCE, SingletonLeaseTest::untilItBegins).get(0);
         assertThat(next.at()).isNotSameAs(first.at());
         assertThat(next.token()).isGreaterThan(first.token());
+    }
+
+    /** Akka's own proxy does not find the singleton again, so the manual recommends this. */
+    @Test
+    void aGroupRouterReachesASingletonThatHasLostItsLeaseOnce() {
+        Word first = probe.receiveMessage(PATIENCE);
+        ActorRef<String> router =
+                first.at().systemActorOf(Routers.group(JOBS), "jobs-router", Props.empty());
+        var group = nodes.get(0).group();
+        var held = group.query(new ListLeases("", "", 1), PATIENCE).toCompletableFuture().join();
+        String lease = ((LeaseListing) held.orElseThrow()).items().get(0).name();
+        group.submit(new Release(lease, first.token()), PATIENCE).toCompletableFuture().join();
+
+        Word again = probe.fishForMessage(PATIENCE, SingletonLeaseTest::untilItBegins).get(0);
+        assertThat(again.token()).isGreaterThan(first.token());
+        probe.awaitAssert(
+                PATIENCE,
+                () -> {
+                    router.tell("speak");
+                    return probe.expectMessage(Duration.ofMillis(200), again);
+                });
     }
 
     private static FishingOutcome untilItBegins(Word word) {

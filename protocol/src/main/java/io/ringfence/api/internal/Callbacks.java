@@ -34,6 +34,11 @@ public final class Callbacks {
         outcomes.execute(() -> stage.complete(outcome));
     }
 
+    /** Runs the task after the callbacks of the outcomes that came so far, unless those block. */
+    public void afterOutcomes(Runnable task) {
+        outcomes.execute(task);
+    }
+
     /** A stage that completes as that one does, on a callback thread unless it is complete. */
     public <T> CompletableFuture<T> deliver(CompletableFuture<T> stage) {
         return stage.isDone()
