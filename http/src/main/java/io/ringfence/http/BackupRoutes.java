@@ -21,7 +21,7 @@ final class BackupRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.on("GET", "/v1/backup", this::backup);
+        routes.on("GET", "/v1/backup", Access.OPERATE, this::backup);
     }
 
     private CompletionStage<Response> backup(Request request) {

@@ -6,11 +6,27 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The bytes of a request, read up to a limit and no further. */
-record Body(Vertx vertx, HttpServerRequest asked) implements Request.Source {
+final class Body implements Request.Source {
+    private static final Problem NO_MEMORY =
+            Problem.rejected(429, "this node holds too many bytes for its clients")
+                    .with("retryAfterMillis", 1_000L);
+
+    private final Vertx vertx;
+    private final HttpServerRequest asked;
+    private final ClientMemory memory;
+    private Optional<ClientMemory.Hold<Buffer>> held = Optional.empty();
+
+    Body(Vertx vertx, HttpServerRequest asked, ClientMemory memory) {
+        this.vertx = vertx;
+        this.asked = asked;
+        this.memory = memory;
+    }
+
     /**
      * How much is read.
      *
@@ -37,19 +53,40 @@ record Body(Vertx vertx, HttpServerRequest asked) implements Request.Source {
             throw new Refusal(limit.more());
         }
         CompletableFuture<Payload> all = new CompletableFuture<>();
-        Buffer read = Buffer.buffer();
+        ClientMemory.Hold<Buffer> hold =
+                memory.hold(
+                        Buffer.buffer(),
+                        0,
+                        () -> all.completeExceptionally(new Refusal(NO_MEMORY)));
+        held = Optional.of(hold);
         asked.handler(
                 part -> {
-                    if (read.length() + part.length() <= limit.bytes()) read.appendBuffer(part);
-                    else all.completeExceptionally(new Refusal(limit.more()));
+                    Optional<Buffer> read = hold.content();
+                    if (read.isEmpty()) return;
+                    if (read.get().length() + part.length() > limit.bytes()) {
+                        all.completeExceptionally(new Refusal(limit.more()));
+                        return;
+                    }
+                    read.get().appendBuffer(part);
+                    hold.grow(part.length());
                 });
-        asked.endHandler(end -> all.complete(Payload.wrap(read.getBytes())));
+        asked.endHandler(
+                end -> {
+                    Optional<Buffer> read = hold.pin() ? hold.take() : Optional.empty();
+                    if (read.isPresent()) all.complete(Payload.wrap(read.get().getBytes()));
+                    else all.completeExceptionally(new Refusal(NO_MEMORY));
+                });
         asked.exceptionHandler(gone -> late(all));
         if ("100-continue".equalsIgnoreCase(asked.getHeader(HttpHeaders.EXPECT))) {
             asked.response().writeContinue();
         }
         long timer = vertx.setTimer(within.toMillis(), over -> late(all));
         return all.whenComplete((payload, failure) -> vertx.cancelTimer(timer));
+    }
+
+    /** Called when the request has its response. */
+    void release() {
+        held.ifPresent(ClientMemory.Hold::release);
     }
 
     private static void late(CompletableFuture<Payload> all) {

@@ -9,7 +9,13 @@ import java.time.Duration;
  * ringfence.http.actor-system.akka.http.server}.
  */
 record ConnectionSettings(
-        Duration idle, Duration linger, int max, int backlog, int targetBytesMax, String server) {
+        Duration idle,
+        Duration linger,
+        int max,
+        int backlog,
+        int targetBytesMax,
+        String server,
+        long memoryBytesMax) {
     private static final String EARLIER = "actor-system.akka.http.server.";
 
     /** What Akka called infinite; Vert.x counts it in milliseconds, up to 24 days. */
@@ -24,7 +30,8 @@ record ConnectionSettings(
                 http.getInt(name(http, "backlog", "backlog")),
                 Math.toIntExact(
                         http.getBytes(name(http, "max-uri-length", "parsing.max-uri-length"))),
-                http.getString(name(http, "server-header", "server-header")));
+                http.getString(name(http, "server-header", "server-header")),
+                http.getBytes("client-memory"));
     }
 
     private static String name(Config http, String today, String earlier) {

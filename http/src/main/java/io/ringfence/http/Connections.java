@@ -1,7 +1,10 @@
 package io.ringfence.http;
 
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,6 +66,17 @@ final class Connections {
 
     void answered(HttpConnection connection) {
         if (open.contains(connection)) unused.put(connection, System.nanoTime());
+    }
+
+    /**
+     * Closes a connection and drops what was not sent, on any thread. The connection's own {@code
+     * close} waits until the client has read everything.
+     */
+    static void abort(HttpConnection connection) {
+        ChannelHandlerContext first =
+                ((ConnectionBase) connection).channel().pipeline().firstContext();
+        // A connection that is closed has no handlers left.
+        if (first != null) first.close().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
     private void makeRoom() {

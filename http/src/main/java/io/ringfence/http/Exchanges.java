@@ -5,14 +5,16 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.ringfence.http.Site.Found;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Gives each request its answer, and measures it. Called on the server's thread. */
 final class Exchanges {
@@ -21,29 +23,41 @@ final class Exchanges {
 
     private static final String NOWHERE = "other";
 
+    /** Proxies repeat a PUT or a DELETE whose response was lost, but not a POST. */
+    private static final String METHOD = "Ringfence-Method";
+
     private final Vertx vertx;
     private final Site site;
-    private final Guard guard;
+    private final Dispatcher dispatcher;
     private final Draining draining;
     private final NodeMetrics metrics;
     private final Connections connections;
+    private final ClientMemory memory;
     private final ResponseWriter writer;
+
+    /** The requests whose streams are being sent. */
+    private final Set<Exchange> streams = new HashSet<>();
+
+    private record Exchange(
+            HttpServerRequest asked, Request request, Optional<Found> found, long begunNanos) {}
 
     Exchanges(
             Vertx vertx,
             Site site,
-            Guard guard,
+            Dispatcher dispatcher,
             Draining draining,
             NodeMetrics metrics,
             Connections connections,
-            ResponseWriter writer) {
+            ConnectionSettings settings) {
         this.vertx = vertx;
         this.site = site;
-        this.guard = guard;
+        this.dispatcher = dispatcher;
         this.draining = draining;
         this.metrics = metrics;
         this.connections = connections;
-        this.writer = writer;
+        this.memory = new ClientMemory(settings.memoryBytesMax());
+        this.writer = new ResponseWriter(vertx, settings.server(), settings.linger(), memory);
+        metrics.clientMemory(memory);
     }
 
     void on(HttpServerRequest asked) {
@@ -57,68 +71,98 @@ final class Exchanges {
         long begun = System.nanoTime();
         draining.asked();
         Context context = vertx.getOrCreateContext();
+        Body body = new Body(vertx, asked, memory);
         Request request =
-                new Request(
-                        asked.method().name(),
-                        asked.uri(),
-                        name -> asked.headers().getAll(name),
-                        new Body(vertx, asked));
-        Optional<Found> found = site.at(request.path());
-        answer(request, found)
-                .whenComplete(
-                        (response, failure) -> {
-                            Response told = failure == null ? response : Failures.response(failure);
-                            if (Vertx.currentContext() == context) {
-                                send(asked, found, told, begun);
-                            } else {
-                                context.runOnContext(now -> send(asked, found, told, begun));
-                            }
+                new Request(method(asked), asked.uri(), name -> asked.headers().getAll(name), body);
+        Exchange exchange = new Exchange(asked, request, site.at(request.path()), begun);
+        dispatcher
+                .answer(request, exchange.found(), source(asked))
+                .thenAccept(
+                        response -> {
+                            body.release();
+                            answered(exchange, response, context);
                         });
     }
 
-    private CompletionStage<Response> answer(Request request, Optional<Found> found) {
-        try {
-            Optional<Response> refusal = guard.refusal(request);
-            return refusal.isPresent() ? done(refusal.get()) : routed(request, found);
-        } catch (RuntimeException e) {
-            return done(Failures.response(e));
-        }
+    private static String method(HttpServerRequest asked) {
+        String meant = asked.getHeader(METHOD);
+        boolean other = "PUT".equals(meant) || "DELETE".equals(meant);
+        return other && asked.method().equals(HttpMethod.POST) ? meant : asked.method().name();
     }
 
-    private static CompletionStage<Response> done(Response response) {
-        return CompletableFuture.completedFuture(response);
+    private static Dispatcher.Source source(HttpServerRequest asked) {
+        String local = asked.localAddress().hostAddress();
+        boolean loopback = local.startsWith("127.") || local.startsWith("0:0:0:0:0:0:0:1");
+        return new Dispatcher.Source(
+                asked.remoteAddress().hostAddress(), loopback && !asked.isSSL());
     }
 
-    private static CompletionStage<Response> routed(Request request, Optional<Found> found) {
-        if (found.isEmpty()) {
-            return done(Problem.rejected(404, "there is nothing at " + request.path()).response());
-        }
-        Site.Place place = found.get().place();
-        String method = request.method().equals("HEAD") ? "GET" : request.method();
-        Routes.Handler handler = place.methods().get(method);
-        if (handler != null) return handler.answer(request, found.get().name());
-        String known = place.methods().keySet().stream().sorted().collect(Collectors.joining(", "));
-        String sentence = "the method " + request.method() + " is not among those there: " + known;
-        return done(Problem.rejected(405, sentence).response().with("Allow", known));
+    /** On any thread. The response counts from here on, also while it waits for the server's. */
+    private void answered(Exchange exchange, Response response, Context context) {
+        count(exchange, response.status());
+        HttpConnection connection = exchange.asked().connection();
+        AtomicReference<Response> unsent = new AtomicReference<>(response);
+        Runnable evicted =
+                () -> {
+                    discard(unsent.getAndSet(null));
+                    Connections.abort(connection);
+                };
+        ClientMemory.Hold<?> hold = memory.hold(unsent, response.bytesHeld(), evicted);
+        if (Vertx.currentContext() == context) send(exchange, unsent.getAndSet(null), hold);
+        else context.runOnContext(now -> send(exchange, unsent.getAndSet(null), hold));
     }
 
-    private void send(
-            HttpServerRequest asked, Optional<Found> found, Response response, long begun) {
-        String method = asked.method().name();
+    private void count(Exchange exchange, int status) {
+        String method = exchange.request().method();
         metrics.answered(
                 METHODS.contains(method) ? method : "other",
-                found.map(f -> f.place().counted()).orElse(NOWHERE),
-                response.status(),
-                Duration.ofNanos(System.nanoTime() - begun));
-        boolean last = response.header("Connection").filter("close"::equals).isPresent();
-        boolean closes = draining.endsWithAnswer() || last;
-        if (asked.response().closed()) {
-            response.stream().ifPresent(Response.Stream::ended);
+                exchange.found().map(f -> f.place().counted()).orElse(NOWHERE),
+                status,
+                Duration.ofNanos(System.nanoTime() - exchange.begunNanos()));
+    }
+
+    private static void discard(Response response) {
+        if (response != null) response.stream().ifPresent(Response.Stream::ended);
+    }
+
+    /**
+     * @param response null when it was evicted
+     */
+    private void send(Exchange exchange, Response response, ClientMemory.Hold<?> hold) {
+        HttpServerRequest asked = exchange.asked();
+        if (response == null || asked.response().closed()) {
+            discard(response);
+            hold.release();
             return;
         }
+        boolean last = response.header("Connection").filter("close"::equals).isPresent();
+        boolean closes = draining.endsWithAnswer() || last;
         if (closes) connections.ends(asked.connection());
+        String method = exchange.request().method();
+        if (!method.equals(asked.method().name())) asked.response().putHeader(METHOD, method);
+        if (response.stream().isPresent()) {
+            // Its pieces count by themselves.
+            hold.release();
+            streams.add(exchange);
+            abortIfRevoked(exchange);
+        }
         writer.send(asked, response, closes)
-                .onComplete(done -> connections.answered(asked.connection()));
+                .onComplete(
+                        done -> {
+                            hold.release();
+                            streams.remove(exchange);
+                            connections.answered(asked.connection());
+                        });
+    }
+
+    /** Ends the watches and backups that the tokens in force no longer allow. */
+    void abortRevoked() {
+        List.copyOf(streams).forEach(this::abortIfRevoked);
+    }
+
+    private void abortIfRevoked(Exchange exchange) {
+        if (dispatcher.guard().stillAllows(exchange.request().caller())) return;
+        Connections.abort(exchange.asked().connection());
     }
 
     /** What came is no request, or none that is read. The connection ends with the answer. */

@@ -29,7 +29,7 @@ record GroupPaths(Map<String, Routes> groups, String first) implements Site {
     private static Found toPage(String name) {
         Response moved = Response.withoutBody(302).with("Location", name + "/");
         Routes.Handler moves = (request, none) -> CompletableFuture.completedFuture(moved);
-        return new Found(new Place("/", Map.of("GET", moves)), "");
+        return new Found(new Place("/", Map.of("GET", new Route(Access.OPEN, moves))), "", name);
     }
 
     /** The path that a request takes within its group. */

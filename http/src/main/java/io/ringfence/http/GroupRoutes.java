@@ -21,10 +21,11 @@ final class GroupRoutes {
      */
     static Routes ofOperators(
             HttpSettings settings,
+            String name,
             OperatedGroup<?, ?> group,
             List<String> names,
             NodeMetrics metrics) {
-        Routes routes = new Routes();
+        Routes routes = new Routes(name);
         new SnapshotRoutes(settings, group).addTo(routes);
         new BackupRoutes(settings, group).addTo(routes);
         new LeaderRoutes(settings, group).addTo(routes);
@@ -34,6 +35,7 @@ final class GroupRoutes {
         return routes.on(
                 "GET",
                 "/metrics",
+                Access.OPEN,
                 request ->
                         CompletableFuture.completedFuture(
                                 Response.of(200, METRICS, metrics.text().getBytes(UTF_8))));

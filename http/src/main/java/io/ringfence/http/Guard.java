@@ -2,45 +2,48 @@ package io.ringfence.http;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lets a request pass that has the token. Health, metrics and the status page need none. The page
- * asks its user for the token, and sends it with its own requests. Nodes that look for the cluster
- * send none, because Akka's client cannot.
+ * Finds out who sent a request, by its token.
  *
- * @param token empty when none is asked for
+ * @param tokens empty when the node requires none
  */
-record Guard(Optional<Token> token) {
-    private static final Set<String> OPEN =
-            Set.of(
-                    "/health/alive",
-                    "/health/ready",
-                    "/health/serving",
-                    "/alive",
-                    "/ready",
-                    "/metrics",
-                    Peers.PATH);
-
+record Guard(Optional<CurrentTokens> tokens) {
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer +(\\S+)");
 
-    /** The answer to a request that may not pass. */
-    Optional<Response> refusal(Request request) {
-        if (token.isEmpty()) return Optional.empty();
-        String path = GroupPaths.withinGroup(request.path());
-        if (OPEN.contains(path) || PageRoutes.has(path)) return Optional.empty();
-        Optional<String> shown = shown(request.headers("Authorization"));
-        if (shown.filter(token.get()::is).isPresent()) return Optional.empty();
-        String detail =
-                shown.isPresent()
-                        ? "the bearer token is not the one that this node was given"
-                        : "this node asks for a bearer token: Authorization: Bearer TOKEN";
-        return Optional.of(
-                Problem.rejected(401, detail)
-                        .response()
-                        .with("WWW-Authenticate", "Bearer realm=\"ringfence\""));
+    /**
+     * @param open whether the route needs no token
+     * @throws Refusal 401 without a valid token
+     */
+    Caller caller(Request request, String group, boolean open) {
+        if (tokens.isEmpty() || open) return Caller.anonymous(group);
+        Token current = tokens.get().get();
+        String shown =
+                shown(request.headers("Authorization"))
+                        .orElseThrow(
+                                () ->
+                                        unauthorized(
+                                                "this node asks for a bearer token: Authorization:"
+                                                        + " Bearer TOKEN"));
+        Account account =
+                current.account(shown)
+                        .orElseThrow(
+                                () ->
+                                        unauthorized(
+                                                "the bearer token is not the one that this node"
+                                                        + " was given"));
+        return new Caller(account, group, Optional.of(new Caller.Credential(shown, current)));
+    }
+
+    /** Whether the tokens that are in force now allow what the caller has started. */
+    boolean stillAllows(Caller caller) {
+        return tokens.isEmpty() || caller.isAllowedBy(tokens.get().get());
+    }
+
+    private static Refusal unauthorized(String detail) {
+        return new Refusal(Problem.rejected(401, detail));
     }
 
     /** Two would be two opinions. */

@@ -34,6 +34,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
+
+    /** The group of the application's own node. */
+    private static final String REGISTRY = "registry";
+
     private static final Duration START = Duration.ofSeconds(20);
     private static final Duration DRAIN = Duration.ofSeconds(2);
     private static final Duration STOP = Duration.ofSeconds(10);
@@ -64,9 +68,15 @@ public final class HttpServer implements AutoCloseable {
      */
     public static HttpServer start(
             Config config, HttpListening listening, LiveGroup group, NodeMetrics metrics) {
-        Routes routes = GroupRoutes.ofOperators(HttpSettings.of(config), group, List.of(), metrics);
+        Routes routes =
+                GroupRoutes.ofOperators(
+                        HttpSettings.of(config), REGISTRY, group, List.of(), metrics);
         GroupRoutes.addSuite(config, group, routes);
-        routes.on("GET", Peers.PATH, request -> group.seedNodes().thenApply(HttpServer::seedNodes));
+        routes.on(
+                "GET",
+                Peers.PATH,
+                Access.OPEN,
+                request -> group.seedNodes().thenApply(HttpServer::seedNodes));
         return listen(config, listening, routes, new Draining(group), metrics);
     }
 
@@ -92,7 +102,9 @@ public final class HttpServer implements AutoCloseable {
         for (HostedGroup<?, ?> group : groups) {
             OperatedGroup<?, ?> each = new EmbeddedGroup<>(group);
             operated.add(each);
-            Routes routes = GroupRoutes.ofOperators(HttpSettings.of(config), each, names, metrics);
+            Routes routes =
+                    GroupRoutes.ofOperators(
+                            HttpSettings.of(config), group.name(), each, names, metrics);
             if (Suite.isMachine(group.machine())) {
                 GroupRoutes.addSuite(config, ofSuite(each), routes);
             }
@@ -116,17 +128,16 @@ public final class HttpServer implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(listening.host(), listening.port());
         if (address.isUnresolved()) throw failure(listening, new UnresolvedAddressException());
         ConnectionSettings settings = ConnectionSettings.of(config);
+        Optional<CurrentTokens> tokens = tokens(listening);
+        Dispatcher dispatcher =
+                new Dispatcher(new Guard(tokens), BrowserGuard.of(config, listening));
+        Duration reload = config.getDuration("ringfence.http.token-reload");
         Vertx vertx = Vertx.vertx(ofOneThread());
         Connections connections = new Connections(vertx, settings.max());
         Exchanges exchanges =
-                new Exchanges(
-                        vertx,
-                        site,
-                        new Guard(listening.token()),
-                        draining,
-                        metrics,
-                        connections,
-                        new ResponseWriter(vertx, settings.server(), settings.linger()));
+                new Exchanges(vertx, site, dispatcher, draining, metrics, connections, settings);
+        tokens.filter(current -> current.get().file().isPresent())
+                .ifPresent(current -> follow(vertx, current, reload, exchanges));
         io.vertx.core.http.HttpServer server =
                 vertx.createHttpServer(options(settings, listening))
                         .connectionHandler(connections::opened)
@@ -144,6 +155,28 @@ public final class HttpServer implements AutoCloseable {
             vertx.close();
             throw failure(listening, rootOf(e));
         }
+    }
+
+    private static Optional<CurrentTokens> tokens(HttpListening listening) {
+        try {
+            return listening.token().map(CurrentTokens::new);
+        } catch (IllegalArgumentException e) {
+            throw failure(listening, e);
+        }
+    }
+
+    /** The file is read on a worker thread. The server has one event loop, which the timer uses. */
+    private static void follow(
+            Vertx vertx, CurrentTokens tokens, Duration interval, Exchanges exchanges) {
+        vertx.setPeriodic(
+                Math.max(1, interval.toMillis()),
+                timer ->
+                        vertx.executeBlocking(tokens::reload)
+                                .onSuccess(
+                                        changed -> {
+                                            if (changed) exchanges.abortRevoked();
+                                        })
+                                .onFailure(e -> LOG.error("the token file cannot be read", e)));
     }
 
     private static <T> T await(io.vertx.core.Future<T> future, Duration atMost)
@@ -198,7 +231,8 @@ public final class HttpServer implements AutoCloseable {
 
     /** The address for a client that uses that host name. */
     public String urlAt(String host) {
-        return scheme + "://" + host + ":" + address.getPort();
+        boolean bare = host.contains(":") && !host.startsWith("[");
+        return scheme + "://" + (bare ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 
     /**

@@ -192,6 +192,7 @@ final class KeyRequests {
             throw new Refusal(
                     Problem.badRequest("lease and token go together: ?lease=jobs&token=3/17"));
         }
+        head.caller().require(Right.READ_LEASES, lease.get());
         EntryId held = LeaseBody.token(token.get());
         return Requests.legal(() -> new PutEphemeral(put, lease.get(), held));
     }

@@ -35,10 +35,10 @@ final class LeaderRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.on("POST", "/v1/leader/new-epoch", this::newEpoch)
-                .on("POST", "/v1/leader/promote", this::newEpoch)
-                .on("POST", "/v1/leader/step-down", this::stepDown)
-                .on("POST", "/v1/leader/transfer", request -> transfer(request));
+        routes.on("POST", "/v1/leader/new-epoch", Access.OPERATE, this::newEpoch)
+                .on("POST", "/v1/leader/promote", Access.OPERATE, this::newEpoch)
+                .on("POST", "/v1/leader/step-down", Access.OPERATE, this::stepDown)
+                .on("POST", "/v1/leader/transfer", Access.OPERATE, request -> transfer(request));
     }
 
     private Limit limit(Request request) {

@@ -22,6 +22,7 @@ import java.util.function.Function;
  */
 final class LeaseRoutes {
     private static final int LISTING = 100;
+    private static final String NAME = "lease's name";
     private static final Body.Limit BODY = Body.Limit.of("a request for a lease", 4096);
 
     private final HttpSettings settings;
@@ -34,15 +35,22 @@ final class LeaseRoutes {
 
     void addTo(Routes routes) {
         String one = "/v1/leases/" + Routes.NAME;
-        routes.on("GET", "/v1/leases", this::list)
+        Access read = Access.toName(Right.READ_LEASES, NAME);
+        Access write = Access.toName(Right.WRITE_LEASES, NAME);
+        routes.on("GET", "/v1/leases", Access.toPrefix(Right.READ_LEASES), this::list)
                 .on(
                         "POST",
                         one + "/check",
+                        read,
                         (r, name) -> on(r, name, (n, b) -> new Check(n, b.token())))
-                .on("GET", one, this::one)
-                .on("POST", one, (r, name) -> on(r, name, LeaseRoutes::acquire))
-                .on("PUT", one, (r, name) -> on(r, name, LeaseRoutes::renew))
-                .on("DELETE", one, (r, name) -> on(r, name, (n, b) -> new Release(n, b.token())));
+                .on("GET", one, read, this::one)
+                .on("POST", one, write, (r, name) -> on(r, name, LeaseRoutes::acquire))
+                .on("PUT", one, write, (r, name) -> on(r, name, LeaseRoutes::renew))
+                .on(
+                        "DELETE",
+                        one,
+                        write,
+                        (r, name) -> on(r, name, (n, b) -> new Release(n, b.token())));
     }
 
     private static LeaseCommand acquire(String name, LeaseBody body) {
@@ -54,7 +62,7 @@ final class LeaseRoutes {
     }
 
     private static String decoded(String name) {
-        return PercentEncoding.decode("lease's name", name);
+        return PercentEncoding.decode(NAME, name);
     }
 
     private CompletionStage<Response> list(Request request) {

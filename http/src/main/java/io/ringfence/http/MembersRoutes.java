@@ -29,7 +29,7 @@ final class MembersRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.on("GET", "/v1/members", this::members);
+        routes.on("GET", "/v1/members", Access.STATUS, this::members);
         on(routes, "add", body -> MemberChange.add(replicas(body)));
         on(routes, "promote", body -> MemberChange.promote(replicas(body)));
         on(routes, "remove", body -> MemberChange.remove(replicas(body)));
@@ -37,7 +37,8 @@ final class MembersRoutes {
     }
 
     private void on(Routes routes, String name, Function<JsonNode, MemberChange> reading) {
-        routes.on("POST", "/v1/members/" + name, request -> change(request, reading));
+        routes.on(
+                "POST", "/v1/members/" + name, Access.OPERATE, request -> change(request, reading));
     }
 
     private CompletionStage<Response> members(Request request) {

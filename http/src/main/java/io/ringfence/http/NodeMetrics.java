@@ -1,5 +1,6 @@
 package io.ringfence.http;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -96,6 +97,16 @@ public final class NodeMetrics implements AutoCloseable {
     /** Measures the disk of that directory. */
     public void disk(Path directory) {
         new DiskSpaceMetrics(directory.toFile()).bindTo(registry);
+    }
+
+    void clientMemory(ClientMemory memory) {
+        Gauge.builder("ringfence.http.client.memory", memory::bytes)
+                .baseUnit("bytes")
+                .description("Bodies and unsent responses that the node holds for its clients.")
+                .register(registry);
+        FunctionCounter.builder("ringfence.http.evictions", memory, ClientMemory::evictions)
+                .description("Bodies and responses of slow clients that the node dropped.")
+                .register(registry);
     }
 
     /** For {@link io.ringfence.Ringfence#metrics}. */

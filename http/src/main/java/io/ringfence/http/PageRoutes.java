@@ -40,13 +40,6 @@ final class PageRoutes {
                     "charts.js", SCRIPT,
                     "token.js", SCRIPT);
 
-    /** Whether it is the page, or a file of it: the same for everybody, and nothing of a group. */
-    static boolean has(String path) {
-        return path.equals("/")
-                || (path.startsWith(DIRECTORY)
-                        && FILES.containsKey(path.substring(DIRECTORY.length())));
-    }
-
     private PageRoutes() {}
 
     static void addTo(Routes routes) {
@@ -58,7 +51,7 @@ final class PageRoutes {
 
     private static void on(Routes routes, String path, String counted, Response response) {
         CompletionStage<Response> answer = CompletableFuture.completedFuture(response);
-        routes.on("GET", path, counted, (request, none) -> answer);
+        routes.on("GET", path, counted, new Site.Route(Access.OPEN, (request, none) -> answer));
     }
 
     private static Response file(String name, String type) {

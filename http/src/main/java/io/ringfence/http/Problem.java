@@ -18,6 +18,7 @@ import java.util.Map;
  */
 record Problem(int status, String outcome, String detail, Map<String, Object> more) {
     private static final String TYPE = "application/problem+json";
+    private static final int UNAUTHORIZED = 401;
 
     /** Those of RFC 9110; Netty has older ones. */
     private static final Map<Integer, String> TITLES =
@@ -92,6 +93,9 @@ record Problem(int status, String outcome, String detail, Map<String, Object> mo
 
     Response response() {
         Response response = Json.response(status, TYPE, fields());
+        if (status == UNAUTHORIZED) {
+            return response.with("WWW-Authenticate", "Bearer realm=\"ringfence\"");
+        }
         if (more.get("retryAfterMillis") instanceof Long millis) {
             String seconds = Long.toString(Math.max(1, (millis + 999) / 1000));
             return response.with("Retry-After", seconds);

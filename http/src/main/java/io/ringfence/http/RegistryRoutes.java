@@ -32,10 +32,11 @@ final class RegistryRoutes {
 
     void addTo(Routes routes) {
         String key = "/v1/registry/" + Routes.REST;
-        routes.on("GET", "/v1/registry", this::list)
-                .on("GET", key, this::answer)
-                .on("PUT", key, this::write)
-                .on("DELETE", key, this::answer);
+        Access write = Access.toName(Right.WRITE_KEYS, "key");
+        routes.on("GET", "/v1/registry", Access.toPrefix(Right.READ_KEYS), this::list)
+                .on("GET", key, Access.toName(Right.READ_KEYS, "key"), this::answer)
+                .on("PUT", key, write, this::write)
+                .on("DELETE", key, write, this::answer);
     }
 
     private CompletionStage<Response> answer(Request request, String encoded) {

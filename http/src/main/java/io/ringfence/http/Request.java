@@ -25,6 +25,7 @@ final class Request {
     private final String query;
     private final Function<String, List<String>> headers;
     private final Source body;
+    private Optional<Caller> caller = Optional.empty();
 
     /**
      * @param target as in the request line, with or without scheme and authority
@@ -43,6 +44,20 @@ final class Request {
 
     String method() {
         return method;
+    }
+
+    /** Whether its method changes nothing. */
+    boolean isRead() {
+        return method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");
+    }
+
+    /** Called once, before the request reaches its route. */
+    void admit(Caller sender) {
+        caller = Optional.of(sender);
+    }
+
+    Caller caller() {
+        return caller.orElseThrow();
     }
 
     /** Still percent-encoded. */

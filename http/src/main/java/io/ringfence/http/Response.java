@@ -23,6 +23,11 @@ record Response(int status, List<Header> headers, Payload body, Optional<Stream>
         /** The size of all pieces, where that is known. */
         OptionalLong bytes();
 
+        /** The bytes that it holds before its first piece is asked for. */
+        default long bytesHeld() {
+            return 0;
+        }
+
         /** The next piece; empty after the last one. Asked for when the one before was sent. */
         CompletionStage<Optional<Payload>> next();
 
@@ -42,6 +47,11 @@ record Response(int status, List<Header> headers, Payload body, Optional<Stream>
     static Response of(String type, Stream stream) {
         return new Response(
                 200, List.of(new Header(TYPE, type)), Payload.EMPTY, Optional.of(stream));
+    }
+
+    /** The bytes that it takes in memory. */
+    long bytesHeld() {
+        return body.size() + stream.map(Stream::bytesHeld).orElse(0L);
     }
 
     Response with(String name, String value) {

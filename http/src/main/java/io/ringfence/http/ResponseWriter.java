@@ -27,6 +27,7 @@ final class ResponseWriter {
     private final Vertx vertx;
     private final String server;
     private final Duration linger;
+    private final ClientMemory memory;
     private long dateSecond;
     private String date = "";
 
@@ -34,10 +35,11 @@ final class ResponseWriter {
      * @param server the header of that name
      * @param linger how long a client may go on sending a body that nobody reads
      */
-    ResponseWriter(Vertx vertx, String server, Duration linger) {
+    ResponseWriter(Vertx vertx, String server, Duration linger, ClientMemory memory) {
         this.vertx = vertx;
         this.server = server;
         this.linger = linger;
+        this.memory = memory;
     }
 
     /**
@@ -63,6 +65,8 @@ final class ResponseWriter {
         if (!headers.contains("Cache-Control")) headers.set("Cache-Control", "no-store");
         // As nginx understands it, and others after it: a proxy would keep a stream until its end.
         if (response.stream().isPresent()) headers.set("X-Accel-Buffering", "no");
+        // Clients tell a node's response from a proxy's by it.
+        headers.set("Ringfence-Api", "1");
         if (!server.isEmpty()) headers.set("Server", server);
         headers.set("Date", date());
     }
@@ -84,7 +88,7 @@ final class ResponseWriter {
             OptionalLong bytes = stream.bytes();
             if (bytes.isPresent()) length(out, bytes.getAsLong());
             else out.setChunked(true);
-            if (!head) return StreamWriter.send(vertx.getOrCreateContext(), out, stream);
+            if (!head) return StreamWriter.send(vertx.getOrCreateContext(), asked, stream, memory);
             stream.ended();
             return out.end();
         }

@@ -6,8 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What is answered at which path. Filled first, and only read from then on. */
 final class Routes implements Site {
@@ -38,28 +41,47 @@ final class Routes implements Site {
         }
     }
 
+    private final String group;
     private final Map<String, Place> whole = new HashMap<>();
     private final List<Pattern> patterns = new ArrayList<>();
+
+    /**
+     * @param group its name, to which rights refer
+     */
+    Routes(String group) {
+        this.group = group;
+    }
 
     /**
      * @param path such as {@code /v1/status} or {@code /v1/leases/{name}/check}; of two that match
      *     the first one counts
      */
-    Routes on(String method, String path, Handler handler) {
-        return on(method, path, path, handler);
+    Routes on(String method, String path, Access access, Handler handler) {
+        return on(method, path, path, new Route(access, handler));
     }
 
     /**
      * @param counted the name under which its requests are counted
      */
-    Routes on(String method, String path, String counted, Handler handler) {
-        place(path, counted.replace(REST, NAME)).methods().put(method, handler);
+    Routes on(String method, String path, String counted, Route route) {
+        place(path, counted.replace(REST, NAME)).methods().put(method, route);
         return this;
     }
 
     /** The same for a path without a name. */
-    Routes on(String method, String path, Function<Request, CompletionStage<Response>> answer) {
-        return on(method, path, (request, none) -> answer.apply(request));
+    Routes on(
+            String method,
+            String path,
+            Access access,
+            Function<Request, CompletionStage<Response>> answer) {
+        return on(method, path, access, (request, none) -> answer.apply(request));
+    }
+
+    /** Every route, as its method and its path. */
+    Set<String> declared() {
+        return Stream.concat(whole.values().stream(), patterns.stream().map(Pattern::place))
+                .flatMap(p -> p.methods().keySet().stream().map(m -> m + " " + p.counted()))
+                .collect(Collectors.toSet());
     }
 
     private Place place(String path, String counted) {
@@ -82,10 +104,10 @@ final class Routes implements Site {
     @Override
     public Optional<Found> at(String path) {
         Place place = whole.get(path);
-        if (place != null) return Optional.of(new Found(place, ""));
+        if (place != null) return Optional.of(new Found(place, "", group));
         for (Pattern pattern : patterns) {
             Optional<String> name = pattern.nameIn(path);
-            if (name.isPresent()) return Optional.of(new Found(pattern.place(), name.get()));
+            if (name.isPresent()) return Optional.of(new Found(pattern.place(), name.get(), group));
         }
         return Optional.empty();
     }

@@ -1,6 +1,5 @@
 package io.ringfence.http;
 
-import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import java.util.List;
 import java.util.Optional;
@@ -34,15 +33,12 @@ final class SessionHeaders {
         try {
             return Optional.of(
                     new InSession(
-                            id(SESSION, session.get()), number(SEQUENCE, sequence.get()), below));
+                            head.caller().sessionIds().parse(SESSION, session.get()),
+                            number(SEQUENCE, sequence.get()),
+                            below));
         } catch (IllegalArgumentException e) {
             throw badRequest(e.getMessage());
         }
-    }
-
-    /** The session that the text names. {@link Refusal} 400 when it is not an id. */
-    static EntryId id(String name, String text) {
-        return Requests.entryId(name, text, "the id of a session");
     }
 
     private static long number(String name, String text) {

@@ -20,30 +20,32 @@ final class SessionRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.on("POST", "/v1/sessions", this::open)
-                .on("DELETE", "/v1/sessions/" + Routes.REST, this::close);
+        Access writer = Access.toSome(Right.WRITE_KEYS, Right.WRITE_LEASES, Right.TIMESTAMPS);
+        routes.on("POST", "/v1/sessions", writer, this::open)
+                .on("DELETE", "/v1/sessions/" + Routes.REST, writer, this::close);
     }
 
     private CompletionStage<Response> close(Request request, String encoded) {
-        EntryId session =
-                SessionHeaders.id("the session", PercentEncoding.decode("session's id", encoded));
+        SessionIds ids = request.caller().sessionIds();
+        EntryId session = ids.parse("the session", PercentEncoding.decode("session's id", encoded));
         Duration within = Requests.timeout(request, settings);
         return RegistryRoutes.answered(
                 group.toLeader().closeSession(session, within),
                 within,
-                done -> Json.response(200, Map.of("id", session.toString())));
+                done -> Json.response(200, Map.of("id", ids.text(session))));
     }
 
     private CompletionStage<Response> open(Request request) {
         Duration within = Requests.timeout(request, settings);
+        SessionIds ids = request.caller().sessionIds();
         // The body is ignored.
         return RegistryRoutes.answered(
-                group.toLeader().openSession(within), within, done -> opened(done.result()));
+                group.toLeader().openSession(within), within, done -> opened(done.result(), ids));
     }
 
-    private static Response opened(OpenedSession session) {
+    private static Response opened(OpenedSession session, SessionIds ids) {
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("id", session.id().toString());
+        body.put("id", ids.text(session.id()));
         body.put("ttlMillis", session.timeToLive().toMillis());
         body.put("outstandingMax", session.outstandingMax());
         return Json.response(200, body);

@@ -17,7 +17,7 @@ final class SnapshotRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.on("POST", "/v1/snapshot", this::take);
+        routes.on("POST", "/v1/snapshot", Access.OPERATE, this::take);
     }
 
     private CompletionStage<Response> take(Request request) {

@@ -27,18 +27,19 @@ final class StatusRoutes {
     }
 
     void addTo(Routes routes) {
-        on(routes, "/v1/status", this::status);
-        on(routes, "/v1/cluster", this::cluster);
-        on(routes, "/health/alive", this::alive);
-        on(routes, "/health/ready", this::ready);
-        on(routes, "/health/serving", this::serving);
+        on(routes, "/v1/status", Access.STATUS, this::status);
+        on(routes, "/v1/cluster", Access.STATUS, this::cluster);
+        on(routes, "/health/alive", Access.OPEN, this::alive);
+        on(routes, "/health/ready", Access.OPEN, this::ready);
+        on(routes, "/health/serving", Access.OPEN, this::serving);
         // The paths of Akka Management.
-        on(routes, "/alive", this::alive);
-        on(routes, "/ready", this::ready);
+        on(routes, "/alive", Access.OPEN, this::alive);
+        on(routes, "/ready", Access.OPEN, this::ready);
     }
 
-    private static void on(Routes routes, String path, Supplier<CompletionStage<Response>> answer) {
-        routes.on("GET", path, request -> answer.get());
+    private static void on(
+            Routes routes, String path, Access access, Supplier<CompletionStage<Response>> answer) {
+        routes.on("GET", path, access, request -> answer.get());
     }
 
     private CompletionStage<Response> status() {

@@ -26,7 +26,7 @@ final class TimestampRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.on("POST", "/v1/timestamps", this::take);
+        routes.on("POST", "/v1/timestamps", Access.to(Right.TIMESTAMPS), this::take);
     }
 
     private CompletionStage<Response> take(Request request) {

@@ -5,45 +5,39 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
 /**
- * The bearer tokens that a node accepts (RFC 6750). There may be several, so that clients can be
- * changed one after the other. No message contains one.
+ * The bearer tokens that a node accepts (RFC 6750), each with its name and rights. A server reads
+ * their file again when it changes. No message contains a token. Immutable.
  */
 public final class Token {
-    private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
+    private final List<TokenLine> lines;
+    private final Optional<Path> file;
 
-    private final List<String> texts;
-
-    private Token(List<String> texts) {
-        this.texts = texts;
+    private Token(List<TokenLine> lines, Optional<Path> file) {
+        this.lines = List.copyOf(lines);
+        this.file = file;
     }
 
     /**
+     * One token that may do everything.
+     *
      * @throws IllegalArgumentException with a sentence for people when it could be in no header
      */
     public static Token of(String text) {
-        return of(List.of(text));
-    }
-
-    private static Token of(List<String> texts) {
-        if (texts.isEmpty() || !texts.stream().allMatch(t -> FORM.matcher(t).matches())) {
-            throw new IllegalArgumentException(
-                    "a token is one word of letters, digits and - . _ ~ + /, and = at its end");
-        }
-        return new Token(texts);
+        return new Token(List.of(TokenLine.unrestricted(text, "token")), Optional.empty());
     }
 
     /**
-     * @param file with one token on each line
+     * @param file with one token on each line, as {@code docs/operate/security.md} describes
      * @throws IllegalArgumentException with a sentence for people when it has none
      */
     public static Token read(Path file) {
         try {
-            String all = TextFile.read(file);
-            return of(all.lines().map(String::strip).filter(line -> !line.isEmpty()).toList());
+            return new Token(parse(TextFile.read(file)), Optional.of(file));
         } catch (NoSuchFileException e) {
             throw new IllegalArgumentException("there is no token file " + file, e);
         } catch (IOException e) {
@@ -55,14 +49,62 @@ public final class Token {
         }
     }
 
-    /** Whether that is one; how long this takes tells nothing of where they differ. */
-    boolean is(String given) {
+    private static List<TokenLine> parse(String text) {
+        List<TokenLine> lines = new ArrayList<>();
+        int number = 0;
+        for (String line : text.lines().map(String::strip).toList()) {
+            number++;
+            if (line.isEmpty() || line.startsWith("#")) continue;
+            try {
+                add(TokenLine.parse(line, number), lines);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
+            }
+        }
+        if (lines.isEmpty()) throw new IllegalArgumentException("write one token on each line");
+        return lines;
+    }
+
+    private static void add(TokenLine line, List<TokenLine> lines) {
+        for (TokenLine earlier : lines) {
+            boolean alike = earlier.account().unrestricted() && line.account().unrestricted();
+            if (earlier.secret().equals(line.secret()) && !alike) {
+                throw new IllegalArgumentException("an earlier line has the same token");
+            }
+        }
+        lines.add(line);
+    }
+
+    /** The account of that token. How long this takes reveals nothing about a near miss. */
+    Optional<Account> account(String given) {
         byte[] bytes = given.getBytes(StandardCharsets.UTF_8);
-        boolean found = false;
-        for (String text : texts) {
-            found |= MessageDigest.isEqual(text.getBytes(StandardCharsets.UTF_8), bytes);
+        Optional<Account> found = Optional.empty();
+        for (TokenLine line : lines) {
+            if (MessageDigest.isEqual(line.secret().getBytes(StandardCharsets.UTF_8), bytes)) {
+                found = Optional.of(line.account());
+            }
         }
         return found;
+    }
+
+    boolean is(String given) {
+        return account(given).isPresent();
+    }
+
+    /** The tokens that may do everything, in the order of the file. */
+    List<String> unrestricted() {
+        return lines.stream()
+                .filter(line -> line.account().unrestricted())
+                .map(TokenLine::secret)
+                .toList();
+    }
+
+    Optional<Path> file() {
+        return file;
+    }
+
+    boolean hasSameLines(Token other) {
+        return lines.equals(other.lines);
     }
 
     /** The value of {@code Authorization}; of several, the first. */
@@ -72,7 +114,7 @@ public final class Token {
 
     /** The first of them, as it was given. */
     public String word() {
-        return texts.get(0);
+        return lines.get(0).secret();
     }
 
     @Override

@@ -62,7 +62,10 @@ final class TransactionJson {
             checkFields(json, Set.of("key", "version"));
             JsonNode version = json.path("version");
             if (version.isIntegralNumber() && version.canConvertToLong()) {
-                return new Check.Version(key, Index.of(version.longValue()));
+                // No key has version 0. In etcd and Consul it means that the key does not exist.
+                return version.longValue() == 0
+                        ? new Check.Absent(key)
+                        : new Check.Version(key, Index.of(version.longValue()));
             }
             throw refusal("version is " + version + ", which is not a number");
         }

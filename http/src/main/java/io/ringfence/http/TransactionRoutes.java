@@ -2,10 +2,15 @@ package io.ringfence.http;
 
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Outcome.Done;
+import io.ringfence.machines.RegistryCommand;
+import io.ringfence.machines.RegistryCommand.Delete;
+import io.ringfence.machines.RegistryCommand.Get;
+import io.ringfence.machines.RegistryCommand.Put;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.machines.Transaction;
+import io.ringfence.machines.Transaction.Check;
 import io.ringfence.machines.TransactionReply;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
@@ -38,7 +43,7 @@ final class TransactionRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.on("POST", "/v1/transactions", this::submit);
+        routes.on("POST", "/v1/transactions", Access.toSome(Right.READ_KEYS), this::submit);
     }
 
     private CompletionStage<Response> submit(Request request) {
@@ -51,11 +56,34 @@ final class TransactionRoutes {
 
     private CompletionStage<Response> submit(
             Request request, Transaction transaction, Duration within) {
+        authorize(request.caller(), transaction);
         return RegistryRoutes.answered(
                 RegistryRoutes.submitted(request, transaction, within, group.toLeader())
                         .thenApply(TransactionRoutes::told),
                 within,
                 done -> response(transaction, done));
+    }
+
+    /** Both branches count, whichever is carried out. */
+    private static void authorize(Caller caller, Transaction transaction) {
+        transaction.checks().forEach(check -> authorize(caller, check));
+        transaction.then().forEach(operation -> authorize(caller, operation));
+        transaction.otherwise().forEach(operation -> authorize(caller, operation));
+    }
+
+    private static void authorize(Caller caller, Check check) {
+        if (check instanceof Check.Version c) caller.require(Right.READ_KEYS, c.key());
+        else if (check instanceof Check.Absent c) caller.require(Right.READ_KEYS, c.key());
+        else if (check instanceof Check.Value c) caller.require(Right.READ_KEYS, c.key());
+        else if (check instanceof Check.Held c) caller.require(Right.READ_LEASES, c.lease());
+        else throw new AssertionError("no right for " + check);
+    }
+
+    private static void authorize(Caller caller, RegistryCommand operation) {
+        if (operation instanceof Get o) caller.require(Right.READ_KEYS, o.key());
+        else if (operation instanceof Put o) caller.require(Right.WRITE_KEYS, o.key());
+        else if (operation instanceof Delete o) caller.require(Right.WRITE_KEYS, o.key());
+        else throw new AssertionError("no right for " + operation);
     }
 
     /** What a group says that does not know transactions yet, for people. */

@@ -60,7 +60,7 @@ final class WatchRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.on("GET", "/v1/watch", request -> answer(request));
+        routes.on("GET", "/v1/watch", Access.toPrefix(Right.READ_KEYS), request -> answer(request));
     }
 
     private CompletionStage<Response> answer(Request request) {
@@ -175,6 +175,11 @@ final class WatchRoutes {
         @Override
         public OptionalLong bytes() {
             return OptionalLong.empty();
+        }
+
+        @Override
+        public long bytesHeld() {
+            return begun.length();
         }
 
         @Override

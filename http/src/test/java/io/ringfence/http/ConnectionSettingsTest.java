@@ -29,7 +29,8 @@ class ConnectionSettingsTest {
                                 7,
                                 8,
                                 9 * 1024,
-                                "mine"));
+                                "mine",
+                                64 << 20));
     }
 
     @Test

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.KeyExpiry;
@@ -143,6 +144,10 @@ public final class HttpGroup implements AutoCloseable {
     /** The node leaves its cluster as one that is told to; HTTP stays. */
     void leave() {
         CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
+    }
+
+    MeterRegistry meters() {
+        return metrics.registry();
     }
 
     public int port() {

@@ -9,7 +9,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PercentEncodingTest {
     private static final Routes ROUTES =
-            new Routes().on("GET", "/v1/registry/" + Routes.REST, (request, name) -> null);
+            new Routes("g")
+                    .on("GET", "/v1/registry/" + Routes.REST, Access.OPEN, (request, name) -> null);
 
     private static String keyIn(String target) {
         Request request = new Request("GET", target, name -> List.of(), (limit, within) -> null);

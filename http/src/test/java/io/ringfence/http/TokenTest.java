@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,51 @@ class TokenTest {
         assertThatThrownBy(() -> Token.read(nowhere))
                 .hasMessage("there is no token file " + nowhere);
         assertThatThrownBy(() -> Token.read(directory)).hasMessageContaining("cannot be read");
+    }
+
+    @Test
+    void aLineCanHaveANameAndRights(@TempDir Path directory) throws IOException {
+        String text = "# teams\nroot\ns3cret name=shop write-keys@a,b=caf\u00e9%20x/ status\n";
+        Token token = Token.read(Files.writeString(directory.resolve("token"), text));
+        assertThat(token.account("root")).contains(Account.unrestricted("line 2"));
+        Account shop = token.account("s3cret").orElseThrow();
+        assertThat(shop.may(Right.READ_KEYS, "b", "caf\u00e9 x/1")).isTrue();
+        assertThat(shop.may(Right.READ_KEYS, "c", "caf\u00e9 x/1")).isFalse();
+        assertThat(shop.may(Right.STATUS, "c", "")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "s3cret name=a",
+                "s3cret read-keys",
+                "s3cret name=a s3cret",
+                "s3cret name=a read-keys=",
+                "s3cret name=a read-keys=100%",
+                "s3cret name=a read-keys=\"a/\"",
+                "s3cret name=a status=a/",
+                "s3cret name=a all status",
+                "root name=a status"
+            })
+    void anInvalidLineIsNamedAndNotQuoted(String line, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("token"), "root\n" + line);
+        assertThatThrownBy(() -> Token.read(file))
+                .hasMessageContaining("line 2: ")
+                .hasMessageNotContaining("s3");
+    }
+
+    @Test
+    void aHalfWrittenOrInvalidFileChangesNothing(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("token"), "root\n");
+        CurrentTokens tokens = new CurrentTokens(Token.read(file));
+        for (String text : List.of("root\ns3cret", "", "", "a name=a status", "a name=a status")) {
+            Files.writeString(file, text);
+            assertThat(tokens.reload()).as(text).isFalse();
+        }
+        Files.writeString(file, "root\ns3cret name=a status\n");
+        assertThat(List.of(tokens.reload(), tokens.reload(), tokens.reload()))
+                .containsExactly(false, true, false);
+        assertThat(tokens.get().account("s3cret").orElseThrow().unrestricted()).isFalse();
     }
 
     @Test

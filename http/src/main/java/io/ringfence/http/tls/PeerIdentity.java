@@ -14,6 +14,11 @@ import java.util.Optional;
  */
 public final class PeerIdentity {
     private static final int DNS_NAME = 2;
+    private static final String ANY_USAGE = "2.5.29.37.0";
+
+    /** serverAuth and clientAuth (RFC 5280). */
+    private static final List<String> BOTH_SIDES =
+            List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
 
     private PeerIdentity() {}
 
@@ -36,6 +41,13 @@ public final class PeerIdentity {
             throw new TlsException(
                     "the certificate in " + file + " is not signed by the one in " + authority);
         }
+        if (!isForBothSides(identity.certificate())) {
+            throw new TlsException(
+                    "TLS between nodes needs a certificate for both serverAuth and clientAuth, but"
+                            + " the extended key usage in "
+                            + file
+                            + " lacks one of them");
+        }
         if (!isNamed(identity.certificate())) {
             throw new TlsException(
                     "the certificate in "
@@ -51,6 +63,17 @@ public final class PeerIdentity {
             return true;
         } catch (GeneralSecurityException e) {
             return false;
+        }
+    }
+
+    /** Each node is a server and a client. Without the extension, every use is allowed. */
+    private static boolean isForBothSides(X509Certificate certificate) {
+        try {
+            List<String> usages = certificate.getExtendedKeyUsage();
+            return usages == null || usages.contains(ANY_USAGE) || usages.containsAll(BOTH_SIDES);
+        } catch (CertificateParsingException e) {
+            throw new TlsException(
+                    "a certificate's key usage cannot be read: " + e.getMessage(), e);
         }
     }
 

@@ -79,14 +79,25 @@ public final class Authority {
         return issue(file, Request.of("CN=ringfence"));
     }
 
+    /** As public authorities issue them: with the extended key usage serverAuth only. */
+    PemFiles issueForServer(String file) {
+        byte[] serverAuth = Der.identifier("2b06010505070301");
+        byte[] usage = Der.sequence(Der.identifier("551d25"), Der.octets(Der.sequence(serverAuth)));
+        return issue(file, Request.of("CN=ringfence"), usage);
+    }
+
     public PemFiles issue(String file, Request request) {
         byte[] dns =
                 request.dnsName()
                         .map(host -> Der.value(0x82, host.getBytes(US_ASCII)))
                         .orElse(new byte[0]);
         byte[] names = Der.sequence(ALTERNATIVE_NAMES, Der.octets(Der.sequence(dns, LOOPBACK)));
+        return issue(file, request, names);
+    }
+
+    private PemFiles issue(String file, Request request, byte[] extension) {
         return new PemFiles(
-                write(directory.resolve(file + ".pem"), "CERTIFICATE", sign(request, names)),
+                write(directory.resolve(file + ".pem"), "CERTIFICATE", sign(request, extension)),
                 write(
                         directory.resolve(file + ".key"),
                         "PRIVATE KEY",

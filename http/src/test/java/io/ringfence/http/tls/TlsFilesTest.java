@@ -110,6 +110,9 @@ class TlsFilesTest {
         assertRefused(
                 () -> PeerIdentity.check(node, other.certificate()),
                 "is not signed by the one in " + other.certificate());
+        assertRefused(
+                () -> PeerIdentity.check(authority.issueForServer("web"), authority.certificate()),
+                "both serverAuth and clientAuth");
         PemFiles nameless = authority.issue("nameless", Request.of("O=x"));
         assertRefused(
                 () -> PeerIdentity.check(nameless, authority.certificate()),
