@@ -3,6 +3,7 @@ package io.ringfence.app;
 import io.ringfence.app.command.Execution;
 import java.security.Security;
 import java.util.Map;
+import java.util.Set;
 
 /** The entry point of {@code ringfence.jar}. */
 public final class Main {
@@ -15,11 +16,19 @@ public final class Main {
     /** Java's own default for names without an address. */
     private static final String USUAL = "10";
 
+    /** Commands that scripts repeat. They log nothing, and starting Logback would slow them. */
+    private static final Set<String> WITHOUT_LOG =
+            Set.of("get", "put", "delete", "list", "txn", "lease", "timestamp", "health", "status");
+
     private Main() {}
 
     public static void main(String[] args) {
         if (System.getProperty(LOGGING) == null) {
             System.setProperty(LOGGING, "io/ringfence/app/logback.xml");
+        }
+        if (args.length > 0 && WITHOUT_LOG.contains(args[0])) {
+            System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+            System.setProperty("slf4j.internal.verbosity", "WARN");
         }
         rememberNamesBriefly();
         System.exit(Execution.runProcess(args));

@@ -14,11 +14,11 @@ import io.ringfence.Ringfence;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.http.LiveGroup;
 import io.ringfence.http.NodeMetrics;
+import io.ringfence.internal.context.ServingText;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.NodeProgram;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
-import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.ServingState;
 import java.util.List;
 import java.util.Optional;
@@ -97,7 +97,7 @@ final class ServedGroup implements NodeProgram {
     private static Behavior<ServingState> told(LiveGroup live, GroupHandle<?, ?> handle) {
         return Behaviors.receiveMessage(
                 serving -> {
-                    LOG.info("{}", Describe.serving(serving));
+                    LOG.info("{}", ServingText.of(serving));
                     live.changed(serving);
                     if (serving instanceof ServingState.Serving) handle.cluster();
                     return Behaviors.same();

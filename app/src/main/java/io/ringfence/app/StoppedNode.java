@@ -14,6 +14,7 @@ import io.ringfence.persistence.Schema;
 import io.ringfence.persistence.SessionLock;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.journal.JournalInspection;
+import io.ringfence.persistence.journal.StoreRecord;
 import io.ringfence.persistence.snapshot.ChunksFinding.Verdict;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.SnapshotId;
@@ -113,6 +114,11 @@ public final class StoppedNode implements AutoCloseable {
                     given.orElseGet(hold.embedded().map(BorrowedPostgres::database)::get);
             if (!hasRows) Schema.prepare(database);
             requireRows(database, whose, hasRows);
+            StoreRecord store = new StoreRecord(directory.path(), directory.postgres());
+            // Whoever restores a backup has chosen the store anew.
+            if (!hasRows) given.ifPresentOrElse(store::record, store::recordEmbedded);
+            else if (given.isEmpty()) store.checkEmbedded();
+            else store.check(database, List.of(whose.persistenceId()));
             Config config =
                     Journal.configure(alone(whose, file), database, whose.group(), whose.replica());
             return new StoppedNode(hold, database, whose, config);

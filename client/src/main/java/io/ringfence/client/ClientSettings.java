@@ -1,5 +1,6 @@
 package io.ringfence.client;
 
+import io.ringfence.internal.client.Nodes;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,16 +40,8 @@ public final class ClientSettings {
      */
     public static ClientSettings of(String... nodes) {
         if (nodes.length == 0) throw new IllegalArgumentException("no address of a node");
-        List<URI> all = Stream.of(nodes).map(ClientSettings::address).toList();
+        List<URI> all = Stream.of(nodes).map(Nodes::address).toList();
         return new ClientSettings(all, Optional.empty(), Optional.empty(), TIMEOUT, true);
-    }
-
-    static URI address(String text) {
-        URI node = URI.create(text.replaceFirst("/+$", ""));
-        boolean http = "http".equals(node.getScheme()) || "https".equals(node.getScheme());
-        if (http && node.getHost() != null) return node;
-        throw new IllegalArgumentException(
-                "'" + text + "' is not an address of a node such as http://127.0.0.1:8081");
     }
 
     /** The token that the nodes ask for. */

@@ -2,6 +2,7 @@ package io.ringfence.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.internal.client.HttpResponse;
+import io.ringfence.internal.client.Nodes;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ final class Discovery {
         List<URI> told = new ArrayList<>();
         for (JsonNode replica : json.path("replicas")) {
             String page = replica.path("process").path("page").asText("");
-            if (isUsable(page, node)) told.add(URI.create(ClientSettings.address(page) + group));
+            if (isUsable(page, node)) told.add(URI.create(Nodes.address(page) + group));
         }
         if (!told.isEmpty()) nodes.learn(told);
     }

@@ -44,7 +44,7 @@ final class Presence {
             return new Outcome.Done<>(node);
         }
         Duration within = patience.compareTo(SIGN_MIN) < 0 ? SIGN_MIN : patience;
-        Outcome<URI> answer = transport.ask(node, ANYBODY, within).map(any -> node);
+        Outcome<URI> answer = transport.ping(node, ANYBODY, within);
         return answer instanceof Outcome.Unknown<URI> o && !Thread.currentThread().isInterrupted()
                 ? new Outcome.Rejected<>(new Rejection.NotServing(o.reason()))
                 : answer;

@@ -1,5 +1,6 @@
 package io.ringfence.client;
 
+import io.ringfence.internal.client.Nodes;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

@@ -37,7 +37,7 @@ public sealed interface Rejection {
     /** The changes are no longer kept. They start at {@code first}: list again, and watch anew. */
     record ChangesGone(String reason, long first) implements Rejection {}
 
-    /** The token is missing, or is not the one that the nodes ask for. */
+    /** The token is missing or unknown, or lacks a right, which the reason names. */
     record NotLetIn(String reason) implements Rejection {}
 
     /** The value, or the command, is too large. */

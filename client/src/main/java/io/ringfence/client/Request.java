@@ -1,8 +1,6 @@
 package io.ringfence.client;
 
 import io.ringfence.internal.client.HttpRequest;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
@@ -42,17 +40,11 @@ record Request(HttpRequest http, boolean repeatable, boolean write) {
     }
 
     /**
-     * As a part of a path or a query. Only letters, digits and {@code - _} pass: also {@code .}, of
-     * which a path makes too much.
+     * As a part of a path or a query.
      *
      * @throws IllegalArgumentException when the text has half a character
      */
     static String escaped(String text) {
-        // A character for each byte.
-        String bytes = new String(Utf8.bytes(text), StandardCharsets.ISO_8859_1);
-        return URLEncoder.encode(bytes, StandardCharsets.ISO_8859_1)
-                .replace("+", "%20")
-                .replace("*", "%2A")
-                .replace(".", "%2E");
+        return HttpRequest.escaped(Utf8.bytes(text));
     }
 }

@@ -15,7 +15,7 @@ record Response(HttpResponse http) {
 
     private static final int NOT_FOUND = 404;
 
-    /** The body as JSON; a missing node when it is none, as that of a proxy. */
+    /** The body as JSON; a missing node when it is none. */
     JsonNode json() {
         try {
             return JSON.readTree(body());
@@ -47,20 +47,15 @@ record Response(HttpResponse http) {
         return new EntryId(json.path("epoch").asLong(), json.path("index").asLong());
     }
 
-    /** The same words as in {@code outcome} of an answer; of a proxy's answer nobody knows. */
+    /** The outcome that the node states. */
     Outcome<Response> outcome() {
-        if (http.status() / 100 == 2 && isOfNode()) return new Outcome.Done<>(this);
+        if (http.status() / 100 == 2) return new Outcome.Done<>(this);
         JsonNode problem = json();
         String outcome = problem.path("outcome").asText();
         String reason = problem.path("detail").asText("HTTP status " + http.status());
         if (outcome.isEmpty() || outcome.equals("unknown")) return new Outcome.Unknown<>(reason);
         if (isMissing() && isRead()) return new Outcome.Done<>(this);
         return new Outcome.Rejected<>(rejection(outcome, reason, problem));
-    }
-
-    /** Another server, or a proxy, may be content with a request too. */
-    private boolean isOfNode() {
-        return http.header("ETag").isPresent() || json().isObject();
     }
 
     /** Whether the answer tells of the group's state, and not of a route that there is not. */
@@ -79,7 +74,7 @@ record Response(HttpResponse http) {
                     reason, current.isObject() ? Optional.of(entryId(current)) : Optional.empty());
         }
         return switch (http.status()) {
-            case 401 -> new Rejection.NotLetIn(reason);
+            case 401, 403 -> new Rejection.NotLetIn(reason);
             case 409 -> new Rejection.Failed(reason);
             case 410 ->
                     problem.has("changesFrom")

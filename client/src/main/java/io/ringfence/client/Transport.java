@@ -1,30 +1,27 @@
 package io.ringfence.client;
 
-import io.ringfence.internal.client.Connections;
-import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.internal.client.ForeignResponse;
 import io.ringfence.internal.client.HttpResponse;
-import io.ringfence.internal.client.HttpStream;
+import io.ringfence.internal.client.NodeHttp;
+import io.ringfence.internal.client.NotSent;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Optional;
 
 /** Sends one request to one node, once. */
 final class Transport implements AutoCloseable {
     /** A node that waits in vain says so, which tells more than no answer does. */
     private static final Duration GRACE_MAX = Duration.ofMillis(700);
 
-    private final Connections connections;
-    private final Optional<String> token;
+    private final NodeHttp http;
 
     Transport(ClientSettings settings) {
-        this.connections = new Connections(settings.tls());
-        this.token = settings.token();
+        this.http = new NodeHttp(settings.tls(), settings.token());
     }
 
-    private interface Exchange<T> {
-        T carriedOut() throws IOException;
+    NodeHttp http() {
+        return http;
     }
 
     /** Waits for the whole answer, and a moment longer than the node does. */
@@ -46,40 +43,43 @@ final class Transport implements AutoCloseable {
      * interrupt, which the thread then still has.
      */
     Outcome<HttpResponse> ask(URI node, Request request, Duration within) {
-        return outcome(node, within, () -> connections.send(node, http(request), within));
-    }
-
-    /** The same for an answer that goes on. */
-    Outcome<HttpStream> open(URI node, Request request, Duration within) {
-        return outcome(node, within, () -> connections.open(node, http(request), within));
-    }
-
-    private static <T> Outcome<T> outcome(URI node, Duration within, Exchange<T> exchange) {
         try {
-            return new Outcome.Done<>(exchange.carriedOut());
+            return new Outcome.Done<>(http.send(node, request.http(), within));
         } catch (IOException e) {
-            if (Thread.currentThread().isInterrupted()) {
-                return new Outcome.Unknown<>("the thread was interrupted");
-            }
-            if (e instanceof SocketTimeoutException) {
-                return new Outcome.Unknown<>(
-                        node + " did not answer within " + within.toMillis() + " ms");
-            }
-            String reason = "no answer from " + node + ": " + e;
-            return Connections.isUnsent(e)
-                    ? new Outcome.Rejected<>(new Rejection.NotServing(reason))
-                    : new Outcome.Unknown<>(reason);
+            return failed(node, request, within, e);
         }
     }
 
-    private HttpRequest http(Request request) {
-        return token.isEmpty()
-                ? request.http()
-                : request.http().header("Authorization", "Bearer " + token.get());
+    /** Done when a node, or a proxy before it, responds at all. */
+    Outcome<URI> ping(URI node, Request request, Duration within) {
+        try {
+            http.send(node, request.http(), within);
+            return new Outcome.Done<>(node);
+        } catch (ForeignResponse e) {
+            return new Outcome.Done<>(node);
+        } catch (IOException e) {
+            return failed(node, request, within, e);
+        }
+    }
+
+    private static <T> Outcome<T> failed(
+            URI node, Request request, Duration within, IOException failure) {
+        if (Thread.currentThread().isInterrupted()) {
+            return new Outcome.Unknown<>("the thread was interrupted");
+        }
+        if (failure instanceof SocketTimeoutException) {
+            return new Outcome.Unknown<>(
+                    node + " did not answer within " + within.toMillis() + " ms");
+        }
+        String reason = NodeHttp.describe(node, failure);
+        boolean harmless = failure instanceof ForeignResponse && request.http().isRead();
+        return failure instanceof NotSent || harmless
+                ? new Outcome.Rejected<>(new Rejection.NotServing(reason))
+                : new Outcome.Unknown<>(reason);
     }
 
     @Override
     public void close() {
-        connections.close();
+        http.close();
     }
 }

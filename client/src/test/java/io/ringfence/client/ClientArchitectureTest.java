@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** What the client brings into a program. */
 class ClientArchitectureTest {
     @Test
-    void itNeedsTheJdkAndJacksonAlone() {
+    void itNeedsTheJdkJacksonAndHttpClientAlone() {
         JavaClasses client =
                 new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -22,6 +22,7 @@ class ClientArchitectureTest {
                         "java..",
                         "javax.net.ssl",
                         "com.fasterxml.jackson..",
+                        "org.apache.hc..",
                         "io.ringfence.client",
                         "io.ringfence.internal.client")
                 .check(client);

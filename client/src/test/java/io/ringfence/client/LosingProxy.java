@@ -55,7 +55,8 @@ final class LosingProxy implements AutoCloseable {
 
     private void pass(HttpExchange exchange) throws IOException {
         try (exchange) {
-            boolean write = exchange.getRequestMethod().equals("PUT");
+            String meant = exchange.getRequestHeaders().getFirst("Ringfence-Method");
+            boolean write = exchange.getRequestMethod().equals("PUT") || "PUT".equals(meant);
             if (write && left.get() == 0 && rejection.get() != 0) {
                 reject(exchange, rejection.getAndSet(0));
                 return;

@@ -78,7 +78,7 @@ class ProtectedNodeTest {
         Rejection refused =
                 rejection(settings().withToken(TOKEN).withTimeout(Duration.ofSeconds(1)));
         assertThat(refused).isInstanceOf(Rejection.NotServing.class);
-        assertThat(refused.reason()).contains("SSLHandshakeException").doesNotContain(TOKEN);
+        assertThat(refused.reason()).contains("no TLS with").doesNotContain(TOKEN);
     }
 
     @Test

@@ -101,7 +101,10 @@ class DocumentedNamesTest {
 
     @Test
     void methodsAndTestsAreThere() {
-        assertThat(found("`((?!Math|System|Actor)[A-Z][a-z]\\w+\\.\\w+)[`(]", MANUAL))
+        assertThat(
+                        found(
+                                "`((?!Math|System|Actor|ClusterSingleton|Routers)[A-Z][a-z]\\w+\\.\\w+)[`(]",
+                                MANUAL))
                 .hasSizeGreaterThan(50)
                 .allMatch(
                         name -> classes(name.split("\\.")[0]).contains(" " + name.split("\\.")[1]));

@@ -76,7 +76,7 @@ final class BackupCommand extends ClientCommand {
             if (late || !PASSING.contains(answer.status())) {
                 return Json.of(client().good(answer)).path("index").asLong();
             }
-            console.err().println(Client.detail(answer) + "; trying again");
+            console.err().println(NodeCalls.detail(answer) + "; trying again");
             TimeUnit.SECONDS.sleep(1);
         }
     }
@@ -89,7 +89,7 @@ final class BackupCommand extends ClientCommand {
             try (HttpStream answer = client().open(request)) {
                 Optional<HttpResponse> refusal = answer.refusal();
                 if (refusal.isEmpty()) return save(answer.body(SILENCE), out);
-                String detail = Client.detail(refusal.get());
+                String detail = NodeCalls.detail(refusal.get());
                 boolean late = System.nanoTime() - begun > WRITING_NANOS;
                 if (refusal.get().status() != NOT_YET || late) {
                     throw new CommandFailure(Exit.REJECTED, "no backup: " + detail);

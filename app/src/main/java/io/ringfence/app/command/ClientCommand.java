@@ -12,10 +12,10 @@ abstract class ClientCommand implements Callable<Integer> {
 
     @Mixin ClientOptions options;
 
-    private Client client;
+    private NodeCalls client;
 
-    final Client client() {
-        if (client == null) client = new Client(options);
+    final NodeCalls client() {
+        if (client == null) client = new NodeCalls(options);
         return client;
     }
 

@@ -5,9 +5,12 @@ import io.ringfence.http.Token;
 import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.Tls;
 import io.ringfence.http.tls.TlsException;
+import io.ringfence.internal.client.Nodes;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -18,9 +21,12 @@ final class ClientOptions {
     @Option(
             names = "--url",
             paramLabel = "U",
+            split = ",",
             converter = NodeUrl.class,
-            description = "Any node of the group (default: ${DEFAULT-VALUE}).")
-    URI url;
+            description =
+                    "Any node of the group, or several with commas: the first that serves is used"
+                            + " (default: ${DEFAULT-VALUE}).")
+    List<URI> urls;
 
     @Option(
             names = "--timeout",
@@ -62,7 +68,10 @@ final class ClientOptions {
 
     static ClientOptions of(PlainLine line) {
         ClientOptions options = new ClientOptions();
-        options.url = line.value("--url", ClientOptions::nodeUrl);
+        options.urls =
+                line.value(
+                        "--url",
+                        text -> Stream.of(text.split(",")).map(ClientOptions::nodeUrl).toList());
         options.timeout = line.value("--timeout");
         options.json = line.flag("--json");
         options.token = line.value("--http-token");
@@ -83,8 +92,11 @@ final class ClientOptions {
     /** The same for the library's client. */
     ClientSettings settings() {
         ClientSettings settings =
-                ClientSettings.of(url.toString()).withTimeout(Client.duration(timeout));
-        if (url.getScheme().equals("https")) settings = settings.withTls(tls());
+                ClientSettings.of(urls.stream().map(URI::toString).toArray(String[]::new))
+                        .withTimeout(Durations.parse(timeout));
+        if (urls.stream().anyMatch(url -> url.getScheme().equals("https"))) {
+            settings = settings.withTls(tls());
+        }
         Optional<Token> word = token();
         return word.isPresent() ? settings.withToken(word.get().word()) : settings;
     }
@@ -116,23 +128,7 @@ final class ClientOptions {
      *     address
      */
     private static URI nodeUrl(String text) {
-        URI url = parsed(text, text.replaceFirst("/+$", ""));
-        boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-        if (!http || url.getHost() == null) throw malformed(text);
-        return url;
-    }
-
-    private static URI parsed(String text, String url) {
-        try {
-            return URI.create(url);
-        } catch (IllegalArgumentException e) {
-            throw malformed(text);
-        }
-    }
-
-    private static IllegalArgumentException malformed(String text) {
-        return new IllegalArgumentException(
-                "'" + text + "' is not an address of a node such as http://127.0.0.1:8081");
+        return Nodes.address(text.strip());
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.ringfence.app.command;
 
+import io.ringfence.app.demo.DemoAddresses;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -76,7 +78,15 @@ record Defaults(LoadedSettings settings, Map<String, String> environment) {
         Optional<String> own = settings.option(command + "." + option);
         boolean shared = own.isEmpty() && isClient;
         Optional<String> set = shared ? settings.option("ringfence.client." + option) : own;
+        if (isClient && option.equals("url")) return set.map(this::withDemo);
         return set.map(value -> isMillis(option, value) ? value + "ms" : value);
+    }
+
+    /** The first node of a demo that runs here stands for all of its nodes. */
+    private String withDemo(String url) {
+        return of("ringfence.demo", "dir", false)
+                .flatMap(directory -> DemoAddresses.startingWith(url, Path.of(directory)))
+                .orElse(url);
     }
 
     private static boolean isMillis(String option, String value) {

@@ -26,7 +26,7 @@ final class GroupCommands {
             return tell(
                     health,
                     "%s is healthy, in epoch %d"
-                            .formatted(options.url, health.path("epoch").asLong()));
+                            .formatted(client().url(), health.path("epoch").asLong()));
         }
     }
 

@@ -59,7 +59,8 @@ final class KeyCommands {
                 String name,
                 Consumer<JsonNode> row) {
             CommandFailure.requireBetween("--limit", limit, 1, most);
-            String query = "?prefix=" + Client.escaped(prefix) + "&after=" + Client.escaped(after);
+            String query =
+                    "?prefix=" + NodeCalls.escaped(prefix) + "&after=" + NodeCalls.escaped(after);
             JsonNode listing =
                     command.ask(command.client().request(path + query + "&limit=" + limit));
             JsonNode items = listing.path("items");
@@ -163,13 +164,15 @@ final class KeyCommands {
      * @param query the rest of the listing's: empty, or {@code &name=value}
      */
     static void forPages(
-            Client client, String prefix, String query, Predicate<List<String>> isLast) {
-        String path = "/v1/registry?limit=" + PAGE + "&prefix=" + Client.escaped(prefix) + query;
+            NodeCalls client, String prefix, String query, Predicate<List<String>> isLast) {
+        String path = "/v1/registry?limit=" + PAGE + "&prefix=" + NodeCalls.escaped(prefix) + query;
         String after = "";
         boolean more = true;
         while (more) {
             JsonNode listing =
-                    Json.of(client.send(client.request(path + "&after=" + Client.escaped(after))));
+                    Json.of(
+                            client.send(
+                                    client.request(path + "&after=" + NodeCalls.escaped(after))));
             List<String> keys = new ArrayList<>();
             for (JsonNode item : listing.path("items")) keys.add(item.path("key").asText());
             boolean last = keys.isEmpty() || isLast.test(keys);

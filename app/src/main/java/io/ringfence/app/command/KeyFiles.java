@@ -136,6 +136,12 @@ final class KeyFiles {
         }
 
         private void add(String line, long number) {
+            if (line.stripLeading().startsWith("[")) {
+                throw wrong(
+                        number,
+                        "import takes one object on each line, not an array; jq -c '.[]' converts"
+                                + " one");
+            }
             try {
                 JsonNode json = StrictJson.read(line);
                 boolean text = json.path(VALUE).isTextual();

@@ -17,13 +17,13 @@ final class KeyWriter {
     /** Well below what a group takes as one command. */
     private static final int TOGETHER_BYTES = 64 << 10;
 
-    private final Client client;
+    private final NodeCalls client;
     private final Map<String, byte[]> next = new LinkedHashMap<>();
     private int nextBytes;
     private long begun;
     private long written;
 
-    KeyWriter(Client client) {
+    KeyWriter(NodeCalls client) {
         this.client = client;
     }
 
@@ -63,7 +63,7 @@ final class KeyWriter {
      *
      * @param deleted counts those that were there
      */
-    static void deleteAll(Client client, String prefix, AtomicLong deleted) {
+    static void deleteAll(NodeCalls client, String prefix, AtomicLong deleted) {
         KeyCommands.forPages(
                 client,
                 prefix,
@@ -74,7 +74,7 @@ final class KeyWriter {
                 });
     }
 
-    private static long delete(Client client, List<String> keys) {
+    private static long delete(NodeCalls client, List<String> keys) {
         ObjectNode all = Json.object();
         ArrayNode deletes = all.putArray("then");
         for (String key : keys) deletes.addObject().put("delete", key);
@@ -94,7 +94,7 @@ final class KeyWriter {
     }
 
     /** Empty where that is refused, and one of the keys may be the reason, or their number. */
-    private static Optional<JsonNode> together(Client client, ObjectNode transaction) {
+    private static Optional<JsonNode> together(NodeCalls client, ObjectNode transaction) {
         HttpResponse answer = client.answer(client.json("POST", "/v1/transactions", transaction));
         return answer.isOk() ? Optional.of(Json.of(answer).path("results")) : Optional.empty();
     }

@@ -31,7 +31,7 @@ final class LeaseCommands {
      * @throws CommandFailure when none can last so long
      */
     static long ttlMillis(String ttl) {
-        Duration duration = Client.duration(ttl);
+        Duration duration = Durations.parse(ttl);
         boolean tooShort = duration.compareTo(Duration.ofMillis(1)) < 0;
         if (tooShort || duration.compareTo(TTL_MAX) > 0) {
             throw new CommandFailure(Exit.USAGE, "--ttl has to be from 1ms to 1d, but was " + ttl);
@@ -40,7 +40,7 @@ final class LeaseCommands {
     }
 
     private static String path(String name) {
-        return "/v1/leases/" + Client.escaped(name);
+        return "/v1/leases/" + NodeCalls.escaped(name);
     }
 
     /** Proof that one holds a lease, {@code EPOCH/INDEX}. */

@@ -1,8 +1,8 @@
 package io.ringfence.app.command;
 
-import io.ringfence.internal.client.Connections;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
+import io.ringfence.internal.client.NotSent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Random;
@@ -89,7 +89,7 @@ final class Load {
         }
     }
 
-    private final Client client;
+    private final NodeCalls client;
     private final Shape shape;
     private final Function<String, HttpRequest> reading;
     private final byte[] value;
@@ -108,7 +108,7 @@ final class Load {
     /**
      * @param reading makes the request for a key's value
      */
-    Load(Client client, Shape shape, Function<String, HttpRequest> reading) {
+    Load(NodeCalls client, Shape shape, Function<String, HttpRequest> reading) {
         this.client = client;
         this.reading = reading;
         this.shape = shape;
@@ -226,7 +226,7 @@ final class Load {
                     Json.problem(answer.body()).path("outcome").asText().equals("rejected");
             (rejected ? counts.rejected : counts.unknown).incrementAndGet();
         } catch (IOException e) {
-            (Connections.isUnsent(e) ? counts.rejected : counts.unknown).incrementAndGet();
+            (e instanceof NotSent ? counts.rejected : counts.unknown).incrementAndGet();
         }
         return false;
     }

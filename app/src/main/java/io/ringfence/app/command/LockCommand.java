@@ -91,7 +91,7 @@ final class LockCommand extends ClientCommand {
             throw new CommandFailure(Exit.USAGE, "--ttl has to be 1s at least, but was " + ttl);
         }
         command.forEach(LockCommand::requireEncodable);
-        Optional<Duration> patience = Optional.ofNullable(wait).map(Client::duration);
+        Optional<Duration> patience = Optional.ofNullable(wait).map(Durations::parse);
         // Says best what is wrong with the connection.
         ask(client().request("/v1/status"));
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "lock-stop"));

@@ -88,7 +88,7 @@ final class MemberCommands {
          * @param awaited those that are to vote, and first need the log
          */
         final int change(String action, ObjectNode body, Set<String> awaited) {
-            String query = expected == null ? "" : "?if=" + Client.escaped(expected);
+            String query = expected == null ? "" : "?if=" + NodeCalls.escaped(expected);
             try (CatchingUp progress = new CatchingUp(console, client(), awaited)) {
                 progress.begin();
                 return tell(ask(client().json("POST", "/v1/members/" + action + query, body)));
@@ -170,11 +170,11 @@ final class MemberCommands {
         private static final long LAG_MIN = 1_000;
 
         private final Console console;
-        private final Client client;
+        private final NodeCalls client;
         private final Set<String> awaited;
         private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
 
-        CatchingUp(Console console, Client client, Set<String> awaited) {
+        CatchingUp(Console console, NodeCalls client, Set<String> awaited) {
             this.console = console;
             this.client = client;
             this.awaited = awaited;

@@ -154,7 +154,7 @@ final class NodeCommand implements Callable<Integer> {
         @Override
         public HostPort convert(String text) {
             try {
-                return HostPort.parse(text);
+                return HostPort.parse(text.strip());
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException(e.getMessage());
             }
@@ -190,7 +190,7 @@ final class NodeCommand implements Callable<Integer> {
         try {
             return new NodeSettings(
                     ReplicaId.of(replica),
-                    voters,
+                    voters.stream().map(String::strip).toList(),
                     new HostPort(host, port),
                     Optional.ofNullable(bind),
                     seeds,

@@ -105,7 +105,8 @@ final class PutCommand extends ClientCommand {
         HttpRequest request = client().put(key, bytes());
         if (owner != null) {
             request =
-                    request.query("lease=" + Client.escaped(owner.lease) + "&token=" + owner.token);
+                    request.query(
+                            "lease=" + NodeCalls.escaped(owner.lease) + "&token=" + owner.token);
         }
         if (condition.version != null) {
             request = request.header("If-Match", "\"" + condition.version + "\"");

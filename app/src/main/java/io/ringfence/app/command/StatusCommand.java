@@ -77,7 +77,7 @@ final class StatusCommand extends ClientCommand {
         }
         String rules = cluster.path("rules").path("summary").asText("");
         if (!rules.isEmpty()) lines.add(rules);
-        Client.noQuorum(cluster)
+        NodeCalls.noQuorum(cluster)
                 .filter(said -> lines.stream().noneMatch(line -> line.contains(said)))
                 .ifPresent(lines::add);
         return lines;

@@ -2,6 +2,7 @@ package io.ringfence.app.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.http.TextFile;
+import io.ringfence.internal.client.HttpResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import picocli.CommandLine.Command;
@@ -24,6 +25,8 @@ import picocli.CommandLine.Parameters;
             "   \"else\": [{\"get\":\"stock\"}]}"
         })
 final class TransactionCommand extends ClientCommand {
+    private static final int BAD_REQUEST = 400;
+
     @Parameters(
             paramLabel = "FILE",
             arity = "0..1",
@@ -33,12 +36,17 @@ final class TransactionCommand extends ClientCommand {
 
     @Override
     public Integer call() {
-        JsonNode answer =
-                ask(
-                        client().request("/v1/transactions")
-                                .header("Content-Type", "application/json")
-                                .as("POST")
-                                .body(body()));
+        HttpResponse response =
+                client().answer(
+                                client().request("/v1/transactions")
+                                        .header("Content-Type", "application/json")
+                                        .as("POST")
+                                        .body(body()));
+        // Scripts read exit code 1 as a check that did not hold.
+        if (response.status() == BAD_REQUEST) {
+            throw new CommandFailure(Exit.USAGE, NodeCalls.detail(response));
+        }
+        JsonNode answer = Json.of(client().good(response));
         if (options.json) console.out().println(Json.text(answer));
         else print(answer);
         return answer.path("succeeded").asBoolean() ? Exit.OK : Exit.REJECTED;

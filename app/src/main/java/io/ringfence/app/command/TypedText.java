@@ -135,7 +135,9 @@ final class TypedText {
      */
     static Map<String, String> variables(Map<String, String> set, Console console, String command) {
         Map<String, String> read = new HashMap<>(set);
-        read.replaceAll((name, value) -> name.startsWith(OURS) ? withoutReturn(value) : value);
+        read.replaceAll(
+                (name, value) ->
+                        name.startsWith(OURS) ? unquoted(name, withoutReturn(value)) : value);
         for (String name : List.copyOf(read.keySet())) {
             boolean isLink = SERVICE_LINK.matcher(read.get(name)).matches();
             if (!isLink || !name.startsWith(OURS) || !name.endsWith("_PORT")) continue;
@@ -152,6 +154,12 @@ final class TypedText {
                 + link
                 + ", Kubernetes' link to a service of that name, and not heeded;"
                 + " enableServiceLinks: false in the pod ends that";
+    }
+
+    /** {@code docker --env-file} passes quotes on. A password may have quotes of its own. */
+    private static String unquoted(String name, String value) {
+        boolean quoted = value.matches("\"[^\"]*\"|'[^']*'") && !name.endsWith("_PASSWORD");
+        return quoted ? value.substring(1, value.length() - 1) : value;
     }
 
     private static String withoutReturn(String value) {

@@ -2,20 +2,16 @@ package io.ringfence.app.command;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ringfence.internal.client.EventStream;
-import io.ringfence.internal.client.EventStream.Event;
-import io.ringfence.internal.client.HttpRequest;
-import io.ringfence.internal.client.HttpResponse;
-import io.ringfence.internal.client.HttpStream;
-import java.io.IOException;
+import io.ringfence.internal.client.ChangeStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,10 +37,8 @@ final class WatchCommand extends ClientCommand {
     /** Between two looks whether anybody still reads it. */
     private static final Duration LOOK = Duration.ofMillis(500);
 
+    private static final Duration START = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(500);
-
-    /** A node that is away for a while, or has too much to do, may answer later. */
-    private static final List<Integer> PASSING = List.of(429, 502, 503, 504);
 
     @Parameters(paramLabel = "PREFIX", arity = "0..1", defaultValue = "", description = "Else all.")
     private String prefix;
@@ -63,74 +57,45 @@ final class WatchCommand extends ClientCommand {
             description = "More nodes of the group, for when that one is away.")
     private List<URI> also = List.of();
 
-    private OptionalLong lastId = OptionalLong.empty();
-    private boolean followed;
+    private NodeCalls calls;
+    private ChangeStream changes;
+    private int nodesUntried;
 
     @Override
-    public Integer call() throws InterruptedException {
-        List<URI> nodes = new ArrayList<>(List.of(options.url));
-        nodes.addAll(also);
-        List<Client> clients = nodes.stream().map(node -> new Client(options, node)).toList();
-        for (int turn = 0; ; turn++) {
-            int node = turn % nodes.size();
-            String reason = follow(clients.get(node));
-            if (console.isUnread()) return Exit.OK;
-            if (!followed && node == nodes.size() - 1) {
-                throw new CommandFailure(Exit.REJECTED, reason);
+    public Integer call() throws InterruptedException, JsonProcessingException {
+        List<URI> nodes = Stream.concat(options.urls.stream(), also.stream()).distinct().toList();
+        nodesUntried = nodes.size();
+        calls = new NodeCalls(options, nodes);
+        changes =
+                calls.watch(
+                        prefix,
+                        from == null ? OptionalLong.empty() : OptionalLong.of(from),
+                        (node, reason, problem) -> left(reason, problem));
+        try (ChangeStream stream = changes) {
+            while (!console.isUnread()) {
+                for (String change : stream.next(stream.hasStarted() ? LOOK : START)) {
+                    console.out().println(options.json ? change : text(Json.read(change)));
+                }
             }
-            console.err().println(reason + "; going on elsewhere, or later");
-            Thread.sleep(PAUSE.toMillis());
+            return Exit.OK;
+        } catch (ChangeStream.Rejected e) {
+            throw new CommandFailure(Exit.REJECTED, NodeCalls.detail(e.response()));
         }
     }
 
-    /** Prints what a node tells, until it does no more; why it does not. */
-    private String follow(Client client) {
-        try (HttpStream answer = client.open(request(client))) {
-            if (answer.refusal().isPresent()) {
-                String reason = refused(answer.refusal().get());
-                return client.noQuorum().orElse(reason);
-            }
-            followed = true;
-            return print(new EventStream(answer))
-                    .orElse("the connection to " + client.url() + " ended");
-        } catch (IOException e) {
-            return "no node answers at " + client.url();
+    /** Ends the command when no node has accepted the watch at all. */
+    private void left(String reason, Optional<String> problem) throws InterruptedException {
+        String line = problem.map(json -> explained(json, reason)).orElse(reason);
+        if (!changes.hasStarted() && --nodesUntried == 0) {
+            throw new CommandFailure(Exit.REJECTED, line);
         }
+        console.err().println(line + "; going on elsewhere, or later");
+        Thread.sleep(PAUSE.toMillis());
     }
 
-    private HttpRequest request(Client client) {
-        String path = "/v1/watch?prefix=" + Client.escaped(prefix);
-        HttpRequest request = client.request(from == null ? path : path + "&from=" + from);
-        return lastId.isEmpty()
-                ? request
-                : request.header("Last-Event-ID", Long.toString(lastId.getAsLong()));
-    }
-
-    /**
-     * @throws CommandFailure when it will not be otherwise later
-     */
-    private static String refused(HttpResponse answer) {
-        if (PASSING.contains(answer.status())) return Client.detail(answer);
-        throw new CommandFailure(Exit.REJECTED, Client.detail(answer));
-    }
-
-    /**
-     * @return what the node said why the stream ends, if it did
-     */
-    private Optional<String> print(EventStream events) throws JsonProcessingException {
-        while (!events.isOver() && !console.isUnread()) {
-            Optional<Event> next = events.next(LOOK);
-            if (next.isEmpty()) continue;
-            List<String> data = next.get().data();
-            if (next.get().type().equals("end")) {
-                return Optional.of(Json.read(String.join("\n", data)).path("detail").asText());
-            }
-            for (String change : data) {
-                console.out().println(options.json ? change : text(Json.read(change)));
-            }
-            if (next.get().id().isPresent()) lastId = next.get().id();
-        }
-        return Optional.empty();
+    private String explained(String problem, String otherwise) {
+        JsonNode json = Json.problem(problem.getBytes(StandardCharsets.UTF_8));
+        return calls.noQuorum().orElse(json.path("detail").asText(otherwise));
     }
 
     /** One line, no wider than a table. */

@@ -69,6 +69,7 @@ public final class Demo {
         awaitReady();
         if (stopAsked.getCount() == 0) return;
         nodes.forEach(this::watch);
+        DemoAddresses.write(settings.directory(), nodes.stream().map(DemoNode::url).toList());
         leadership = seen();
         DemoGuide guide = new DemoGuide(settings, nodes, leadership);
         out.tell("ready", guide.details(), guide.words());
@@ -198,6 +199,7 @@ public final class Demo {
         out.tell("stopping", Map.of(), "stopping");
         nodes.forEach(DemoNode::askToStop);
         for (DemoNode node : nodes) node.awaitStop(STOP);
+        DemoAddresses.remove(settings.directory());
         out.tell("stopped", Map.of(), "all stopped");
     }
 }

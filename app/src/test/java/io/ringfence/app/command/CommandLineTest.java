@@ -351,6 +351,7 @@ class CommandLineTest {
 
     @Test
     void aKeyIsEscapedSoThatItArrivesAsItIs() {
-        assertThat(Client.escaped("a b+c*%é~../x")).isEqualTo("a%20b%2Bc%2A%25%C3%A9%7E%2E%2E%2Fx");
+        assertThat(NodeCalls.escaped("a b+c*%é~../x"))
+                .isEqualTo("a%20b%2Bc%2A%25%C3%A9%7E%2E%2E%2Fx");
     }
 }

@@ -180,6 +180,29 @@ class OperatorHttpTest {
     }
 
     @Test
+    void aRightForOneGroupDoesNotHoldInAnother() throws Exception {
+        Path file = root.resolve("tokens");
+        Files.writeString(file, "root\nof-orders name=shop status@orders\n");
+        HttpListening guarded = HttpListening.at("127.0.0.1", 0).withToken(Token.read(file));
+        try (OperatorHttp another = OperatorHttp.start(host, guarded)) {
+            String base = "http://127.0.0.1:" + another.port();
+            assertThat(statusAsShop(base + "/groups/orders").statusCode()).isEqualTo(200);
+            for (String stock : List.of(base, base + "/groups/stock")) {
+                assertThat(statusAsShop(stock).body())
+                        .contains("'shop' lacks the right status in the group stock");
+            }
+        }
+    }
+
+    private static HttpResponse<String> statusAsShop(String group) throws Exception {
+        return CLIENT.send(
+                HttpRequest.newBuilder(URI.create(group + "/v1/status"))
+                        .header("Authorization", "Bearer of-orders")
+                        .build(),
+                BodyHandlers.ofString());
+    }
+
+    @Test
     void whoHasNoTokenSeesThePageOnly() throws Exception {
         HttpListening guarded =
                 HttpListening.at("127.0.0.1", 0).withToken(Token.of("a-token-of-the-operators"));

@@ -73,6 +73,12 @@ class ProtectedClientTest {
     }
 
     @Test
+    void httpAtATlsPortIsNotAppliedAndNamesTheScheme() {
+        assertThat(terminal.run(group.port(), "put", "k", "v")).isEqualTo(Exit.REJECTED);
+        assertThat(said()).contains("use https://").doesNotContain("unknown");
+    }
+
+    @Test
     void whoHasTheTokenAndTrustsTheNodeIsServed() {
         String ca = authority.certificate().toString();
         String file = tokenFile.toString();

@@ -23,12 +23,12 @@ class StatusCommandTest {
         assertThat(missing(here, away.formatted(4, "learner"))).isEmpty();
         assertThat(missing()).isEmpty();
         String members = "{\"members\":{\"voters\":[\"r1\"]},\"replicas\":[%s,%s]}";
-        assertThat(Client.noQuorum(Json.read(members.formatted(here, second)))).isEmpty();
+        assertThat(NodeCalls.noQuorum(Json.read(members.formatted(here, second)))).isEmpty();
     }
 
     private static Optional<String> missing(String... replicas) throws IOException {
         String all = "{\"replicas\":[" + String.join(",", replicas) + "]}";
-        return Client.noQuorum(Json.read(all));
+        return NodeCalls.noQuorum(Json.read(all));
     }
 
     private static List<String> remarks(String replica) throws Exception {

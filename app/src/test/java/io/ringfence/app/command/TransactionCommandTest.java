@@ -38,7 +38,7 @@ class TransactionCommandTest extends ServedCommands {
 
     @Test
     void whatIsNoTransactionIsRefusedWithTheReason() throws IOException {
-        assertThat(submit("{'then':[{'putt':'a'}]}")).isEqualTo(Exit.REJECTED);
+        assertThat(submit("{'then':[{'putt':'a'}]}")).isEqualTo(Exit.USAGE);
         assertThat(terminal.err()).contains("'putt' cannot be there");
     }
 }

@@ -75,8 +75,8 @@ class WatchCommandTest {
     }
 
     private void answer(HttpExchange exchange) throws IOException {
-        String id = exchange.getRequestHeaders().getFirst("Last-Event-ID");
-        asked.add(exchange.getRequestURI().getQuery().replaceFirst("&timeout.*", "") + " " + id);
+        asked.add(exchange.getRequestURI().getQuery().replaceFirst("&timeout=[^&]*", ""));
+        exchange.getResponseHeaders().set("Ringfence-Api", "1");
         Answer answer = answers.remove();
         exchange.sendResponseHeaders(answer.status(), 0);
         exchange.getResponseBody().write(answer.body().getBytes(StandardCharsets.UTF_8));
@@ -101,10 +101,10 @@ class WatchCommandTest {
         assertThat(run("watch", "a/", "--from", "3")).isEqualTo(Exit.REJECTED);
         assertThat(asked)
                 .containsExactly(
-                        "prefix=a/&from=3 null",
-                        "prefix=a/&from=3 9",
-                        "prefix=a/&from=3 9",
-                        "prefix=a/&from=3 13");
+                        "prefix=a/&from=3",
+                        "prefix=a/&from=10",
+                        "prefix=a/&from=10",
+                        "prefix=a/&from=14");
         List<String> lines = terminal.out().lines().toList();
         assertThat(lines)
                 .hasSize(4)
@@ -142,7 +142,7 @@ class WatchCommandTest {
         run("watch", "a/");
         assertThat(terminal.out().lines())
                 .containsExactly("       7  delete  a/1", "       7  delete  a/2");
-        assertThat(asked).containsExactly("prefix=a/ null", "prefix=a/ null", "prefix=a/ 7");
+        assertThat(asked).containsExactly("prefix=a/", "prefix=a/", "prefix=a/&from=8");
     }
 
     @Test
@@ -153,7 +153,7 @@ class WatchCommandTest {
         assertThat(terminal.out().lines())
                 .hasSize(2)
                 .allMatch(line -> line.startsWith("{\"change\":"));
-        assertThat(asked).containsExactly("prefix= null", "prefix= 9");
+        assertThat(asked).containsExactly("prefix=", "prefix=&from=10");
         assertThat(terminal.err())
                 .contains("no node answers at http://127.0.0.1:1; going on elsewhere, or later");
     }

@@ -1,108 +1,182 @@
 package io.ringfence.internal.client;
 
 import java.io.IOException;
-import java.net.ConnectException;
+import java.io.InputStream;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLHandshakeException;
+import org.apache.hc.client5.http.DnsResolver;
+import org.apache.hc.client5.http.SystemDefaultDnsResolver;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
+import org.apache.hc.client5.http.protocol.HttpClientContext;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
+import org.apache.hc.core5.http.io.HttpClientConnection;
+import org.apache.hc.core5.http.io.HttpResponseInformationCallback;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.http.protocol.HttpContext;
+import org.apache.hc.core5.io.CloseMode;
+import org.apache.hc.core5.util.Timeout;
 
 /**
- * Sends requests to nodes, each once, and keeps the connections for later ones. A thread that is
- * interrupted stops waiting, with an {@link IOException}, and stays interrupted. Safe for use by
- * any thread.
- *
- * <p>HTTP/1.1 over a socket of the thread that waits: every other way costs a busy machine several
- * times as much (docs/adr/0048).
+ * Sends HTTP requests, each once and within a deadline, and keeps the connections for later ones. A
+ * thread that is interrupted stops waiting, with an {@link IOException}, and stays interrupted.
+ * Safe for use by any thread.
  */
 public final class Connections implements AutoCloseable {
-    private static final long KEPT_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
 
-    private final Optional<SSLContext> tls;
-    private final Map<URI, Deque<Idle>> idle = new ConcurrentHashMap<>();
-    private volatile boolean closed;
-
-    private record Idle(Connection connection, long sinceNanos) {}
+    private final CloseableHttpClient client;
 
     /**
      * @param tls for https addresses; empty for that of the JVM
      */
     public Connections(Optional<SSLContext> tls) {
-        this.tls = tls;
+        this(tls, SystemDefaultDnsResolver.INSTANCE);
+    }
+
+    Connections(Optional<SSLContext> tls, DnsResolver names) {
+        this.client = HttpClients.create(tls, names, new Executor());
+    }
+
+    /** One request, and how far it got. */
+    private static final class Attempt extends HttpClientContext {
+        /** Present from before the request's first byte. */
+        private Optional<HttpClientConnection> connection = Optional.empty();
+
+        /** As the connection has it: HttpClient's wrapper disconnects when a read times out. */
+        private InputStream body = InputStream.nullInputStream();
+    }
+
+    /** HttpClient calls it when the connection, any tunnel and TLS are established. */
+    private static final class Executor extends HttpRequestExecutor {
+        @Override
+        public ClassicHttpResponse execute(
+                ClassicHttpRequest request,
+                HttpClientConnection connection,
+                HttpResponseInformationCallback callback,
+                HttpContext context)
+                throws IOException, HttpException {
+            if (request.getMethod().equals("CONNECT")) {
+                return super.execute(request, connection, callback, context);
+            }
+            Attempt attempt = (Attempt) context;
+            attempt.connection = Optional.of(connection);
+            // The deadline of the whole request ends each wait.
+            connection.setSocketTimeout(Timeout.DISABLED);
+            ClassicHttpResponse response = super.execute(request, connection, callback, context);
+            if (response.getEntity() != null) attempt.body = response.getEntity().getContent();
+            return response;
+        }
+    }
+
+    private interface Reading<T> {
+        T read(ClassicHttpResponse response, Attempt attempt, Runnable abort) throws IOException;
     }
 
     /**
-     * Waits for the whole answer, whatever its status.
+     * Waits for the complete response, whatever its status.
      *
-     * @throws IOException {@link #isUnsent} tells whether the node may have had the request; a
-     *     {@link java.net.SocketTimeoutException} when the time is over
+     * @throws NotSent when no byte of the request was sent
+     * @throws SocketTimeoutException when it was sent, and the time is over
      */
     public HttpResponse send(URI node, HttpRequest request, Duration within) throws IOException {
-        long endNanos = System.nanoTime() + within.toNanos();
-        Connection connection = connection(node, endNanos);
-        boolean kept = false;
-        try {
-            ResponseReader response = connection.send(request, endNanos);
-            HttpResponse whole = response.whole();
-            kept = response.keepsConnection();
-            return whole;
-        } finally {
-            if (kept) keep(node, connection);
-            else connection.close();
-        }
+        return exchange(node, request, within, (response, attempt, abort) -> complete(response));
     }
 
-    /** The same for an answer that goes on for longer. The time is that until it begins. */
+    /** The same for a response that goes on for longer. The time is that until it begins. */
     public HttpStream open(URI node, HttpRequest request, Duration within) throws IOException {
-        long endNanos = System.nanoTime() + within.toNanos();
-        Connection connection = connection(node, endNanos);
+        return exchange(
+                node,
+                request,
+                within,
+                (response, attempt, abort) ->
+                        new HttpStream(
+                                response.getCode() == HttpResponse.OK
+                                        ? head(response, new byte[0])
+                                        : complete(response),
+                                attempt.body,
+                                attempt.connection.orElseThrow(),
+                                abort));
+    }
+
+    private <T> T exchange(URI node, HttpRequest request, Duration within, Reading<T> reading)
+            throws IOException {
+        HttpUriRequestBase message = message(node, request, within);
+        Attempt attempt = new Attempt();
+        CompletableFuture<Void> inTime = new CompletableFuture<>();
+        inTime.orTimeout(within.toNanos(), TimeUnit.NANOSECONDS)
+                .whenComplete(
+                        (done, late) -> {
+                            if (late != null) message.cancel();
+                        });
         try {
-            return HttpStream.of(connection, connection.send(request, endNanos));
+            return reading.read(
+                    client.executeOpen(null, message, attempt), attempt, message::cancel);
         } catch (IOException | RuntimeException e) {
-            connection.close();
-            throw e;
+            message.cancel();
+            throw failure(e, attempt, inTime.isCompletedExceptionally());
+        } finally {
+            inTime.complete(null);
         }
     }
 
-    /** Whether a request that failed so certainly never reached a node. */
-    public static boolean isUnsent(IOException failure) {
-        return failure instanceof ConnectException || failure instanceof SSLHandshakeException;
-    }
-
-    private Connection connection(URI node, long endNanos) throws IOException {
-        Deque<Idle> kept = idle.get(node);
-        Idle last = kept == null ? null : kept.pollFirst();
-        while (last != null) {
-            if (!last.connection().isOver()) return last.connection();
-            last.connection().close();
-            last = kept.pollFirst();
+    /** HttpClient reports a request that another thread has cancelled by unchecked exceptions. */
+    private static IOException failure(Exception e, Attempt attempt, boolean late) {
+        if (attempt.connection.isEmpty()) {
+            return new NotSent(late ? "connecting timed out" : e.getMessage(), e);
         }
-        return Connection.open(node, tls, endNanos);
+        if (late) return new SocketTimeoutException("request timed out");
+        return e instanceof IOException io ? io : new IOException(e.getMessage(), e);
     }
 
-    private void keep(URI node, Connection connection) {
-        long now = System.nanoTime();
-        Deque<Idle> kept = idle.computeIfAbsent(node, any -> new ConcurrentLinkedDeque<>());
-        kept.addFirst(new Idle(connection, now));
-        Idle oldest = kept.peekLast();
-        boolean unused = oldest != null && now - oldest.sinceNanos() > KEPT_NANOS;
-        if (unused && kept.removeLastOccurrence(oldest)) oldest.connection().close();
-        if (closed) close();
+    @SuppressWarnings("deprecation") // its successor is for a pool, not for one request
+    private static HttpUriRequestBase message(URI node, HttpRequest request, Duration within) {
+        var message = new HttpUriRequestBase(request.method(), URI.create(node + request.path()));
+        for (int i = 0; i < request.headers().size(); i += 2) {
+            message.addHeader(request.headers().get(i), request.headers().get(i + 1));
+        }
+        if (!request.isRead()) message.setEntity(new ByteArrayEntity(request.body(), null));
+        // An address that does not answer leaves time for the next address of the name.
+        long connectMillis = Math.min(CONNECT_MAX.toMillis(), within.toMillis() / 2);
+        message.setConfig(
+                RequestConfig.custom()
+                        .setConnectTimeout(Timeout.ofMilliseconds(Math.max(1, connectMillis)))
+                        .setAuthenticationEnabled(false)
+                        .setProtocolUpgradeEnabled(false)
+                        .build());
+        return message;
     }
 
-    /** Ends those that wait for a request. */
+    /** Reading to the end returns the connection to the pool. */
+    private static HttpResponse complete(ClassicHttpResponse response) throws IOException {
+        HttpEntity entity = response.getEntity();
+        return head(response, entity == null ? new byte[0] : entity.getContent().readAllBytes());
+    }
+
+    private static HttpResponse head(ClassicHttpResponse response, byte[] body) {
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (Header header : response.getHeaders()) {
+            headers.putIfAbsent(header.getName(), header.getValue());
+        }
+        return new HttpResponse(response.getCode(), headers, body);
+    }
+
+    /** Closes all connections. Requests in flight fail. */
     @Override
     public void close() {
-        closed = true;
-        for (Deque<Idle> kept : idle.values()) {
-            for (Idle each = kept.pollFirst(); each != null; each = kept.pollFirst()) {
-                each.connection().close();
-            }
-        }
+        client.close(CloseMode.IMMEDIATE);
     }
 }

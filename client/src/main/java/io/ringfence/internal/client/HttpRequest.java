@@ -1,10 +1,11 @@
 package io.ringfence.internal.client;
 
-import java.io.ByteArrayOutputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A request, for whichever node.
@@ -62,22 +63,19 @@ public record HttpRequest(String method, String path, List<String> headers, byte
         return method.equals("GET");
     }
 
-    /** All of it in one piece, so that it leaves in one packet if it can. */
-    byte[] message(URI node, boolean byProxy) {
-        StringBuilder head = new StringBuilder(256).append(method).append(' ');
-        if (byProxy) head.append(node.getScheme()).append("://").append(node.getRawAuthority());
-        if (node.getRawPath() != null) head.append(node.getRawPath());
-        head.append(path).append(" HTTP/1.1\r\nHost: ").append(node.getHost());
-        if (node.getPort() >= 0) head.append(':').append(node.getPort());
-        head.append("\r\nUser-Agent: ringfence\r\n");
-        for (int i = 0; i < headers.size(); i += 2) {
-            head.append(headers.get(i)).append(": ").append(headers.get(i + 1)).append("\r\n");
-        }
-        if (!isRead()) head.append("Content-Length: ").append(body.length).append("\r\n");
-        byte[] first = head.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
-        ByteArrayOutputStream message = new ByteArrayOutputStream(first.length + body.length);
-        message.writeBytes(first);
-        message.writeBytes(body);
-        return message.toByteArray();
+    boolean has(String header) {
+        return IntStream.range(0, headers.size() / 2)
+                .anyMatch(i -> headers.get(2 * i).equalsIgnoreCase(header));
+    }
+
+    /**
+     * Bytes as a part of a path or a query. Only letters, digits and {@code - _} pass. A dot does
+     * not, because it has a meaning in a path.
+     */
+    public static String escaped(byte[] bytes) {
+        return URLEncoder.encode(new String(bytes, ISO_8859_1), ISO_8859_1)
+                .replace("+", "%20")
+                .replace("*", "%2A")
+                .replace(".", "%2E");
     }
 }

@@ -1,5 +1,6 @@
 package io.ringfence.internal.client;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 
@@ -13,6 +14,10 @@ public record HttpResponse(int status, Map<String, String> headers, byte[] body)
 
     public boolean isOk() {
         return status == OK;
+    }
+
+    public String text() {
+        return new String(body, StandardCharsets.UTF_8);
     }
 
     public Optional<String> header(String name) {

@@ -1,69 +1,90 @@
 package io.ringfence.internal.client;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.hc.core5.http.HttpConnection;
+import org.apache.hc.core5.util.Timeout;
 
 /**
- * An answer that arrives bit by bit. Read by one thread; any may close it, which ends its wait. An
- * answer that refuses is there as a whole.
+ * A response that arrives bit by bit. Read by one thread; any may close it, which ends its wait. A
+ * response with another status than 200 is complete from the start.
  */
 public final class HttpStream implements AutoCloseable {
-    private final Connection connection;
-    private final ResponseReader response;
-    private final Optional<HttpResponse> refusal;
+    private final HttpResponse head;
+    private final InputStream source;
+    private final HttpConnection connection;
+    private final Runnable abort;
+    private final InputStream buffered = new BufferedInputStream(new TimedInput(Optional.empty()));
+    private long untilNanos;
 
-    private HttpStream(
-            Connection connection, ResponseReader response, Optional<HttpResponse> refusal) {
+    HttpStream(HttpResponse head, InputStream source, HttpConnection connection, Runnable abort) {
+        this.head = head;
+        this.source = source;
         this.connection = connection;
-        this.response = response;
-        this.refusal = refusal;
+        this.abort = abort;
     }
 
-    static HttpStream of(Connection connection, ResponseReader response) throws IOException {
-        boolean good = response.status() == HttpResponse.OK;
-        return new HttpStream(
-                connection, response, good ? Optional.empty() : Optional.of(response.whole()));
+    HttpResponse head() {
+        return head;
     }
 
     /** What the node said instead, with another status than 200. */
     public Optional<HttpResponse> refusal() {
-        return refusal;
+        return head.isOk() ? Optional.empty() : Optional.of(head);
     }
 
     /**
      * The body, of which each read waits so long at most.
      *
-     * @see java.net.SocketTimeoutException
+     * @see SocketTimeoutException
      */
     public InputStream body(Duration silence) {
-        return new InputStream() {
-            @Override
-            public int read() throws IOException {
-                readUntil(System.nanoTime() + silence.toNanos());
-                return response.read();
-            }
-
-            @Override
-            public int read(byte[] to, int offset, int length) throws IOException {
-                readUntil(System.nanoTime() + silence.toNanos());
-                return response.read(to, offset, length);
-            }
-        };
+        return new TimedInput(Optional.of(silence));
     }
 
-    /** The next byte; negative at the end. */
+    /** The next byte; negative at the end. A read that has timed out can be repeated. */
     int read() throws IOException {
-        return response.read();
+        return buffered.read();
     }
 
-    void readUntil(long untilNanos) {
-        connection.readUntil(untilNanos);
+    void readUntil(long nanos) {
+        untilNanos = nanos;
     }
 
     @Override
     public void close() {
-        connection.close();
+        abort.run();
+    }
+
+    private final class TimedInput extends InputStream {
+        private final Optional<Duration> silence;
+
+        TimedInput(Optional<Duration> silence) {
+            this.silence = silence;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] to, int offset, int length) throws IOException {
+            long nanos = silence.map(Duration::toNanos).orElse(untilNanos - System.nanoTime());
+            long millis = Math.min(TimeUnit.NANOSECONDS.toMillis(nanos), Integer.MAX_VALUE);
+            if (millis <= 0) throw new SocketTimeoutException("request timed out");
+            try {
+                connection.setSocketTimeout(Timeout.ofMilliseconds(millis));
+            } catch (IllegalStateException closed) {
+                throw new IOException("the stream was closed", closed);
+            }
+            return source.read(to, offset, length);
+        }
     }
 }

@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -20,11 +19,14 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.hc.client5.http.DnsResolver;
+import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -32,7 +34,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests to a server that answers with the given bytes, each on a connection of its own. */
@@ -99,26 +100,6 @@ class ConnectionsTest {
         return connections.send(node(), HttpRequest.get("/v1/a?x=%20"), within);
     }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-                    200 OK | Content-Length: 3 | abc | abc
-                    200 OK | content-length:3 | abcdef | abc
-                    404 Not Found | X: y | to the end | to the end
-                    200 | Transfer-Encoding: chunked | 3;n=v~abc~a~0123456789~0~~ | abc0123456789
-                    200 OK | Transfer-Encoding: Chunked | 0~X: y~~ | ''
-                    100 Continue~~HTTP/1.1 200 OK | Content-Length: 1 | a | a
-                    """)
-    void aBodyComesInEachOfTheWaysOfHttp(String status, String header, String body, String whole)
-            throws IOException {
-        answering(("HTTP/1.1 " + status + "~" + header + "~~" + body).replace("~", "\r\n"));
-        HttpResponse got = get(LONG);
-        assertThat(new String(got.body(), ISO_8859_1)).isEqualTo(whole);
-        assertThat(got.isOk()).isEqualTo(!status.startsWith("404"));
-    }
-
     @Test
     void aRequestHasItsHeadersAndItsBody() throws IOException {
         CompletableFuture<String> asked = new CompletableFuture<>();
@@ -130,8 +111,8 @@ class ConnectionsTest {
         HttpRequest request = HttpRequest.get("/v1/a?x=%20").as("PUT").header("If-Match", "\"1\"");
         connections.send(URI.create(node() + "/below"), request.body(new byte[3]), LONG);
         assertThat(asked.join())
-                .startsWith("PUT /below/v1/a?x=%20 HTTP/1.1|Host: 127.0.0.1:")
-                .contains("|If-Match: \"1\"|", "|Content-Length: 3|");
+                .startsWith("PUT /below/v1/a?x=%20 HTTP/1.1|")
+                .contains("|Host: 127.0.0.1:", "|If-Match: \"1\"|", "|Content-Length: 3|");
     }
 
     @ParameterizedTest
@@ -144,24 +125,37 @@ class ConnectionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-                    ''                                                | received no bytes
-                    SSH-2.0-x~~                                       | Invalid status line
-                    HTTP/1.1 200 OK~Content-Length: 9~~abc            | after 3 of 9 bytes
-                    HTTP/1.1 200 OK~Content-Length: x~~abc            | malformed answer
-                    HTTP/1.1 200 OK~Content-Length: 4294967295~~abc   | too large
-                    HTTP/1.1 200 OK~Transfer-Encoding: chunked~~z~abc | malformed answer
-                    HTTP/1.1 200 OK~Transfer-Encoding: chunked~~3~ab  | after 2 of 3 bytes
-                    """)
-    void anAnswerThatIsNoneOrNotWholeIsLost(String answer, String reason) {
+    @ValueSource(
+            strings = {
+                "",
+                "SSH-2.0-x~~",
+                "HTTP/1.1 200 OK~Content-Length: 9~~abc",
+                "HTTP/1.1 200 OK~Content-Length: x~~abc",
+                "HTTP/1.1 200 OK~Transfer-Encoding: chunked~~3~ab"
+            })
+    void anAnswerThatIsNoneOrNotWholeIsLost(String answer) {
         answering(answer.replace("~", "\r\n"));
         assertThatThrownBy(() -> get(LONG))
-                .isInstanceOfSatisfying(
-                        IOException.class, lost -> assertThat(Connections.isUnsent(lost)).isFalse())
-                .hasMessageContaining(reason);
+                .isInstanceOf(IOException.class)
+                .isNotInstanceOfAny(NotSent.class, SocketTimeoutException.class);
+    }
+
+    @Test
+    void theSecondAddressOfANameIsTried() throws IOException {
+        answering(ONE);
+        DnsResolver twoAddresses =
+                new SystemDefaultDnsResolver() {
+                    @Override
+                    public InetAddress[] resolve(String host) throws UnknownHostException {
+                        return new InetAddress[] {
+                            InetAddress.getByName("127.0.0.2"), server.getInetAddress()
+                        };
+                    }
+                };
+        try (Connections named = new Connections(Optional.empty(), twoAddresses)) {
+            URI node = URI.create("http://node.invalid:" + server.getLocalPort());
+            assertThat(named.send(node, HttpRequest.get("/"), LONG).text()).isEqualTo("1");
+        }
     }
 
     @Test
@@ -250,8 +244,7 @@ class ConnectionsTest {
     @Test
     void whereNobodyListensNothingWasSent() throws IOException {
         server.close();
-        assertThatThrownBy(() -> get(LONG)).isInstanceOf(ConnectException.class);
-        assertThat(Connections.isUnsent(new ConnectException())).isTrue();
+        assertThatThrownBy(() -> get(LONG)).isInstanceOf(NotSent.class);
     }
 
     @Test

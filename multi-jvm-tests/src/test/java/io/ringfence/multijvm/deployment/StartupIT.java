@@ -83,7 +83,7 @@ class StartupIT {
                     () -> mentions(process, "cannot listen at 127.0.0.1:" + port).size() == 1);
         }
         try {
-            Await.until("it serves", END, () -> !mentions(process, "Serving").isEmpty());
+            Await.until("it serves", END, () -> !mentions(process, ": serving").isEmpty());
         } finally {
             process.kill();
         }
@@ -107,7 +107,7 @@ class StartupIT {
                     END,
                     () -> mentions(process, "cannot listen at late.test:" + port).size() == 1);
             Files.writeString(hosts, "127.0.0.1 localhost\n127.0.0.1 late.test\n");
-            Await.until("it serves", END, () -> !mentions(process, "Serving").isEmpty());
+            Await.until("it serves", END, () -> !mentions(process, ": serving").isEmpty());
         } finally {
             process.kill();
         }

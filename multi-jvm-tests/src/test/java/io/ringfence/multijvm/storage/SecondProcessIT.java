@@ -143,7 +143,7 @@ class SecondProcessIT {
             List<String> since = first.process().output();
             assertThat(since.subList(said, since.size()))
                     .anyMatch(line -> line.contains("is lost") || line.contains("is in use by"))
-                    .noneMatch(line -> line.contains("of group registry: Serving"));
+                    .noneMatch(line -> line.contains("of group registry: serving"));
             assertThat(last(first.process().complaints()))
                     .contains("replica 'r1'", "process " + second.process().pid());
             load.awaitMore(50, TestCluster.FAILOVER);

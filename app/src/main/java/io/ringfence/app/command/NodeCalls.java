@@ -1,21 +1,22 @@
 package io.ringfence.app.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigValueFactory;
 import io.ringfence.http.Token;
-import io.ringfence.internal.client.Connections;
+import io.ringfence.internal.client.ChangeStream;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
 import io.ringfence.internal.client.HttpStream;
+import io.ringfence.internal.client.NodeHttp;
+import io.ringfence.internal.client.Nodes;
+import io.ringfence.internal.client.NotSent;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -25,12 +26,13 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Asks a node, and says in one line why there is no good answer. */
-final class Client {
+/** Makes the requests of commands, and turns what goes wrong into a line and an exit code. */
+final class NodeCalls {
     /** How much longer than its timeout a node may take to answer. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     private static final int UNAUTHORIZED = 401;
+    private static final int UNAVAILABLE = 503;
 
     /** Why these come, the node may know better. */
     private static final Set<Integer> NO_LEADER = Set.of(503, 504);
@@ -40,52 +42,26 @@ final class Client {
     /** Requests under way at a time; more do not make it faster. */
     private static final int TOGETHER = 16;
 
-    private final URI url;
+    private final Nodes nodes;
     private final Duration timeout;
-    private final Optional<Token> token;
-    private final Connections connections;
+    private final NodeHttp http;
     private final ThreadPoolExecutor threads =
             new ThreadPoolExecutor(
                     TOGETHER, TOGETHER, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
 
-    Client(ClientOptions options) {
-        this(options, options.url);
+    NodeCalls(ClientOptions options) {
+        this(options, options.urls);
     }
 
-    /** For another node of the same group. */
-    Client(ClientOptions options, URI url) {
-        this.url = url;
-        this.timeout = duration(options.timeout);
-        this.token = options.token();
-        boolean tls = url.getScheme().equals("https");
-        this.connections = new Connections(tls ? Optional.of(options.tls()) : Optional.empty());
+    NodeCalls(ClientOptions options, List<URI> urls) {
+        this.nodes = new Nodes(urls);
+        this.timeout = Durations.parse(options.timeout);
+        boolean tls = urls.stream().anyMatch(url -> url.getScheme().equals("https"));
+        this.http =
+                new NodeHttp(
+                        tls ? Optional.of(options.tls()) : Optional.empty(),
+                        options.token().map(Token::word));
         threads.allowCoreThreadTimeOut(true);
-    }
-
-    /**
-     * A duration as settings write it, with its unit. Common forms are read without the settings
-     * library.
-     *
-     * @throws CommandFailure when it is none
-     */
-    static Duration duration(String text) {
-        if (text.matches("\\d{1,9}ms")) return Duration.ofMillis(number(text, 2));
-        if (text.matches("\\d{1,9}s")) return Duration.ofSeconds(number(text, 1));
-        if (text.matches("[\\d.]+")) {
-            throw new CommandFailure(
-                    Exit.USAGE,
-                    "'%1$s' is a time without a unit: write %1$ss or %1$sms".formatted(text));
-        }
-        try {
-            return ConfigValueFactory.fromAnyRef(text).atKey("t").getDuration("t");
-        } catch (ConfigException e) {
-            throw new CommandFailure(
-                    Exit.USAGE, "'" + text + "' is not a duration such as 500ms or 5s");
-        }
-    }
-
-    private static long number(String text, int unitLength) {
-        return Long.parseLong(text.substring(0, text.length() - unitLength));
     }
 
     /** A get of a key; its slashes stay slashes, all else is escaped. */
@@ -97,20 +73,13 @@ final class Client {
         return key(key).header("Content-Type", "application/octet-stream").as("PUT").body(value);
     }
 
-    /**
-     * Only letters, digits and {@code - _} pass: also {@code .}, of which a path makes too much.
-     */
     static String escaped(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8)
-                .replace("+", "%20")
-                .replace("*", "%2A")
-                .replace(".", "%2E");
+        return HttpRequest.escaped(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** A get, to be made into whatever is wanted. */
     HttpRequest request(String path) {
-        HttpRequest request = HttpRequest.get(path).query("timeout=" + timeout.toMillis() + "ms");
-        return token.isEmpty() ? request : request.header("Authorization", token.get().header());
+        return HttpRequest.get(path).query("timeout=" + timeout.toMillis() + "ms");
     }
 
     /** One with JSON as its body. */
@@ -121,8 +90,9 @@ final class Client {
                 .body(Json.text(body).getBytes(StandardCharsets.UTF_8));
     }
 
+    /** The node that was asked last. */
     URI url() {
-        return url;
+        return nodes.current();
     }
 
     /**
@@ -151,32 +121,37 @@ final class Client {
         if (Thread.currentThread().isInterrupted()) {
             return new CommandFailure(Exit.UNKNOWN, "interrupted");
         }
-        if (e instanceof SSLHandshakeException) {
-            return new CommandFailure(
-                    Exit.REJECTED,
-                    "no TLS with "
-                            + url
-                            + ": "
-                            + e.getMessage()
-                            + " (see --tls-ca, and --tls-cert if the node asks for one)");
+        String line = NodeHttp.describe(url(), e);
+        if (e instanceof SSLHandshakeException || e.getCause() instanceof SSLHandshakeException) {
+            line += " (see --tls-ca, and --tls-cert if the node asks for one)";
         }
-        if (Connections.isUnsent(e)) {
-            return new CommandFailure(Exit.REJECTED, "no node answers at " + url);
-        }
-        String line = "the answer of " + url + " was lost: " + e.getMessage();
-        return request.isRead()
+        return e instanceof NotSent || request.isRead()
                 ? new CommandFailure(Exit.REJECTED, line)
                 : new CommandFailure(Exit.UNKNOWN, "unknown whether it is applied: " + line);
     }
 
-    /** The answer, whatever it says; {@link Connections#isUnsent} tells of a failure. */
+    /** The answer, whatever it says. Goes on to the next node only when that is safe. */
     HttpResponse exchange(HttpRequest request) throws IOException {
-        return connections.send(url, request, timeout.plus(GRACE));
+        for (int others = nodes.all().size() - 1; ; others--) {
+            URI node = url();
+            try {
+                HttpResponse answer = http.send(node, request, timeout.plus(GRACE));
+                if (others == 0 || answer.status() != UNAVAILABLE) return answer;
+            } catch (IOException e) {
+                if (others == 0 || !(e instanceof NotSent || request.isRead())) throw e;
+            }
+            nodes.leave(node);
+        }
     }
 
     /** An answer that goes on for as long as the node likes. */
     HttpStream open(HttpRequest request) throws IOException {
-        return connections.open(url, request, timeout.plus(GRACE));
+        return http.open(url(), request, timeout.plus(GRACE));
+    }
+
+    ChangeStream watch(String prefix, OptionalLong from, ChangeStream.Listener listener) {
+        HttpRequest watch = request("/v1/watch?prefix=" + escaped(prefix));
+        return new ChangeStream(http, nodes, watch, from, listener);
     }
 
     /**
@@ -227,7 +202,7 @@ final class Client {
     /** That too few replicas answer, if that is so as far as this node knows. */
     Optional<String> noQuorum() {
         try {
-            HttpResponse cluster = connections.send(url, request("/v1/cluster"), QUORUM);
+            HttpResponse cluster = http.send(url(), request("/v1/cluster"), QUORUM);
             return cluster.isOk() ? noQuorum(Json.of(cluster)) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();

@@ -1,0 +1,160 @@
+package io.ringfence.internal.client;
+
+import io.ringfence.internal.client.EventStream.Event;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The changes of a watch, each once and in order. When a node is lost, the stream continues at the
+ * next one. Read by one thread; any may close it.
+ */
+public final class ChangeStream implements AutoCloseable {
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    /** For a connection, also when a caller wants to wait for less. */
+    private static final Duration OPENING_MIN = Duration.ofSeconds(1);
+
+    /** A node that is paused answers nobody. */
+    private static final Duration OPENING_MAX = Duration.ofSeconds(5);
+
+    /** A node that is down for a while, or has too much to do, may answer later. */
+    private static final Set<Integer> PASSING = Set.of(429, 500, 503, 504);
+
+    /** A node has rejected the watch, and so would every other. */
+    public static final class Rejected extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final transient HttpResponse response;
+
+        Rejected(HttpResponse response) {
+            this.response = response;
+        }
+
+        public HttpResponse response() {
+            return response;
+        }
+    }
+
+    /** Called by the reading thread when the stream leaves a node. */
+    public interface Listener {
+        /**
+         * @param problem in JSON, if the node has sent one
+         */
+        void left(URI node, String reason, Optional<String> problem) throws InterruptedException;
+    }
+
+    private record Open(URI node, EventStream events) {}
+
+    private final NodeHttp http;
+    private final Nodes nodes;
+    private final HttpRequest request;
+    private final Listener listener;
+    private volatile OptionalLong position;
+    private volatile Optional<Open> open = Optional.empty();
+    private volatile boolean closed;
+    private boolean started;
+
+    /**
+     * @param request for {@code /v1/watch}, without a position
+     * @param from the first index; empty for the changes from now on
+     */
+    public ChangeStream(
+            NodeHttp http, Nodes nodes, HttpRequest request, OptionalLong from, Listener listener) {
+        this.http = http;
+        this.nodes = nodes;
+        this.request = request;
+        this.position = from;
+        this.listener = listener;
+    }
+
+    /** The next command's changes, a line of JSON each. Empty after the time, or when closed. */
+    public List<String> next(Duration within) throws Rejected, InterruptedException {
+        long endNanos = System.nanoTime() + within.toNanos();
+        do {
+            if (open.isEmpty() && !closed) connect(endNanos);
+            List<String> changes = open.isEmpty() ? List.of() : read(open.get(), endNanos);
+            if (!changes.isEmpty()) return changes;
+        } while (!closed && !left(endNanos).isZero());
+        return List.of();
+    }
+
+    private static Duration left(long endNanos) {
+        return Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
+    }
+
+    private void connect(long endNanos) throws Rejected, InterruptedException {
+        URI node = nodes.current();
+        HttpRequest from =
+                position.isEmpty() ? request : request.query("from=" + position.getAsLong());
+        long nanos = Math.max(OPENING_MIN.toNanos(), left(endNanos).toNanos());
+        try {
+            HttpStream stream =
+                    http.open(node, from, Duration.ofNanos(Math.min(nanos, OPENING_MAX.toNanos())));
+            if (stream.refusal().isEmpty()) {
+                started = true;
+                open = Optional.of(new Open(node, new EventStream(stream)));
+                if (closed) stream.close();
+                return;
+            }
+            HttpResponse refusal = stream.refusal().get();
+            if (!PASSING.contains(refusal.status())) throw new Rejected(refusal);
+            leave(node, "HTTP status " + refusal.status(), Optional.of(refusal.text()));
+        } catch (IOException e) {
+            leave(node, NodeHttp.describe(node, e), Optional.empty());
+        }
+        TimeUnit.NANOSECONDS.sleep(Math.min(PAUSE.toNanos(), left(endNanos).toNanos()));
+    }
+
+    private List<String> read(Open from, long endNanos) throws InterruptedException {
+        while (true) {
+            Optional<Event> next = from.events().next(left(endNanos));
+            if (next.isEmpty() && !from.events().isOver()) return List.of();
+            if (next.isEmpty() || next.get().type().equals("end")) {
+                from.events().close();
+                open = Optional.empty();
+                leave(
+                        from.node(),
+                        "the connection to " + from.node() + " ended",
+                        next.map(end -> String.join("\n", end.data())));
+                return List.of();
+            }
+            next.get().id().ifPresent(id -> position = OptionalLong.of(id + 1));
+            if (!next.get().data().isEmpty()) return next.get().data();
+        }
+    }
+
+    private void leave(URI node, String reason, Optional<String> problem)
+            throws InterruptedException {
+        if (Thread.interrupted()) throw new InterruptedException();
+        if (closed) return;
+        nodes.leave(node);
+        listener.left(node, reason, problem);
+    }
+
+    /** Whether any node has accepted the watch so far. */
+    public boolean hasStarted() {
+        return started;
+    }
+
+    /** The index from which another watch would continue; empty until that is known. */
+    public OptionalLong position() {
+        return position;
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /** A thread in {@link #next} returns at once. */
+    @Override
+    public void close() {
+        closed = true;
+        open.ifPresent(current -> current.events().close());
+    }
+}

@@ -1,0 +1,157 @@
+package io.ringfence.internal.client;
+
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+
+/**
+ * Sends a request to a node so that a proxy in between cannot falsify the outcome. The library and
+ * all commands use it. Safe for use by any thread.
+ */
+public final class NodeHttp implements AutoCloseable {
+    private static final String API = "Ringfence-Api";
+
+    /** A node that has understood it repeats it in its response. */
+    private static final String METHOD = "Ringfence-Method";
+
+    private static final Pattern NODE_JSON =
+            Pattern.compile("^\\{.*\"(outcome|epoch|outstandingMax|expiresInMillis)\":");
+
+    /** With these an earlier release or a proxy rejects a POST that stands for another method. */
+    private static final Set<Integer> NO_OVERRIDE = Set.of(400, 403, 405);
+
+    private static final long OVERRIDE_AGAIN_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final Connections connections;
+    private final Optional<String> token;
+
+    /** The addresses that have sent a response. */
+    private final Set<URI> responded = ConcurrentHashMap.newKeySet();
+
+    /** Since when an address gets PUT and DELETE as they are. */
+    private final Map<URI, Long> withoutOverride = new ConcurrentHashMap<>();
+
+    /**
+     * @param tls for https addresses; empty for that of the JVM
+     */
+    public NodeHttp(Optional<SSLContext> tls, Optional<String> token) {
+        this.connections = new Connections(tls);
+        this.token = token;
+    }
+
+    private interface Exchange<T> {
+        T run() throws IOException;
+    }
+
+    /**
+     * Waits for a node's complete response, whatever its status.
+     *
+     * @throws NotSent when no node can have read the request; after any other exception one may
+     * @throws ForeignResponse when something else than a node has responded
+     */
+    public HttpResponse send(URI node, HttpRequest request, Duration within) throws IOException {
+        long begun = System.nanoTime();
+        HttpRequest sent = prepared(request);
+        if (needsOverride(node, request)) {
+            HttpRequest post = sent.as("POST").header(METHOD, request.method());
+            HttpResponse response = exchange(node, () -> connections.send(node, post, within));
+            if (!rejectsOverride(response)) return ofNode(node, response);
+            withoutOverride.put(node, begun);
+        }
+        Duration left = within.minusNanos(System.nanoTime() - begun);
+        return ofNode(node, exchange(node, () -> connections.send(node, sent, left)));
+    }
+
+    /** The same for a read whose response goes on. */
+    public HttpStream open(URI node, HttpRequest request, Duration within) throws IOException {
+        HttpStream stream = exchange(node, () -> connections.open(node, prepared(request), within));
+        if (isOfNode(stream.head())) return stream;
+        stream.close();
+        throw new ForeignResponse(node, stream.head());
+    }
+
+    /** Says why a request has failed, and what may help. */
+    public static String describe(URI node, IOException failure) {
+        if (failure instanceof ForeignResponse) return failure.getMessage();
+        Throwable cause = failure instanceof NotSent ? failure.getCause() : failure;
+        if (cause instanceof SSLException) {
+            boolean plain = String.valueOf(cause.getMessage()).contains("unrecognized SSL message");
+            return "no TLS with %s: %s"
+                    .formatted(
+                            node,
+                            plain ? "the port is plain HTTP, use http://" : cause.getMessage());
+        }
+        return failure instanceof NotSent
+                ? "no node answers at " + node
+                : "the answer of " + node + " was lost: " + failure.getMessage();
+    }
+
+    /** The node compares the path that arrives with the one in this header. */
+    private HttpRequest prepared(HttpRequest request) {
+        HttpRequest sent =
+                token.isEmpty()
+                        ? request
+                        : request.header("Authorization", "Bearer " + token.get());
+        int query = request.path().indexOf('?');
+        String path = query < 0 ? request.path() : request.path().substring(0, query);
+        boolean fragile = path.contains("%") || path.contains("//");
+        return fragile ? sent.header("Ringfence-Path", path) : sent;
+    }
+
+    /** Proxies repeat a PUT or a DELETE whose response was lost. Only a session can stand that. */
+    private boolean needsOverride(URI node, HttpRequest request) {
+        boolean repeated = request.method().equals("PUT") || request.method().equals("DELETE");
+        if (!repeated || request.has("Ringfence-Session")) return false;
+        Long since = withoutOverride.get(node);
+        return since == null || System.nanoTime() - since > OVERRIDE_AGAIN_NANOS;
+    }
+
+    private static boolean rejectsOverride(HttpResponse response) {
+        return response.header(METHOD).isEmpty() && NO_OVERRIDE.contains(response.status());
+    }
+
+    private <T> T exchange(URI node, Exchange<T> exchange) throws IOException {
+        try {
+            T response = exchange.run();
+            responded.add(node);
+            return response;
+        } catch (NotSent | SocketTimeoutException e) {
+            throw e;
+        } catch (IOException e) {
+            boolean unproven = node.getScheme().equals("http") && !responded.contains(node);
+            if (!unproven || Thread.currentThread().isInterrupted()) throw e;
+            if (!TlsProbe.speaksTls(node)) throw e;
+            String reason = "the port requires TLS, use https://";
+            throw new NotSent(reason, new SSLException(reason, e));
+        }
+    }
+
+    private static HttpResponse ofNode(URI node, HttpResponse response) throws ForeignResponse {
+        if (isOfNode(response)) return response;
+        throw new ForeignResponse(node, response);
+    }
+
+    /** Earlier releases lack the header, and some proxies drop it. Other marks count then. */
+    private static boolean isOfNode(HttpResponse response) {
+        if (response.header(API).or(() -> response.header("Ringfence-Index")).isPresent()) {
+            return true;
+        }
+        if (NODE_JSON.matcher(response.text()).find()) return true;
+        String type = response.header("Content-Type").orElse("");
+        return response.header("Cache-Control").filter(v -> v.contains("no-store")).isPresent()
+                && type.matches("(application/(problem\\+)?json|text/event-stream)(;.*)?");
+    }
+
+    @Override
+    public void close() {
+        connections.close();
+    }
+}

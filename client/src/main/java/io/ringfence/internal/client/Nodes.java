@@ -1,0 +1,67 @@
+package io.ringfence.internal.client;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The addresses of nodes that a client knows, and the one that it talks to. Those that were given
+ * stay; those that a node told are replaced by what is told next.
+ */
+public final class Nodes {
+    private final List<URI> given;
+    private List<URI> all;
+    private URI current;
+
+    public Nodes(List<URI> given) {
+        this.given = List.copyOf(given);
+        this.all = this.given;
+        this.current = given.get(0);
+    }
+
+    /**
+     * The address of a node. A user and a password in it are dropped: they are never sent, and
+     * errors name the address.
+     *
+     * @throws IllegalArgumentException with a sentence for people when the text is not an address
+     */
+    public static URI address(String text) {
+        String shown = text.replaceFirst("(?<=//).*@", "");
+        try {
+            URI node = new URI(text.replaceFirst("(?<=//)[^/]*@", "").replaceFirst("/+$", ""));
+            boolean http = "http".equals(node.getScheme()) || "https".equals(node.getScheme());
+            if (http && node.getHost() != null) return node;
+        } catch (URISyntaxException e) {
+            throw invalid(shown);
+        }
+        throw invalid(shown);
+    }
+
+    private static IllegalArgumentException invalid(String text) {
+        return new IllegalArgumentException(
+                "'" + text + "' is not an address of a node such as http://127.0.0.1:8081");
+    }
+
+    public synchronized URI current() {
+        return current;
+    }
+
+    public synchronized List<URI> all() {
+        return all;
+    }
+
+    /** That node is away or cannot answer: another one is asked from now on, if there is any. */
+    public synchronized void leave(URI node) {
+        if (!node.equals(current)) return;
+        current = all.get((all.indexOf(node) + 1) % all.size());
+    }
+
+    public synchronized void learn(List<URI> told) {
+        Set<URI> known = new LinkedHashSet<>(given);
+        known.addAll(told);
+        known.add(current);
+        all = List.copyOf(known);
+    }
+}
