@@ -205,7 +205,11 @@ class ChangingPageTest {
     private void checkEarlier(String replica) {
         for (String group : List.of("rule", "command")) {
             long last = status("r1", group).commitIndex();
-            await(() -> assertThat(status(replica, group).appliedIndex()).isEqualTo(last));
+            // An election may add an entry meanwhile.
+            await(
+                    () ->
+                            assertThat(status(replica, group).appliedIndex())
+                                    .isGreaterThanOrEqualTo(last));
         }
         for (String group :
                 List.of("event", "event-component", "reply-component", "counter-rule")) {
