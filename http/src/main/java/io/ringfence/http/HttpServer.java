@@ -213,6 +213,9 @@ public final class HttpServer implements AutoCloseable {
                 // The method, the target and the version.
                 .setMaxInitialLineLength(settings.targetBytesMax() + 32)
                 .setHttp2ClearTextEnabled(false)
+                // Netty's handler for these closes a connection with over 128 pipelined requests.
+                .setPerFrameWebSocketCompressionSupported(false)
+                .setPerMessageWebSocketCompressionSupported(false)
                 .setUseAlpn(false);
         listening.tls().ifPresent(tls -> secure(options, tls));
         return options;
