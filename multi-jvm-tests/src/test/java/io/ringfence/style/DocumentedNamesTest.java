@@ -103,7 +103,8 @@ class DocumentedNamesTest {
     void methodsAndTestsAreThere() {
         assertThat(
                         found(
-                                "`((?!Math|System|Actor|ClusterSingleton|Routers)[A-Z][a-z]\\w+\\.\\w+)[`(]",
+                                "`((?!Math|System|Actor|ClusterSingleton|Routers)"
+                                        + "[A-Z][a-z]\\w+\\.\\w+)[`(]",
                                 MANUAL))
                 .hasSizeGreaterThan(50)
                 .allMatch(
