@@ -1,5 +1,6 @@
 package io.ringfence.app.demo;
 
+import io.ringfence.app.Main;
 import io.ringfence.fence.internal.DurableFile;
 import io.ringfence.internal.runtime.HostPort;
 import java.io.IOException;
@@ -32,6 +33,7 @@ public final class ClassArchive {
      * @param arguments the file, which is replaced when the new one is complete
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
+        Main.configureLogging();
         if (arguments.length != 1) {
             System.err.println("Give one argument: the file to write the archive to.");
             System.exit(2);
