@@ -115,7 +115,7 @@ public final class StoppedNode implements AutoCloseable {
             if (!hasRows) Schema.prepare(database);
             requireRows(database, whose, hasRows);
             StoreRecord store = new StoreRecord(directory.path(), directory.postgres());
-            // Whoever restores a backup has chosen the store anew.
+            // A restore records the store that the operator named, in place of an earlier one.
             if (!hasRows) given.ifPresentOrElse(store::record, store::recordEmbedded);
             else if (given.isEmpty()) store.checkEmbedded();
             else store.check(database, List.of(whose.persistenceId()));

@@ -91,12 +91,12 @@ final class LockCommand extends ClientCommand {
             throw new CommandFailure(Exit.USAGE, "--ttl has to be 1s at least, but was " + ttl);
         }
         command.forEach(LockCommand::requireEncodable);
-        Optional<Duration> patience = Optional.ofNullable(wait).map(Durations::parse);
+        Optional<Duration> waitMax = Optional.ofNullable(wait).map(Durations::parse);
         // Says best what is wrong with the connection.
         ask(client().request("/v1/status"));
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "lock-stop"));
         try {
-            return runHeld(acquired(lasting, patience), lasting);
+            return runHeld(acquired(lasting, waitMax), lasting);
         } finally {
             ended.complete(null);
         }
@@ -118,7 +118,7 @@ final class LockCommand extends ClientCommand {
     }
 
     /** Waits for the lease, at most so long; without a limit for ever. */
-    private HeldLease acquired(Duration lasting, Optional<Duration> patience)
+    private HeldLease acquired(Duration lasting, Optional<Duration> waitMax)
             throws InterruptedException {
         RegistryClient group = RegistryClient.connect(options.settings());
         String own = uniqueHolder();
@@ -131,7 +131,7 @@ final class LockCommand extends ClientCommand {
             // A node that is away for a while ends no wait that has begun.
             if (!told && taken.isEmpty()) throw failure(outcome);
             Duration waited = Duration.ofNanos(System.nanoTime() - begunNanos);
-            Duration left = patience.map(p -> p.minus(waited)).orElse(ASK_AGAIN);
+            Duration left = waitMax.map(p -> p.minus(waited)).orElse(ASK_AGAIN);
             if (left.isNegative() || left.isZero()) throw failure(outcome);
             if (!told) {
                 console.err().println("waiting: " + Table.plain(failure(outcome).getMessage()));
