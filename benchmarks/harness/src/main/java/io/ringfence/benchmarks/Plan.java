@@ -18,12 +18,12 @@ import picocli.CommandLine.Option;
 /** What to measure, as the command line says it, and in which order. */
 final class Plan {
     private static final int START_SECONDS = 20;
-    private static final int SETTLE_SECONDS = 3;
+
     private static final int IDLE_SECONDS = 110;
-    private static final int COMMANDS_SECONDS = 100;
-    private static final int OPERATE_SECONDS = 30;
+    private static final int COMMANDS_SECONDS = 60;
+    private static final int OPERATE_SECONDS = 70;
     private static final int RESTART_SECONDS = 15;
-    private static final int FILLED_PER_SECOND = 5_000;
+    private static final int FILLED_PER_SECOND = 20_000;
     private static final String JAR = "node/target/ringfence.jar";
     private static final String BASELINE = "baseline";
 
@@ -35,6 +35,7 @@ final class Plan {
         COMMANDS,
         SIZES,
         WRK,
+        DELAYS,
         FAILOVER;
 
         /** Whoever asks them, the processes are the same. */
@@ -57,7 +58,8 @@ final class Plan {
             defaultValue = "ringfence,ringfence-http,zookeeper,jraft",
             description =
                     "Of ringfence, ringfence-http, ringfence-client, ringfence-client-tls,"
-                            + " zookeeper, jraft (default: ${DEFAULT-VALUE}).")
+                        + " ringfence-events, ringfence-delayed, zookeeper, jraft (default:"
+                        + " ${DEFAULT-VALUE}).")
     private List<String> systems;
 
     @Option(
@@ -66,19 +68,23 @@ final class Plan {
             split = ",",
             defaultValue = "writes,reads,idle,commands",
             description =
-                    "Of writes, reads (linearizable), idle (a node's processor time a minute after"
-                        + " its start), commands (what ./ringfence get and ./ringfence demo take);"
+                    "Of writes, reads (linearizable), idle (a node's CPU time a minute after its"
+                        + " start), commands (what ./ringfence demo, bench write and get take);"
                         + " default: all of these. Also sizes (writes, heap, backup and restart"
                         + " with --keys and --value-bytes), wrk (writes of ringfence-client and of"
-                        + " wrk at the same node), and failover (the first write after kill -9 of"
-                        + " the leader, and the number of elections).")
+                        + " wrk at the same node), delays (writes of ringfence-delayed with longer"
+                        + " round trips between the nodes), and failover (the first write after"
+                        + " kill -9 of the leader, and the number of elections).")
     private List<String> figures;
 
     @Option(
             names = "--baseline",
-            paramLabel = "DIR",
-            description = "Another clone of Ringfence, to measure right after this one.")
-    private Path baseline;
+            paramLabel = "LIST",
+            split = ",",
+            description =
+                    "Other clones of Ringfence, to measure right after this one. Of several, the"
+                        + " names of the directories are the titles of the columns.")
+    private List<Path> baselines = List.of();
 
     @Option(
             names = "--jars",
@@ -134,7 +140,9 @@ final class Plan {
             names = "--warm-up-seconds",
             paramLabel = "S",
             defaultValue = "60",
-            description = "Load before anything is measured (default: ${DEFAULT-VALUE}).")
+            description =
+                    "The shortest load before anything is measured. It continues until the"
+                        + " compilers are quiet (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds;
 
     @Option(
@@ -146,15 +154,17 @@ final class Plan {
 
     @Option(
             names = "--keys",
-            paramLabel = "N",
-            defaultValue = "10000",
-            description = "How many keys (default: ${DEFAULT-VALUE}).")
-    private int keys;
+            paramLabel = "LIST",
+            split = ",",
+            defaultValue = "" + Task.USUAL_KEYS,
+            description =
+                    "How many keys; each number is a run of its own (default: ${DEFAULT-VALUE}).")
+    private List<Integer> keys;
 
     @Option(
             names = "--value-bytes",
             paramLabel = "B",
-            defaultValue = "100",
+            defaultValue = "" + Task.USUAL_VALUE_BYTES,
             description = "The size of each value (default: ${DEFAULT-VALUE}).")
     private int valueBytes;
 
@@ -170,7 +180,7 @@ final class Plan {
         require(outstanding.stream().allMatch(n -> n > 0), "--outstanding", "1 or more");
         require(warmUpSeconds >= 0, "--warm-up-seconds", "0 or more");
         require(seconds > 0, "--seconds", "1 or more");
-        require(keys > 0, "--keys", "1 or more");
+        require(keys.stream().allMatch(n -> n > 0), "--keys", "1 or more");
         require(valueBytes > 0, "--value-bytes", "1 or more");
         require(kills > 0, "--kills", "1 or more");
         require(warmKills >= 0, "--warm-kills", "0 or more");
@@ -193,8 +203,12 @@ final class Plan {
                     if (kind.isOfServers() && column.subject().isOnlyAnotherClient()) continue;
                     if (kind.isOfRingfence() && !column.subject().isRingfence()) continue;
                     if (kind == Kind.WRK && !column.subject().isClientLibrary()) continue;
-                    Path directory = benchmarks.resolve("target/runs/" + turns.size());
-                    turns.add(turn(kind, column, directory));
+                    if (kind == Kind.DELAYS && column.subject() != Subject.RINGFENCE_DELAYED)
+                        continue;
+                    for (int size : keys) {
+                        Path directory = benchmarks.resolve("target/runs/" + turns.size());
+                        turns.add(turn(kind, column, size, directory));
+                    }
                 }
             }
         }
@@ -206,7 +220,8 @@ final class Plan {
         Path home = benchmarks.getParent();
         Map<String, Path> builds = new LinkedHashMap<>();
         builds.put(Subject.RINGFENCE.title(), home.resolve(JAR));
-        if (baseline != null) builds.put(BASELINE, baseline.resolve(JAR));
+        for (Path baseline : baselines)
+            builds.put(baselineTitle(Subject.RINGFENCE, baseline), baseline.resolve(JAR));
         for (Path jar : jars) {
             boolean distinct = builds.put(jar.getFileName().toString(), jar) == null;
             require(distinct, "--jars", "files with different names");
@@ -230,7 +245,7 @@ final class Plan {
 
     /** How many turns that follow one another run at the same time. */
     int together(Path benchmarks) {
-        return interleave == 0 ? 1 : columns(benchmarks.getParent()).size();
+        return interleave == 0 ? 1 : columns(benchmarks.getParent()).size() * keys.size();
     }
 
     /** Of all columns that a table may have, in order. */
@@ -238,12 +253,14 @@ final class Plan {
         List<String> titles = new ArrayList<>();
         for (Subject subject : Subject.values()) {
             titles.add(subject.title());
-            if (subject.isRingfence()) titles.add(baselineTitle(subject));
+            if (!subject.isRingfence()) continue;
+            if (baselines.isEmpty()) titles.add(titled(subject, BASELINE));
+            for (Path baseline : baselines) titles.add(baselineTitle(subject, baseline));
         }
         return titles;
     }
 
-    private Turn turn(Kind kind, Column column, Path directory) {
+    private Turn turn(Kind kind, Column column, int size, Path directory) {
         if (kind == Kind.COMMANDS) {
             List<String> arguments = List.of(column.home().toString(), directory.toString());
             return turn(column, CommandTimes.class, arguments, COMMANDS_SECONDS);
@@ -260,14 +277,18 @@ final class Plan {
                         interleave > 0,
                         warmUpSeconds,
                         seconds,
-                        keys,
+                        size,
                         valueBytes,
                         directory);
         int each =
-                kind == Kind.WRK ? 2 * Measurement.WRK_PAIRS * seconds : SETTLE_SECONDS + seconds;
+                kind == Kind.WRK
+                        ? 2 * Measurement.WRK_PAIRS * seconds
+                        : Measurement.SETTLE_SECONDS + seconds;
+        if (kind == Kind.DELAYS) each *= Measurement.ROUND_TRIPS.size();
         int load = warmUpSeconds + periods.size() * each;
         int duration = kind == Kind.IDLE ? IDLE_SECONDS : START_SECONDS + load;
-        if (kind == Kind.SIZES) duration += OPERATE_SECONDS + keys / FILLED_PER_SECOND;
+        duration += size / FILLED_PER_SECOND;
+        if (kind == Kind.SIZES) duration += OPERATE_SECONDS;
         return turn(column, Measurement.class, task.words(), duration);
     }
 
@@ -280,19 +301,26 @@ final class Plan {
         for (String system : systems) {
             Subject subject = Subject.of(system);
             columns.add(new Column(subject.title(), subject, home));
-            if (baseline == null || !subject.isRingfence()) continue;
-            Path other = baseline.toAbsolutePath().normalize();
-            require(
-                    Files.exists(other.resolve(JAR)),
-                    "--baseline",
-                    "a clone of Ringfence whose jar is built: run its ./ringfence once");
-            columns.add(new Column(baselineTitle(subject), subject, other));
+            if (!subject.isRingfence()) continue;
+            for (Path baseline : baselines) {
+                Path other = baseline.toAbsolutePath().normalize();
+                require(
+                        Files.exists(other.resolve(JAR)),
+                        "--baseline",
+                        "a clone of Ringfence whose jar is built: run its ./ringfence once");
+                columns.add(new Column(baselineTitle(subject, other), subject, other));
+            }
         }
         return columns;
     }
 
-    private static String baselineTitle(Subject subject) {
-        return subject.title().replace(Subject.RINGFENCE.title(), BASELINE);
+    private String baselineTitle(Subject subject, Path baseline) {
+        Path name = baseline.toAbsolutePath().normalize().getFileName();
+        return titled(subject, baselines.size() == 1 ? BASELINE : name.toString());
+    }
+
+    private static String titled(Subject subject, String build) {
+        return subject.title().replace(Subject.RINGFENCE.title(), build);
     }
 
     private static Kind kind(String name) {
@@ -303,7 +331,8 @@ final class Plan {
                         () ->
                                 refusal(
                                         "--figures",
-                                        "of writes, reads, idle, commands, sizes, wrk, failover"));
+                                        "of writes, reads, idle, commands, sizes, wrk, delays,"
+                                            + " failover"));
     }
 
     private static void require(boolean holds, String option, String wanted) {

@@ -10,6 +10,8 @@ enum Subject {
     RINGFENCE_HTTP("ringfence", "RingfenceHttpPeer"),
     RINGFENCE_CLIENT("ringfence", "RingfenceClientPeer"),
     RINGFENCE_CLIENT_TLS("ringfence", "RingfenceTlsClientPeer"),
+    RINGFENCE_EVENTS("ringfence", "RingfenceEventsPeer"),
+    RINGFENCE_DELAYED("ringfence", "RingfenceDelayedPeer"),
     ZOOKEEPER("zookeeper", "ZookeeperPeer"),
     JRAFT("jraft", "JraftPeer", "java.lang", "java.util");
 
@@ -40,7 +42,7 @@ enum Subject {
         return module.equals("ringfence");
     }
 
-    /** Whether its servers are those of another column too. */
+    /** Whether it is a variant of {@link #RINGFENCE}, for which only requests are measured. */
     boolean isOnlyAnotherClient() {
         return isRingfence() && this != RINGFENCE;
     }

@@ -45,7 +45,7 @@ record Turn(
                         subject.isRingfence() ? ringfence : "");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add("-Xmx1g");
+        command.addAll(Tethered.memoryOptions());
         command.addAll(subject.jvmOptions());
         command.add("-Dringfence.home=" + home);
         command.addAll(List.of("-cp", classPath, Tethered.class.getName(), main.getName()));

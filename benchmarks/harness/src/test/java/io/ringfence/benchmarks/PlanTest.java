@@ -74,6 +74,29 @@ class PlanTest {
     }
 
     @Test
+    void severalBaselinesAreNamedByTheirDirectories() throws Exception {
+        for (String name : List.of("one", "two")) {
+            Files.createFile(
+                    Files.createDirectories(root.resolve(name + "/node/target"))
+                            .resolve("ringfence.jar"));
+        }
+        String both = "--baseline=" + root.resolve("one") + "," + root.resolve("two");
+        assertThat(systems(both, "--rounds=1", "--figures=writes", "--systems=ringfence"))
+                .containsExactly("ringfence", "one", "two");
+    }
+
+    @Test
+    void eachNumberOfKeysIsARunOfItsOwn() {
+        assertThat(
+                        systems(
+                                "--rounds=1",
+                                "--figures=delays",
+                                "--keys=10,1000",
+                                "--systems=jraft,ringfence-delayed"))
+                .containsExactly("ringfence-delayed", "ringfence-delayed");
+    }
+
+    @Test
     void jarsTakeTurnsAtFailover() throws Exception {
         Path old = Files.createFile(root.resolve("old.jar"));
         assertThat(systems("--rounds=2", "--figures=failover", "--jars=" + old))

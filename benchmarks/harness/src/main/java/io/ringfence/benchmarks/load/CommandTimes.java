@@ -14,10 +14,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * How long a newcomer waits: from {@code ./ringfence demo} to the first write that is done, and for
- * {@code ./ringfence get} beside it, once the demo has been left alone for a while.
+ * How long a newcomer waits: from {@code ./ringfence demo} to the first write that is done, what
+ * {@code ./ringfence bench write} reports then, and how long {@code ./ringfence get} takes.
  */
 public final class CommandTimes {
     private static final int PORT_MIN = 20_000;
@@ -26,8 +28,9 @@ public final class CommandTimes {
     private static final long PAUSE_MILLIS = 20;
     private static final long FIRST_WRITE_SECONDS = 180;
     private static final int READ_MILLIS = 10_000;
-    private static final int REST_SECONDS = 60;
+    private static final int REST_SECONDS = 10;
     private static final int GETS = 11;
+    private static final Pattern PER_SECOND = Pattern.compile("\"perSecond\":([0-9.]+)");
     private static final long STOP_SECONDS = 60;
 
     private final String launcher;
@@ -58,9 +61,23 @@ public final class CommandTimes {
         double seconds = secondsSince(begun);
         Measurement.say("first write after %.1f s".formatted(seconds));
         Measurement.result("`./ringfence demo` until the first write, s", seconds);
+        bench();
+        double perSecond = bench();
+        Measurement.say("second `./ringfence bench write`: %.0f a second".formatted(perSecond));
+        Measurement.result("second `./ringfence bench write` in a new demo, a second", perSecond);
         Measurement.say("`./ringfence get`, after " + REST_SECONDS + " s of rest");
         TimeUnit.SECONDS.sleep(REST_SECONDS);
         Measurement.result("`./ringfence get`, s", medianGet());
+    }
+
+    /** Returns the writes a second. */
+    private double bench() throws IOException, InterruptedException {
+        Path output = log("bench.log").toPath();
+        Files.deleteIfExists(output);
+        int code = start("bench.log", "bench", "write", "--json", "--url", url()).waitFor();
+        Matcher rate = PER_SECOND.matcher(Files.readString(output));
+        if (code != 0 || !rate.find()) throw new IOException("bench failed; see " + output);
+        return Double.parseDouble(rate.group(1));
     }
 
     private double medianGet() throws IOException, InterruptedException {

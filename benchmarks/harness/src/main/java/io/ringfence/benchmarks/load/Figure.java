@@ -11,5 +11,7 @@ public enum Figure {
     /** Writes, and what operators wait for, with as many keys as the task says. */
     SIZES,
     /** Writes of a client and of {@code wrk}, in turns at the same server. */
-    WRK
+    WRK,
+    /** Writes while the round trip between the servers takes longer. */
+    DELAYS
 }

@@ -25,8 +25,18 @@ public final class Measurement {
     /** How often a client and {@code wrk} take turns at each load. */
     public static final int WRK_PAIRS = 3;
 
-    private static final int WARM_UP_OUTSTANDING = 64;
-    private static final int SETTLE_SECONDS = 3;
+    /** The round trips between servers that are measured, in milliseconds. */
+    public static final List<Integer> ROUND_TRIPS = List.of(0, 2, 20);
+
+    /** How often a node is killed and restarted, each time at another point between snapshots. */
+    public static final int RESTARTS = 3;
+
+    /** The load before each period, which is not measured. */
+    public static final int SETTLE_SECONDS = 1;
+
+    private static final int FILL_OUTSTANDING = 512;
+    private static final int BETWEEN_RESTARTS_SECONDS = 5;
+    private static final int QUIET_SECONDS_MAX = 20;
     private static final int START_SECONDS = 90;
     private static final int IDLE_FROM_SECONDS = 60;
     private static final int IDLE_SECONDS = 30;
@@ -62,7 +72,7 @@ public final class Measurement {
         servers.start();
         if (task.figure() == Figure.IDLE) idle();
         else load();
-        if (task.figure() == Figure.SIZES) operate();
+
         servers.requireAlive();
         done = true;
     }
@@ -80,20 +90,29 @@ public final class Measurement {
         result("idle node, % of a core", share * 100 / Site.SERVERS);
     }
 
-    /** Another server than the first, which most often leads. */
-    private void operate() throws Exception {
+    /** Uses another server than the first, which most often leads. */
+    private void operate(Supplier<CompletableFuture<?>> request) throws Exception {
         OperatedPeer operated = (OperatedPeer) peer;
-        result(task.about() + "heap of a node, MB", servers.liveHeapBytes(1) / 1e6);
+        double longest = 0;
+        for (int i = 0; i < RESTARTS; i++) {
+            ClosedLoop loop = ClosedLoop.start(request, FILL_OUTSTANDING);
+            TimeUnit.SECONDS.sleep(BETWEEN_RESTARTS_SECONDS);
+            loop.stop();
+            result(task.about() + "heap, MB", servers.liveHeapBytes(1) / 1e6);
+            long begun = System.nanoTime();
+            servers.restart(1);
+            while (!operated.isReady(site, 1)) {
+                servers.requireAlive();
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            }
+            double seconds = secondsSince(begun);
+            longest = Math.max(longest, seconds);
+            result(task.about() + "restart, s", seconds);
+        }
+        result(task.about() + "longest restart, s", longest);
         long begun = System.nanoTime();
         operated.backup(site, site.directory().resolve("backup"));
         result(task.about() + "backup, s", secondsSince(begun));
-        begun = System.nanoTime();
-        servers.restart(1);
-        while (!operated.isReady(site, 1)) {
-            servers.requireAlive();
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-        }
-        result(task.about() + "restart of a killed node, s", secondsSince(begun));
     }
 
     private static double secondsSince(long begun) {
@@ -108,27 +127,50 @@ public final class Measurement {
             boolean reads = task.figure() == Figure.READS;
             Supplier<CompletableFuture<?>> request =
                     reads ? () -> client.get(anyKey()) : () -> client.put(anyKey(), value);
-            say("warming up, " + task.warmUpSeconds() + " s");
-            ClosedLoop warmUp = ClosedLoop.start(request, WARM_UP_OUTSTANDING);
-            TimeUnit.SECONDS.sleep(task.warmUpSeconds());
-            warmUp.stop();
+            WarmUp.run(
+                    servers,
+                    request,
+                    task.outstanding().stream().distinct().toList(),
+                    task.warmUpSeconds());
             for (int outstanding : task.outstanding()) {
                 if (task.interleaved()) awaitTurn();
-                if (task.figure() == Figure.WRK) {
-                    besideWrk(request, outstanding);
-                    continue;
-                }
-                measure(
+                String what =
                         task.about()
                                 + (reads ? "reads, " : "writes, ")
                                 + outstanding
-                                + " outstanding: ",
-                        ClosedLoop.start(request, outstanding));
+                                + " outstanding";
+                if (task.figure() == Figure.WRK) besideWrk(request, outstanding);
+                else if (task.figure() == Figure.DELAYS) delayed(what, request, outstanding);
+                else measure(what + ": ", ClosedLoop.start(request, outstanding));
             }
+            if (task.interleaved()) awaitTurn();
+            if (task.figure() == Figure.SIZES) operate(request);
         }
     }
 
-    private static void awaitTurn() throws InterruptedException {
+    private void delayed(String what, Supplier<CompletableFuture<?>> request, int outstanding)
+            throws InterruptedException {
+        for (int millis : ROUND_TRIPS) {
+            ((DelayedPeer) peer).roundTrip(Duration.ofMillis(millis));
+            measure(
+                    what + ", round trip + " + millis + " ms: ",
+                    ClosedLoop.start(request, outstanding));
+        }
+    }
+
+    /** The servers may still write a snapshot, which would slow the next system down. */
+    private void awaitQuiet() throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(QUIET_SECONDS_MAX);
+        Duration used;
+        do {
+            Duration before = servers.processorTime();
+            TimeUnit.MILLISECONDS.sleep(2 * PAUSE_MILLIS);
+            used = servers.processorTime().minus(before);
+        } while (used.toMillis() > PAUSE_MILLIS / 2 && System.nanoTime() < end);
+    }
+
+    private void awaitTurn() throws InterruptedException {
+        awaitQuiet();
         System.out.println(WAITING);
         Tethered.awaitLine();
     }
@@ -166,7 +208,7 @@ public final class Measurement {
         result(what + "a second", measured.perSecond());
         result(what + "p50, ms", measured.p50Millis());
         result(what + "p99, ms", measured.p99Millis());
-        result(what + "servers' processor time each, ms", used.toNanos() / 1e6 / measured.done());
+        result(what + "servers' CPU time for each, µs", used.toNanos() / 1e3 / measured.done());
         if (measured.failed() > 0) result(what + "failed", measured.failed());
     }
 
@@ -202,7 +244,7 @@ public final class Measurement {
         List<CompletableFuture<?>> begun = new ArrayList<>();
         for (int key = 0; key < task.keys(); key++) {
             begun.add(client.create(key(key), value));
-            if (begun.size() < WARM_UP_OUTSTANDING && key + 1 < task.keys()) continue;
+            if (begun.size() < FILL_OUTSTANDING && key + 1 < task.keys()) continue;
             for (CompletableFuture<?> one : begun) one.get(30, TimeUnit.SECONDS);
             begun.clear();
         }

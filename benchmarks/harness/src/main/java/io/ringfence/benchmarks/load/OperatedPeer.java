@@ -8,6 +8,6 @@ public interface OperatedPeer extends Peer {
     /** Returns when the file has the whole state. */
     void backup(Site site, Path file) throws IOException, InterruptedException;
 
-    /** Whether that server is level with the others. */
+    /** Whether that server has caught up with the others, and answers reads from its own state. */
     boolean isReady(Site site, int server) throws InterruptedException;
 }

@@ -82,6 +82,10 @@ final class Servers implements AutoCloseable {
         }
     }
 
+    synchronized Stream<ProcessHandle> jvms() {
+        return List.copyOf(processes).stream().map(Process::toHandle);
+    }
+
     /** What all of them have used of the processors by now. */
     Duration processorTime() {
         return all().map(handle -> handle.info().totalCpuDuration().orElse(Duration.ZERO))

@@ -24,6 +24,11 @@ public record Task(
         int keys,
         int valueBytes,
         Path directory) {
+    /** The default size of the state. */
+    public static final int USUAL_KEYS = 10_000;
+
+    public static final int USUAL_VALUE_BYTES = 100;
+
     private static final int WORDS = 9;
 
     /** What the process takes as its arguments. */
@@ -40,9 +45,14 @@ public record Task(
                 directory.toString());
     }
 
-    /** Begins the names of results that are compared by the size of the state. */
+    /**
+     * The prefix of the results' names. It names the size of the state, unless that is the usual
+     * one.
+     */
     String about() {
-        return figure == Figure.SIZES ? "%,d keys of %,d bytes: ".formatted(keys, valueBytes) : "";
+        String size = "%,d keys of %,d bytes".formatted(keys, valueBytes);
+        if (figure == Figure.SIZES) return "one node with " + size + ": ";
+        return keys == USUAL_KEYS && valueBytes == USUAL_VALUE_BYTES ? "" : size + ": ";
     }
 
     static Task of(String... words) {

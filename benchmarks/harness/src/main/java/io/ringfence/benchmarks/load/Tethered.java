@@ -26,12 +26,26 @@ public final class Tethered {
     public static List<String> java(List<String> options, Class<?> main, String... arguments) {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.add("-Xmx1g");
+        words.addAll(memoryOptions());
         words.addAll(options);
         words.addAll(List.of("-cp", System.getProperty("java.class.path")));
         words.addAll(List.of(Tethered.class.getName(), main.getName()));
         words.addAll(List.of(arguments));
         return words;
+    }
+
+    /** The collector and the heap that {@code ./ringfence node} chooses on this machine. */
+    public static List<String> memoryOptions() {
+        if (Runtime.getRuntime().availableProcessors() > 2) return List.of("-Xmx1g");
+        return List.of(
+                "-Xmx1g",
+                "-XX:+UseSerialGC",
+                "-Xms512m",
+                "-Xmn256m",
+                "-XX:SurvivorRatio=4",
+                "-XX:+AlwaysPreTouch",
+                "-XX:+IgnoreUnrecognizedVMOptions",
+                "-XX:+UseTransparentHugePages");
     }
 
     /** Takes the name of the program's class, and the program's arguments. */

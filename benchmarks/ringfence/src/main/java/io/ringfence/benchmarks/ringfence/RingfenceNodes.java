@@ -19,13 +19,16 @@ abstract class RingfenceNodes implements OperatedPeer {
     private static final int HTTP = 1;
     private static final String LEADS = "\"role\":\"leader\"";
 
+    /** The node answers it when it has restored its snapshot and applied its log. */
+    private static final String LOCAL_READ = "/v1/registry/first?consistency=local";
+
     /** A clone whose jar is built. */
     private final Path home = Path.of(System.getProperty("ringfence.home"));
 
     private HttpClient http;
 
     @Override
-    public final int portsPerServer() {
+    public int portsPerServer() {
         return 2;
     }
 
@@ -98,8 +101,12 @@ abstract class RingfenceNodes implements OperatedPeer {
 
     @Override
     public final boolean isReady(Site site, int server) throws InterruptedException {
-        URI ready = URI.create("http://" + site.address(server, HTTP) + "/health/ready");
-        HttpRequest request = HttpRequest.newBuilder(ready).timeout(Duration.ofSeconds(2)).build();
+        return responds(site, server, "/health/ready") && responds(site, server, LOCAL_READ);
+    }
+
+    private boolean responds(Site site, int server, String path) throws InterruptedException {
+        URI uri = URI.create("http://" + site.address(server, HTTP) + path);
+        HttpRequest request = HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(2)).build();
         try {
             return http(site).send(request, BodyHandlers.discarding()).statusCode() == 200;
         } catch (IOException e) {

@@ -1,0 +1,62 @@
+package io.ringfence.benchmarks.ringfence;
+
+import akka.actor.typed.ActorSystem;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.api.GroupClient;
+import io.ringfence.api.RingfenceClient;
+import io.ringfence.benchmarks.load.Client;
+import io.ringfence.benchmarks.load.Peer;
+import io.ringfence.benchmarks.load.Site;
+import io.ringfence.benchmarks.load.Tethered;
+import java.time.Duration;
+import java.util.List;
+
+/** Three applications that embed a replica of {@link EventMap}, and a client in their cluster. */
+public final class RingfenceEventsPeer implements Peer {
+    /** The heap and the compiler options of {@code ./ringfence node}. */
+    private static final List<String> OPTIONS =
+            List.of(
+                    "-Xmx4g",
+                    "-XX:Tier4InvocationThreshold=1500",
+                    "-XX:Tier4MinInvocationThreshold=300",
+                    "-XX:Tier4CompileThreshold=4500",
+                    "-XX:FreqInlineSize=150",
+                    "-XX:InlineSmallCode=1000",
+                    "-XX:MaxInlineLevel=9");
+
+    private ActorSystem<Void> system;
+
+    @Override
+    public int portsPerServer() {
+        return 1;
+    }
+
+    @Override
+    public List<String> server(int index, Site site) {
+        return Tethered.java(
+                OPTIONS,
+                EventMap.class,
+                "r" + index,
+                site.directory(index).resolve("data").toString(),
+                site.address(index, RingfenceNodes.CLUSTER),
+                String.join(",", site.addresses(RingfenceNodes.CLUSTER)));
+    }
+
+    @Override
+    public Client connect(Site site) throws Exception {
+        if (system == null) system = MemberClient.join(site, ConfigFactory.empty());
+        GroupClient<EventMap.Command, EventMap.Reply> map =
+                RingfenceClient.get(system).group(EventMap.GROUP, new EventMap().codec());
+        map.query(new EventMap.Get("first"), Duration.ofMinutes(1))
+                .toCompletableFuture()
+                .get()
+                .orElseThrow();
+        return new MemberClient<>(
+                system, map, (key, value) -> new EventMap.Put(key, text(value)), EventMap.Get::new);
+    }
+
+    /** As many letters as the value has bytes. */
+    private static String text(byte[] value) {
+        return "v".repeat(value.length);
+    }
+}
