@@ -8,6 +8,7 @@ import io.ringfence.Settings;
 import io.ringfence.api.internal.MajorityLease;
 import io.ringfence.internal.context.GuestConfig;
 import io.ringfence.internal.context.Rosters;
+import io.ringfence.internal.context.SkippedSnapshots;
 import io.ringfence.persistence.ChunkStores;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.Follower;
@@ -44,6 +45,7 @@ public final class ConfigValidator {
         configValidator.leader();
         configValidator.frame();
         configValidator.chunkStore();
+        SkippedSnapshots.isOn(config); // Throws for an invalid value.
         return List.copyOf(configValidator.found);
     }
 

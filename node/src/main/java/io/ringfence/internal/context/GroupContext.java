@@ -1,10 +1,12 @@
 package io.ringfence.internal.context;
 
+import com.typesafe.config.Config;
 import io.ringfence.Failover;
 import io.ringfence.Settings;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.leader.Candidates;
+import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.message.Message;
 import java.util.Optional;
@@ -66,6 +68,17 @@ public record GroupContext(
 
     public String group() {
         return roster.group();
+    }
+
+    /**
+     * @param config of the actor system
+     */
+    public LeaderRules leaderRules(Config config) {
+        return LeaderRules.of(
+                settings.snapshots(),
+                SkippedSnapshots.of(config).atMost(),
+                settings.times(),
+                decisions.given());
     }
 
     /** The replica on this node has decided on an answer: see {@link Candidates#after}. */

@@ -145,11 +145,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         super(context);
         context.setLoggerName(LeaderActor.class);
         this.shared = shared;
-        this.rules =
-                LeaderRules.of(
-                        shared.settings().snapshots(),
-                        shared.settings().times(),
-                        shared.decisions().given());
+        this.rules = shared.leaderRules(context.getSystem().settings().config());
         this.localReplica = siblings.replica();
         this.group = siblings.group();
         this.manager = siblings.manager();

@@ -25,6 +25,7 @@ import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.ReplicaMetrics;
 import io.ringfence.internal.context.Rosters;
 import io.ringfence.internal.context.RuleLog;
+import io.ringfence.internal.context.SkippedSnapshots;
 import io.ringfence.internal.context.Ticks;
 import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.message.GroupActorMessage;
@@ -93,6 +94,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private final Departure departure;
     private final OperatorReports reports;
     private final Retention retention;
+    private final SkippedSnapshots skipped;
     private VolatileState volatileState = VolatileState.NONE;
 
     /** The state with all events that are being written. */
@@ -156,6 +158,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         boolean reader = Rosters.isReader(config);
         this.departure = new Departure(shared, siblings.router(), Rosters.mayJoin(config), reader);
         this.retention = storage.retention(config);
+        this.skipped = SkippedSnapshots.of(config);
         this.rules = rules(shared, reader);
     }
 
@@ -235,6 +238,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         List<Message> messages = said.stream().map(Deliver::message).toList();
         if (refusesBootstrap(state, messages)) return Effect().none();
         catchUpWithTime();
+        volatileState = volatileState.skipping(skipped.now());
         Decision decision = rules.on(state, volatileState, messages);
         RuleLog.decided(context.getLog(), shared.replica(), messages, decision);
         return carryOut(decision, Optional.of(first.leader()));

@@ -6,6 +6,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.log.Snapshot;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -48,9 +49,17 @@ public record History(
         Fingerprint before = here.get(by);
         here.put(by, before == null ? fingerprint : fingerprint.or(before));
         more.put(fingerprint.index(), Collections.unmodifiableSortedMap(here));
-        while (more.size() > POSITIONS_MAX) more.remove(more.firstKey());
+        // A snapshot is reported when it is written, which may be many fingerprints later.
+        Iterator<Index> oldest = more.keySet().iterator();
+        while (more.size() > POSITIONS_MAX && oldest.hasNext()) {
+            if (!isHeld(oldest.next())) oldest.remove();
+        }
         return new History(
                 Collections.unmodifiableSortedMap(more), held, restored, overrun, acknowledged);
+    }
+
+    private boolean isHeld(Index at) {
+        return held.values().stream().anyMatch(snapshot -> snapshot.index().equals(at));
     }
 
     History holding(ReplicaId by, Snapshot snapshot) {

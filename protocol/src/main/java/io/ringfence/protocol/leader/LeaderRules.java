@@ -5,6 +5,7 @@ import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.log.StateAhead;
 import io.ringfence.protocol.message.MachineMessage.StateTaken;
 import io.ringfence.protocol.message.MembershipMessage.ChangeMembers;
@@ -54,7 +55,7 @@ public final class LeaderRules {
     private final LeaderReadiness readiness;
 
     public LeaderRules(SafetyRules rules, SnapshotSettings settings, long leaseMillis) {
-        this(rules, settings, leaseMillis, Optional.of(StateAhead.COMMANDS));
+        this(rules, settings, SnapshotSkipping.NONE, leaseMillis, Optional.of(StateAhead.COMMANDS));
     }
 
     /**
@@ -64,11 +65,12 @@ public final class LeaderRules {
     public LeaderRules(
             SafetyRules rules,
             SnapshotSettings settings,
+            SnapshotSkipping skipping,
             long leaseMillis,
             Optional<StateAhead> ahead) {
         this.reads = new LeaderReads(rules);
         this.lease = new LeaderLease(rules, reads, leaseMillis);
-        LeaderSnapshots snapshots = new LeaderSnapshots(rules, settings);
+        LeaderSnapshots snapshots = new LeaderSnapshots(rules, settings, skipping);
         this.readiness = new LeaderReadiness(rules, ahead);
         this.replication = new LeaderReplication(rules, reads, snapshots, readiness);
         this.recovery = new LeaderRecovery(rules, replication);
@@ -88,8 +90,11 @@ public final class LeaderRules {
      * @param ahead as in the constructor
      */
     public static LeaderRules of(
-            SnapshotSettings settings, Follower.Times times, Optional<StateAhead> ahead) {
-        return new LeaderRules(SafetyRules.ALL, settings, times.leaseMillis(), ahead);
+            SnapshotSettings settings,
+            SnapshotSkipping skipping,
+            Follower.Times times,
+            Optional<StateAhead> ahead) {
+        return new LeaderRules(SafetyRules.ALL, settings, skipping, times.leaseMillis(), ahead);
     }
 
     /** Without lease reads. */

@@ -7,6 +7,7 @@ import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPositions;
+import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.message.Message.InstallSnapshot;
 import io.ringfence.protocol.message.Message.SnapshotProgress;
 import io.ringfence.protocol.replica.SafetyRules;
@@ -27,9 +28,11 @@ final class LeaderSnapshots {
 
     private final SafetyRules rules;
     private final SnapshotSettings settings;
+    private final SnapshotSkipping skipping;
 
-    LeaderSnapshots(SafetyRules rules, SnapshotSettings settings) {
+    LeaderSnapshots(SafetyRules rules, SnapshotSettings settings, SnapshotSkipping skipping) {
         this.rules = rules;
+        this.skipping = skipping;
         this.settings = settings;
     }
 
@@ -233,7 +236,11 @@ final class LeaderSnapshots {
      * overrun, so that a resynchronisation ends, however much is written meanwhile.
      */
     private boolean isFull(Replication r) {
-        long held = r.log().sizeBytes();
+        long stateBytes =
+                r.history().held().values().stream().mapToLong(Snapshot::bytes).max().orElse(0);
+        // Every replica holds the entries that skipped snapshots leave in the log.
+        long skipped = skipping.spacing(settings, stateBytes) - settings.everyBytes();
+        long held = Math.max(0, r.log().sizeBytes() - skipped);
         int times = r.history().overrun().values().stream().max(Integer::compare).orElse(0);
         return held >> Math.min(times, DOUBLINGS_MAX) > settings.heldBytesMax();
     }

@@ -13,11 +13,15 @@ public final class SnapshotPositions {
      * depends only on the entries up to it, and not on where a log was cut or how entries arrived.
      */
     public static Index newest(SnapshotSettings settings, Log log, Index from, Index to) {
-        Index marked = log.newestMark(to);
-        Index newest = marked.isAfter(from) ? marked : Index.ZERO;
+        Index newest = newestMarker(log, from, to);
         if (settings.everyEntries() == 0) return newest;
         newest = newest.max(newestMultiple(settings.everyEntries(), from, to));
-        return newest.max(newestBySize(settings, log, from, to));
+        return newest.max(newestBySize(settings.everyBytes(), log, from, to));
+    }
+
+    static Index newestMarker(Log log, Index from, Index to) {
+        Index marked = log.newestMark(to);
+        return marked.isAfter(from) ? marked : Index.ZERO;
     }
 
     /** The newest multiple of {@code every} in {@code (from, to]}; zero without one. */
@@ -27,11 +31,11 @@ public final class SnapshotPositions {
         return newest.isAfter(from) ? newest : Index.ZERO;
     }
 
-    private static Index newestBySize(SnapshotSettings settings, Log log, Index from, Index to) {
-        if (settings.everyBytes() == 0) return Index.ZERO;
-        long passed = log.totalBytes(to) / settings.everyBytes();
-        if (passed == log.totalBytes(from) / settings.everyBytes()) return Index.ZERO;
-        return log.firstWithTotalBytes(passed * settings.everyBytes());
+    static Index newestBySize(long everyBytes, Log log, Index from, Index to) {
+        if (everyBytes == 0) return Index.ZERO;
+        long passed = log.totalBytes(to) / everyBytes;
+        if (passed == log.totalBytes(from) / everyBytes) return Index.ZERO;
+        return log.firstWithTotalBytes(passed * everyBytes);
     }
 
     /** The last index that a log holds no more, once there is a snapshot at {@code at}. */

@@ -7,6 +7,7 @@ import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPositions;
+import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.message.Message.SnapshotWritten;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
@@ -44,9 +45,21 @@ final class ReplicaSnapshots {
         return applying(s, from, to, rules.newestPosition(settings, s.log(), from, to));
     }
 
-    /** Like {@link #applying}, after the commit index moved. */
+    /** Like {@link #applying}, after the commit index moved. The snapshot may be skipped. */
     List<Action> advancing(ReplicaState s, VolatileState volatileState, Index from, Index to) {
-        return waits(s, volatileState) ? List.of() : applying(s, from, to);
+        if (waits(s, volatileState)) return List.of();
+        Index snapshot = rules.newestPosition(settings, s.log(), from, to);
+        if (snapshot.isAfter(from) && maySkip(s, volatileState.skipping())) {
+            long stateBytes = s.snapshot().map(Snapshot::bytes).orElse(0L);
+            snapshot = volatileState.skipping().newest(settings, s.log(), from, to, stateBytes);
+        }
+        return applying(s, from, to, snapshot);
+    }
+
+    /** An only voter needs the snapshot before its newest, because no replica can rebuild it. */
+    private static boolean maySkip(ReplicaState s, SnapshotSkipping skipping) {
+        return !skipping.equals(SnapshotSkipping.NONE)
+                && s.founding().filter(f -> s.log().members(f).voters().size() > 1).isPresent();
     }
 
     /**
@@ -81,7 +94,10 @@ final class ReplicaSnapshots {
         return actions;
     }
 
-    /** Whether a snapshot or digest is due after {@code from}, up to {@code to}. */
+    /**
+     * Whether a snapshot or digest may be due after {@code from}, up to {@code to}. Whether a
+     * snapshot is skipped is decided only later.
+     */
     boolean takes(ReplicaState s, Index from, Index to) {
         Index snapshot = rules.newestPosition(settings, s.log(), from, to);
         return !positions(snapshot, from, to).isEmpty();

@@ -8,6 +8,7 @@ import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.SnapshotSkipping;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.function.Predicate;
  * @param untold what is to be reported
  * @param snapshotPins snapshots that other replicas read
  * @param voteHold for whom the next vote is held
+ * @param skipping which snapshots the replica skips at present
  */
 @RecordBuilder
 @RecordBuilder.Options(
@@ -40,7 +42,8 @@ public record VolatileState(
         Optional<Transfer> transfer,
         Untold untold,
         Optional<SnapshotPins> snapshotPins,
-        VoteHold voteHold) {
+        VoteHold voteHold,
+        SnapshotSkipping skipping) {
     /** After a restart. */
     public static final VolatileState NONE =
             new VolatileState(Optional.empty(), Term.ZERO, StreamId.NONE, Index.ZERO, 0, 0);
@@ -99,11 +102,18 @@ public record VolatileState(
                 Optional.empty(),
                 Untold.NONE,
                 Optional.empty(),
-                VoteHold.FORGOTTEN);
+                VoteHold.FORGOTTEN,
+                SnapshotSkipping.NONE);
     }
 
     public VolatileState at(long now) {
         return VolatileStateBuilder.builder(this).nowMillis(now).build();
+    }
+
+    public VolatileState skipping(SnapshotSkipping now) {
+        return now.equals(skipping)
+                ? this
+                : VolatileStateBuilder.builder(this).skipping(now).build();
     }
 
     /** A new stream knows nothing of a transfer; what is stored of it will be found. */

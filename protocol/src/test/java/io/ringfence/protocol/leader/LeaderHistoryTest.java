@@ -151,4 +151,12 @@ class LeaderHistoryTest {
         assertThat(leader.replication().history().at(Index.of(8))).isEmpty();
         assertThat(leader.replication().history().at(Index.of(9))).isNotEmpty();
     }
+
+    @Test
+    void aSnapshotThatIsReportedManyFingerprintsLateIsCompared() {
+        for (int i = 0; i < 40; i++) leader.reported(R1, 5, applied("1/" + (10 + i), "aa"));
+        leader.reported(R1, 5, state("aa")).reported(R3, 5, state("bb"));
+        leader.reported(R2, 5, state("aa"));
+        assertThat(condemned(R3)).hasSize(1);
+    }
 }

@@ -26,6 +26,7 @@ import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
 import java.util.ArrayList;
@@ -98,7 +99,10 @@ public final class LeaderScene {
         LeaderScene scene = campaigning();
         scene.rules =
                 LeaderRules.of(
-                        SnapshotSettings.OFF, new Follower.Times(1_000, 0), Optional.empty());
+                        SnapshotSettings.OFF,
+                        SnapshotSkipping.NONE,
+                        new Follower.Times(1_000, 0),
+                        Optional.empty());
         String last = Replicas.log(log).lastId().toString();
         scene.on(scene.granted(asVoter(R1), last)).on(scene.granted(asVoter(R2), last));
         return scene.fetched(R1, "0/0", log);

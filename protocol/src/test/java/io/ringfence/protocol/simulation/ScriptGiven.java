@@ -137,7 +137,7 @@ final class ScriptGiven {
     private static Snapshot snapshot(String[] w) {
         EntryId at = id(value(w, "at").orElse("1/4"));
         LogPosition nowhere = new LogPosition(at, number(w, "stamp", 1_000), 0, List.of());
-        return SimStore.describe(nowhere, 4, 4);
+        return SimStore.describe(nowhere, 4, 4, SimStore.BYTES);
     }
 
     /** {@code change r1 add r4 r5}, {@code change r1 replace r2 with r4}. */

@@ -4,10 +4,14 @@ import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.leader.LeaderRules;
+import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SplittableRandom;
 
 /**
  * How the replicas and leaders of a simulated world are configured, in the words of a script.
@@ -15,9 +19,15 @@ import java.util.Optional;
  * @param pace how long leaders and replicas wait
  * @param joiners how many replicas there are beside those that found the group
  * @param decides whether leaders decide on commands, and logs have events
+ * @param tuned whether replicas skip snapshots, and leaders have a window like the default one
  */
 record SimSettings(
-        Pace pace, SnapshotSettings snapshots, long leaseMillis, int joiners, boolean decides) {
+        Pace pace,
+        SnapshotSettings snapshots,
+        long leaseMillis,
+        int joiners,
+        boolean decides,
+        boolean tuned) {
     private static final int EVERY_BYTE = 1_000_000;
 
     /** Times of leaders and replicas, in the word of a script. */
@@ -64,27 +74,49 @@ record SimSettings(
     }
 
     static SimSettings plain(Pace pace) {
-        return new SimSettings(pace, SnapshotSettings.OFF, 0, 0, false);
+        return new SimSettings(pace, SnapshotSettings.OFF, 0, 0, false, false);
     }
 
     /** The same with snapshots. */
     SimSettings with(SnapshotSettings snapshots) {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned);
     }
 
     /** The same with so many more replicas. */
     SimSettings withJoiners(int joiners) {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned);
     }
 
     /** The same with leaders that decide. */
     SimSettings deciding() {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, true);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned);
+    }
+
+    /** The same with what only serves throughput. */
+    SimSettings forThroughput() {
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, true);
+    }
+
+    /** The same with snapshots at random distances. */
+    SimSettings withSnapshots(SplittableRandom chance) {
+        int every = 4 + chance.nextInt(5);
+        int tail = chance.nextInt(4);
+        int heldBytes = chance.nextInt(3) == 0 ? 500 : 1_000_000;
+        int everyBytes = (chance.nextInt(2) == 1 || tuned ? 1 : 0) * (150 + chance.nextInt(500));
+        // Of few bytes nothing is left of what an older snapshot would need: there is one only.
+        int tailBytes = chance.nextInt(4) == 0 ? 100 + chance.nextInt(300) : 1_000_000;
+        return with(snapshots(every, tail, heldBytes, everyBytes, tailBytes));
+    }
+
+    /** What a replica skips after a tick with those random bits: at times its heap is short. */
+    SnapshotSkipping skipping(long chance) {
+        if (!tuned) return SnapshotSkipping.NONE;
+        return new SnapshotSkipping(Math.floorMod(chance, 8) == 1 ? 0 : 1_500, 300);
     }
 
     /** The same with reads by a lease of that length. */
     SimSettings withLease(long leaseMillis) {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned);
     }
 
     /**
@@ -109,6 +141,10 @@ record SimSettings(
     /** What leaders decide by from their first entry on. */
     Optional<StateAhead> ahead() {
         return decides ? Optional.empty() : Optional.of(StateAhead.COMMANDS);
+    }
+
+    LeaderRules leaderRules(SafetyRules safety) {
+        return new LeaderRules(safety, snapshots, skipping(0), leaseMillis, ahead());
     }
 
     LeaderSettings leader() {
@@ -137,7 +173,8 @@ record SimSettings(
                                 parsed.snapshots,
                                 parsed.leaseMillis,
                                 parsed.joiners,
-                                parsed.decides);
+                                parsed.decides,
+                                parsed.tuned);
             } else if (words[i].startsWith("snapshots=")) {
                 String[] numbers = words[i].substring("snapshots=".length()).split("/");
                 parsed = parsed.with(snapshots(ints(numbers)));
@@ -149,6 +186,8 @@ record SimSettings(
                                 Integer.parseInt(words[i].substring("joiners=".length())));
             } else if (words[i].equals("decides")) {
                 parsed = parsed.deciding();
+            } else if (words[i].equals("tuned")) {
+                parsed = parsed.forThroughput();
             } else throw new IllegalArgumentException("no setting of a world: " + words[i]);
         }
         return parsed;
@@ -165,6 +204,7 @@ record SimSettings(
                         + (leaseMillis > 0 ? " lease=" + leaseMillis : "");
         if (joiners > 0) words += " joiners=" + joiners;
         if (decides) words += " decides";
+        if (tuned) words += " tuned";
         if (!takesSnapshots()) return words;
         return words
                 + String.format(

@@ -16,20 +16,24 @@ import java.util.function.Consumer;
 /** What a simulated process does with snapshots: takes, stores, reads, checks and restores them. */
 final class SimShell {
     private final Ledger ledger;
+    private final boolean sized;
     private final BiConsumer<SimNode, Message> rules;
     private final Consumer<World.Packet> network;
     private final Consumer<SimNode> crash;
 
     /**
+     * @param sized whether snapshots claim sizes that grow and shrink along the log
      * @param rules gets what the process tells its replica
      * @param crash ends the process
      */
     SimShell(
             Ledger ledger,
+            boolean sized,
             BiConsumer<SimNode, Message> rules,
             Consumer<World.Packet> network,
             Consumer<SimNode> crash) {
         this.ledger = ledger;
+        this.sized = sized;
         this.rules = rules;
         this.network = network;
         this.crash = crash;
@@ -56,7 +60,8 @@ final class SimShell {
         } else if (action instanceof Action.TakeSnapshot a) {
             ledger.snapshots().onPosition(n, a.at());
             // The state is a value: what is applied meanwhile does not touch it.
-            Snapshot taken = SimStore.describe(a.at(), n.digest, n.chain);
+            long bytes = sized ? 100L << (a.at().index().value() / 16 % 5) : SimStore.BYTES;
+            Snapshot taken = SimStore.describe(a.at(), n.digest, n.chain, bytes);
             n.store.jobs.add(new SimStore.Write(taken, SimStore.content(n.digest, n.chain), 0));
         } else if (action instanceof Action.Restore a) {
             restore(n, a.snapshot());

@@ -22,6 +22,7 @@ import java.util.TreeMap;
  * time, in order, while messages are handled.
  */
 final class SimStore {
+    static final int BYTES = 32;
     private static final int CHUNKS = 3;
 
     /** Something to be done in the store, or to be said once all before it is done. */
@@ -112,7 +113,7 @@ final class SimStore {
         return new Digest(hex(chain).substring(8));
     }
 
-    static Snapshot describe(LogPosition at, long digest, long chain) {
+    static Snapshot describe(LogPosition at, long digest, long chain, long bytes) {
         List<Payload> content = content(digest, chain);
         return new Snapshot(
                 at,
@@ -120,7 +121,7 @@ final class SimStore {
                 new Digest(hex(digest * 0x9E3779B97F4A7C15L).substring(0, 8)),
                 digestOf(content),
                 content.size(),
-                32);
+                bytes);
     }
 
     /**

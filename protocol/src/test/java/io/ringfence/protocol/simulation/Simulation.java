@@ -73,19 +73,29 @@ final class Simulation extends SimOperations {
     }
 
     Simulation(SafetyRules rules, long seed, boolean leases, boolean changes) {
-        this(rules, seed, leases, changes, false);
+        this(rules, seed, leases, changes, false, false);
     }
 
     /** Of a group whose leaders decide on commands, and whose log has events. */
     static Simulation deciding(SafetyRules rules, long seed) {
-        return new Simulation(rules, seed, false, false, true);
+        return new Simulation(rules, seed, false, false, true, false);
+    }
+
+    /** With the settings that only serve throughput, and each of the other kinds in turn. */
+    static Simulation tuned(SafetyRules rules, long seed) {
+        return new Simulation(rules, seed, seed % 11 < 3, seed % 11 > 7, seed % 11 == 5, true);
     }
 
     /**
      * @param changes whether an operator changes the members all the time
      */
     private Simulation(
-            SafetyRules rules, long seed, boolean leases, boolean changes, boolean decides) {
+            SafetyRules rules,
+            long seed,
+            boolean leases,
+            boolean changes,
+            boolean decides,
+            boolean tuned) {
         this.chance = new SplittableRandom(seed);
         this.late = new SplittableRandom(31 * seed + 7);
         this.copies = changes ? Optional.of(new SimLateCopies(this, late)) : Optional.empty();
@@ -96,7 +106,9 @@ final class Simulation extends SimOperations {
         int usual = chance.nextInt(8) == 0 ? 5 : 3;
         int replicas = changes && seed % 3 == 0 ? 1 : usual;
         boolean hasty = chance.nextInt(leases ? 2 : 3) == 0;
-        SimSettings basis = seed % 2 == 0 ? snapshots(hasty) : SimSettings.plain(hasty);
+        SimSettings plain =
+                tuned ? SimSettings.plain(hasty).forThroughput() : SimSettings.plain(hasty);
+        SimSettings basis = seed % 2 == 0 || tuned ? plain.withSnapshots(chance) : plain;
         SimSettings timed = leases ? basis.withLease(300 + chance.nextInt(1_000)) : basis;
         SimSettings joined = changes ? timed.withJoiners(2 + chance.nextInt(2)) : timed;
         this.settings = decides ? joined.deciding() : joined;
@@ -110,17 +122,6 @@ final class Simulation extends SimOperations {
         this.changeEvery = seed % 4 == 1 ? 8 : 40;
         this.members = changes ? Optional.of(new SimMembers(chance, nodes)) : Optional.empty();
         this.clocks = leases ? Optional.of(new SimClocks(chance, nodes)) : Optional.empty();
-    }
-
-    private SimSettings snapshots(boolean hasty) {
-        int every = 4 + chance.nextInt(5);
-        int tail = chance.nextInt(4);
-        int heldBytes = chance.nextInt(3) == 0 ? 500 : 1_000_000;
-        int everyBytes = chance.nextInt(2) * (150 + chance.nextInt(500));
-        // Of few bytes nothing is left of what an older snapshot would need: there is one only.
-        int tailBytes = chance.nextInt(4) == 0 ? 100 + chance.nextInt(300) : 1_000_000;
-        SimSettings plain = SimSettings.plain(hasty);
-        return plain.with(SimSettings.snapshots(every, tail, heldBytes, everyBytes, tailBytes));
     }
 
     @Override

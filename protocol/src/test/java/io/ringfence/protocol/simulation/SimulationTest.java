@@ -142,6 +142,28 @@ class SimulationTest {
         if (only == 0 && MANY) assertThat(changes).isGreaterThan(last - first + 1);
     }
 
+    @Test
+    void everyPropertyHoldsWithTheSettingsForThroughput() throws IOException {
+        long only = Long.getLong("seed", 0);
+        long first = only > 0 ? only : 1;
+        long last = only > 0 ? only : SEEDS;
+        long taken = 0;
+        long installed = 0;
+        for (long seed = first; seed <= last; seed++) {
+            long one = seed;
+            Simulation.Result result = run(() -> Simulation.tuned(SafetyRules.ALL, one), seed);
+            taken += result.snapshots()[0];
+            installed += result.snapshots()[1];
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "%d seeds for throughput: %d snapshots taken, %d installed%n",
+                last - first + 1,
+                taken,
+                installed);
+        if (only == 0) assertThat(installed).isGreaterThan((last - first + 1) / 2);
+    }
+
     /** Their snapshots decayed while they learnt, and they were to vote. */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {6_000_402, 10_014_190})

@@ -3,7 +3,6 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.Index;
-import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
@@ -46,6 +45,7 @@ final class World {
     record Packet(ReplicaId from, ReplicaId to, boolean toLeader, Message message) {}
 
     private final SafetyRules safety;
+    private final SimSettings configured;
     private final Ledger ledger;
     private final SimShell shell;
     private final SimClients clients;
@@ -67,12 +67,8 @@ final class World {
 
     private static final Roster JOINING = Roster.joining("g");
 
-    World(SafetyRules safety, int replicas) {
-        this(safety, replicas, SimSettings.plain(false));
-    }
-
     World(SafetyRules safety, int replicas, SimSettings configured) {
-        LeaderSettings settings = configured.leader();
+        this.configured = configured;
         SnapshotSettings snapshots = configured.snapshots();
         String[] names = new String[replicas];
         for (int i = 0; i < replicas; i++) names[i] = "r" + (i + 1);
@@ -83,15 +79,14 @@ final class World {
         this.joiner = new ReplicaRules(safety, JOINING, times, snapshots, configured.program());
         this.ledger = new Ledger(snapshots);
         this.clients = new SimClients(ledger, this::say);
-        this.shell = new SimShell(ledger, this::tell, this::send, this::crash);
-        this.rules =
-                new LeaderRules(safety, snapshots, configured.leaseMillis(), configured.ahead());
+        this.shell = new SimShell(ledger, configured.tuned(), this::tell, this::send, this::crash);
+        this.rules = configured.leaderRules(safety);
         this.faults = new SimFaults(this::say);
         this.heirs = new SimHeirs(nodes.values(), ledger);
         for (int i = 1; i <= replicas + configured.joiners(); i++) {
             SimNode node = new SimNode(ReplicaId.of("r" + i));
             node.joins = i > replicas;
-            node.leader = LeaderState.blank(roster(node), node.id, settings);
+            node.leader = LeaderState.blank(roster(node), node.id, configured.leader());
             nodes.put(node.id, node);
         }
     }
@@ -264,6 +259,7 @@ final class World {
         n.nowMillis += millis;
         n.wallMillis = Math.max(0, n.wallMillis + millis + wallJumpMillis);
         if (!n.up) return;
+        n.volatileState = n.volatileState.skipping(configured.skipping(chance));
         Message.Tick tick = new Message.Tick(n.nowMillis, n.wallMillis, chance);
         if (!n.hangs) {
             Decision decision = rules(n).on(n.state, n.volatileState, tick);
