@@ -15,6 +15,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.EntryFormat;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -173,8 +174,16 @@ class EntryBytesTest {
     /** The bytes that the entry keeps; there must be some. */
     private static byte[] memo(Entry entry) {
         return entry.encoded(
-                e -> {
-                    throw new AssertionError("encoded a second time: " + e);
+                new EntryFormat() {
+                    @Override
+                    public byte[] encode(Entry again) {
+                        throw new AssertionError("not encoded yet: " + again);
+                    }
+
+                    @Override
+                    public Entry decode(byte[] bytes) {
+                        throw new AssertionError("nothing is decoded");
+                    }
                 });
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.TextFormat;
 import java.nio.ByteBuffer;
 import java.nio.ReadOnlyBufferException;
 import org.junit.jupiter.api.Test;
@@ -76,24 +77,33 @@ class PayloadTest {
 
     @Test
     void anEntryIsEncodedOnce() {
-        Entry entry = Replicas.entry("1/1");
-        byte[] first = entry.encoded(e -> new byte[] {7});
-        byte[] second = entry.encoded(e -> new byte[] {8});
-        assertThat(second).isSameAs(first).containsExactly(7);
+        Entry entry = Entry.of(EntryId.of(1, 1), 5, new Content.Command(Payload.utf8("a")));
+        assertThat(entry.encoded(new TextFormat())).isSameAs(entry.encoded(new TextFormat()));
     }
 
     @Test
     void aDecodedEntryKeepsTheBytesItCameFrom() {
         byte[] wire = {1, 2};
-        Entry entry = Entry.decoded(EntryId.of(1, 1), 5, new Content.Command(Payload.EMPTY), wire);
-        assertThat(entry.encoded(e -> new byte[0])).isSameAs(wire);
+        Entry entry =
+                Entry.decoded(
+                        EntryId.of(1, 1),
+                        5,
+                        new Content.Command(Payload.EMPTY),
+                        new TextFormat(),
+                        wire);
+        assertThat(entry.encoded(new TextFormat())).isSameAs(wire);
     }
 
     @Test
     void entriesAreEqualByWhatTheySayEncodedOrNot() {
         Entry fresh = Replicas.entry("1/1");
         Entry decoded =
-                Entry.decoded(fresh.id(), fresh.stampMillis(), fresh.content(), new byte[1]);
+                Entry.decoded(
+                        fresh.id(),
+                        fresh.stampMillis(),
+                        fresh.content(),
+                        new TextFormat(),
+                        new byte[1]);
         assertThat(decoded).isEqualTo(fresh).hasSameHashCodeAs(fresh);
         assertThat(Entry.of(fresh.id(), 2, fresh.content())).isNotEqualTo(fresh);
         assertThat(Entry.of(fresh.id(), 1, new Content.NoOp())).isNotEqualTo(fresh);

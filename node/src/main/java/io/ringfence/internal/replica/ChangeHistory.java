@@ -6,19 +6,19 @@ import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * The changes of the last commands on one replica, as many as fit into its limit. One thread
  * writes. Readers on other threads each have a position, and are told when they have fallen behind.
  */
 public final class ChangeHistory<R> {
-    /** Roughly what a change takes in memory beside its own bytes. */
+    /** Roughly what a change that was read takes in memory beside its own bytes. */
     static final int OVERHEAD_BYTES = 256;
 
     /** Read at once, so that the replica's thread waits for no long search. */
@@ -36,12 +36,11 @@ public final class ChangeHistory<R> {
     private final int changeBytesMax;
     private final LongSupplier bytesMax;
 
-    /** In the order of their indexes, from {@link #oldest} on. */
-    private final List<KeptChange<R>> kept = new ArrayList<>();
+    private final ChangeRing<R> kept;
 
     private volatile int format = DataFormat.FIRST;
     private volatile Codec<?, R> codec;
-    private int oldest;
+
     private volatile Runnable reader = () -> {};
     private Index first = Index.of(1);
     private Index reached = Index.ZERO;
@@ -53,12 +52,14 @@ public final class ChangeHistory<R> {
      */
     public ChangeHistory(Codec<?, R> codec, int changeBytesMax, LongSupplier bytesMax) {
         this.codec = codec;
+        this.kept = new ChangeRing<>(codec);
         this.changeBytesMax = changeBytesMax;
         this.bytesMax = bytesMax;
     }
 
     /** From now on changes are encoded in that data format, by that codec. */
-    void use(int format, Codec<?, R> codec) {
+    synchronized void use(int format, Codec<?, R> codec) {
+        kept.use(codec);
         this.codec = codec;
         this.format = format;
     }
@@ -99,7 +100,6 @@ public final class ChangeHistory<R> {
 
     private void forgetUpTo(Index index) {
         kept.clear();
-        oldest = 0;
         bytes = 0;
         first = index.next();
     }
@@ -112,7 +112,8 @@ public final class ChangeHistory<R> {
      */
     void add(EntryId at, Supplier<Optional<R>> change, Consumer<Throwable> failed) {
         try {
-            change.get().ifPresent(what -> add(new Change<>(at, what)));
+            Optional<R> what = change.get();
+            if (what.isPresent()) add(at, what.get());
         } catch (Throwable e) {
             failed.accept(e);
             synchronized (this) {
@@ -121,15 +122,15 @@ public final class ChangeHistory<R> {
         }
     }
 
-    private void add(Change<R> change) {
-        byte[] encoded = codec.encodeReply(change.what());
+    private void add(EntryId at, R change) {
+        byte[] encoded = codec.encodeReply(change);
         int size = encoded.length;
         if (size > changeBytesMax) {
             throw new IllegalArgumentException(
                     "a change of " + size + " bytes is larger than one may be, " + changeBytesMax);
         }
         synchronized (this) {
-            kept.add(new KeptChange<>(change, encoded, codec));
+            kept.add(at, change, encoded);
             bytes += size + OVERHEAD_BYTES;
             long limit = bytesMax.getAsLong();
             while (bytes > limit) forgetOldest();
@@ -137,13 +138,9 @@ public final class ChangeHistory<R> {
     }
 
     private void forgetOldest() {
-        KeptChange<R> forgotten = kept.set(oldest++, null);
-        bytes -= forgotten.bytes() + OVERHEAD_BYTES;
-        first = Index.of(forgotten.index() + 1);
-        if (oldest > kept.size() / 2) {
-            kept.subList(0, oldest).clear();
-            oldest = 0;
-        }
+        bytes -= kept.bytes(0) + OVERHEAD_BYTES;
+        first = Index.of(kept.index(0) + 1);
+        kept.removeOldest();
     }
 
     /** All up to this entry may be read. */
@@ -160,17 +157,18 @@ public final class ChangeHistory<R> {
         int begin = place(from);
         int behind = place(end);
         int count = Math.min(behind - begin, READ_MAX);
-        Index next = begin + count < behind ? Index.of(kept.get(begin + count).index()) : end;
-        return new Section<>(first, List.copyOf(kept.subList(begin, begin + count)), next);
+        Index next = begin + count < behind ? Index.of(kept.index(begin + count)) : end;
+        return new Section<>(
+                first, IntStream.range(begin, begin + count).mapToObj(kept::get).toList(), next);
     }
 
     /** Of the first change with that index or a later one; behind the last if there is none. */
     private int place(Index index) {
-        int low = oldest;
+        int low = 0;
         int high = kept.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (kept.get(middle).index() < index.value()) low = middle + 1;
+            if (kept.index(middle) < index.value()) low = middle + 1;
             else high = middle;
         }
         return low;

@@ -5,34 +5,27 @@ import io.ringfence.api.Codec;
 import io.ringfence.protocol.EntryId;
 
 /**
- * One change in a {@link ChangeHistory}. A small one stays encoded until a watch reads it: most are
- * never read, and each object that lives long is work for the garbage collector. Thread-safe.
+ * One change of a {@link ChangeHistory}. It is decoded by the first watch that reads it.
+ * Thread-safe.
  */
 final class KeptChange<R> {
-    /** A larger one mostly shares its bytes with the state, and a copy would double them. */
-    static final int ENCODED_BYTES_MAX = 1_024;
-
-    private final long epoch;
-    private final long index;
+    private final EntryId at;
     private final int bytes;
-    private final Codec<?, R> codec;
+    private Codec<?, R> codec;
     private byte[] encoded;
     private volatile Change<R> change;
 
-    /**
-     * @param codec that encoded it
-     */
-    KeptChange(Change<R> change, byte[] encoded, Codec<?, R> codec) {
-        this.codec = codec;
-        this.epoch = change.at().epoch().value();
-        this.index = change.at().index().value();
+    KeptChange(EntryId at, byte[] encoded, Codec<?, R> codec) {
+        this.at = at;
         this.bytes = encoded.length;
-        if (bytes <= ENCODED_BYTES_MAX) this.encoded = encoded;
-        else this.change = change;
+        this.encoded = encoded;
+        this.codec = codec;
     }
 
-    long index() {
-        return index;
+    KeptChange(Change<R> change, int bytes) {
+        this.at = change.at();
+        this.bytes = bytes;
+        this.change = change;
     }
 
     /** Its size as the codec encodes it. */
@@ -48,7 +41,7 @@ final class KeptChange<R> {
 
     private synchronized Change<R> decoded() {
         if (change == null) {
-            change = new Change<>(EntryId.of(epoch, index), codec.decodeReply(encoded));
+            change = new Change<>(at, codec.decodeReply(encoded));
             encoded = null;
         }
         return change;

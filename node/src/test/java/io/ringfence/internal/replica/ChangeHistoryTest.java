@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ringfence.Counter;
 import io.ringfence.api.Applied;
-import io.ringfence.api.Change;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
 import io.ringfence.api.Outcome;
@@ -101,23 +100,6 @@ class ChangeHistoryTest {
             assertThat(told("get", index - 29)).containsExactly(index - 20, index - 10, index);
             assertThat(told("get", index - 9)).containsExactly(index);
         }
-    }
-
-    @Test
-    void aSmallChangeIsDecodedOnceAndALargeOneIsKeptAsItIs() {
-        Change<Long> change = new Change<>(EntryId.of(3, 7), 1_000L);
-        KeptChange<Long> small =
-                new KeptChange<>(
-                        change, new Counter().codec().encodeReply(1_000L), new Counter().codec());
-        KeptChange<Long> large =
-                new KeptChange<>(
-                        change, new byte[KeptChange.ENCODED_BYTES_MAX + 1], new Counter().codec());
-
-        assertThat(history.decoded(small))
-                .isEqualTo(change)
-                .isNotSameAs(change)
-                .isSameAs(history.decoded(small));
-        assertThat(history.decoded(large)).isSameAs(change);
     }
 
     @Test

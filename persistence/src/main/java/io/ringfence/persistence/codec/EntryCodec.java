@@ -17,6 +17,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.EntryFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,11 +30,24 @@ import java.util.Optional;
 public final class EntryCodec {
     private static final String FORMAT = "Entry";
 
+    private static final EntryFormat ENTRIES =
+            new EntryFormat() {
+                @Override
+                public byte[] encode(Entry entry) {
+                    return make(entry);
+                }
+
+                @Override
+                public Entry decode(byte[] bytes) {
+                    return EntryCodec.decode(bytes);
+                }
+            };
+
     private EntryCodec() {}
 
     /** The entry's bytes, which it keeps; never written to by anybody. */
     public static byte[] encode(Entry entry) {
-        return entry.encoded(EntryCodec::make);
+        return entry.encoded(ENTRIES);
     }
 
     /**
@@ -156,7 +170,7 @@ public final class EntryCodec {
                         term(p.hasEpoch(), p.getEpoch(), "entry's epoch"),
                         index(p.hasIndex(), p.getIndex(), "entry's index"));
         long stamp = number(p.hasStampMillis(), p.getStampMillis(), "entry's stamp");
-        return Entry.decoded(id, stamp, content(p), bytes);
+        return Entry.decoded(id, stamp, content(p), ENTRIES, bytes);
     }
 
     private static Content content(Proto.Entry p) {

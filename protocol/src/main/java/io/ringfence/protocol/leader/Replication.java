@@ -86,8 +86,7 @@ public record Replication(
     }
 
     Replication committed(Index index) {
-        long bytes = 0;
-        for (Entry entry : log.range(commitIndex.next(), index)) bytes += entry.sizeBytes();
+        long bytes = log.totalBytes(index) - log.totalBytes(commitIndex);
         return ReplicationBuilder.builder(this)
                 .commitIndex(index)
                 .pendingBytes(Math.max(0, pendingBytes - bytes))

@@ -6,48 +6,65 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Term;
 import java.util.Objects;
-import java.util.function.Function;
 
 /**
  * An entry of the log: its id, its content, and the replicated time when the leader appended it.
  * Immutable. The encoded form is kept, so that it is encoded once for the network and the journal.
  */
 public final class Entry {
+    /** A larger payload becomes a part of the encoded form, so that it is in memory once. */
+    private static final int COPIED_BYTES_MAX = 1_024;
+
     private final EntryId id;
     private final long stampMillis;
-    private final Content content;
-    // A harmless race: any thread may encode the same bytes.
+    // Harmless races: any thread may encode the same bytes, and decode an equal content from them.
+    private Content content;
+    private EntryFormat format;
     private volatile byte[] encoded;
+
+    /** The bytes of the segment that ends with this entry, which a leader and its replica share. */
+    Segment.Packed packed;
+
     // Written by the leader's thread before the entry leaves it.
     private Object read;
 
-    private Entry(EntryId id, long stampMillis, Content content, byte[] encoded) {
+    private Entry(EntryId id, long stampMillis, Content content) {
         if (id.index().value() == 0 || stampMillis < 0) {
             throw new IllegalArgumentException("no entry: id " + id + ", stamp " + stampMillis);
         }
         this.id = id;
         this.stampMillis = stampMillis;
         this.content = Objects.requireNonNull(content);
-        this.encoded = encoded;
     }
 
     public static Entry of(EntryId id, long stampMillis, Content content) {
-        return new Entry(id, stampMillis, content, null);
+        return new Entry(id, stampMillis, content);
     }
 
     /** An entry read from bytes, which it keeps. */
-    public static Entry decoded(EntryId id, long stampMillis, Content content, byte[] encoded) {
-        return new Entry(id, stampMillis, content, encoded);
+    public static Entry decoded(
+            EntryId id, long stampMillis, Content content, EntryFormat format, byte[] encoded) {
+        Entry entry = new Entry(id, stampMillis, content);
+        entry.format = format;
+        entry.encoded = encoded;
+        return entry;
     }
 
-    /** The encoded form, made by {@code encoder} at most once per thread; never written to. */
-    public byte[] encoded(Function<Entry, byte[]> encoder) {
+    /** The encoded form, which is made at most once per thread; never written to. */
+    public byte[] encoded(EntryFormat by) {
         byte[] bytes = encoded;
         if (bytes == null) {
-            bytes = encoder.apply(this);
+            bytes = by.encode(this);
+            if (bytes.length > COPIED_BYTES_MAX) content = by.decode(bytes).content;
+            format = by;
             encoded = bytes;
         }
         return bytes;
+    }
+
+    /** Null while the entry has not been encoded. */
+    EntryFormat format() {
+        return encoded == null ? null : format;
     }
 
     /**

@@ -11,7 +11,6 @@ import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +19,7 @@ import java.util.TreeMap;
 
 /**
  * The entries after {@link #base()}, as an immutable value. Logs that grew from one another share
- * an array: appending to the longest of them writes behind its end, which no other one sees, and so
- * costs O(1) amortised; appending to a shorter one copies.
+ * their entries: see {@link EntryArray}.
  *
  * <p>Not safe for appends to one log from several threads; reading is.
  */
@@ -29,26 +27,14 @@ public final class Log {
     /** The log of a replica that has written nothing. */
     public static final Log EMPTY = after(LogPosition.ZERO);
 
-    /**
-     * An array that logs share; {@code used} is the end of the longest of them. Beside each entry
-     * stands the size of all entries up to it, from the first one of the group on.
-     */
-    private static final class Shared {
-        private final Entry[] array;
-        private final long[] totals;
-        private int used;
-
-        Shared(Entry[] array, long[] totals, int used) {
-            this.array = array;
-            this.totals = totals;
-            this.used = used;
-        }
-    }
+    /** A longer log is shared with a leader in the same process, and not sent in batches. */
+    private static final int BATCHED_ENTRIES_MAX = 2_048;
 
     private final LogPosition origin;
     private final EntryId base;
-    private final Shared shared;
+    private final EntryArray entries;
     private final int size;
+    private final EntryId lastId;
     private final NotedEntry noted;
     private final long stampMillis;
     private final int version;
@@ -56,16 +42,16 @@ public final class Log {
 
     private Log(
             LogPosition origin,
-            Shared shared,
-            int size,
+            EntryArray entries,
             NotedEntry noted,
             long stamp,
             int version,
             int format) {
         this.origin = origin;
         this.base = origin.id();
-        this.shared = shared;
-        this.size = size;
+        this.entries = entries;
+        this.size = entries.size();
+        this.lastId = size == 0 ? base : at(size - 1).id();
         this.noted = noted;
         this.stampMillis = stamp;
         this.version = version;
@@ -74,10 +60,10 @@ public final class Log {
 
     /** An empty log that continues from {@code origin}. */
     public static Log after(LogPosition origin) {
-        Shared none = new Shared(new Entry[0], new long[0], 0);
+        EntryArray none = EntryArray.after(origin.index());
         NotedEntry noted = NotedEntry.upTo(origin);
         return new Log(
-                origin, none, 0, noted, origin.stampMillis(), origin.version(), origin.format());
+                origin, none, noted, origin.stampMillis(), origin.version(), origin.format());
     }
 
     /** The entry before the first one in the log: where it was cut, or {@link EntryId#ZERO}. */
@@ -95,7 +81,7 @@ public final class Log {
 
     /** The id of the last entry; of an empty log, its base. */
     public EntryId lastId() {
-        return size == 0 ? base : at(size - 1).id();
+        return lastId;
     }
 
     /** True when nothing was ever written, be it here or in a snapshot. */
@@ -113,15 +99,15 @@ public final class Log {
         return totalBytes(size) - origin.totalBytes();
     }
 
-    private long totalBytes(int entries) {
-        return entries == 0 ? origin.totalBytes() : shared.totals[entries - 1];
+    private long totalBytes(int count) {
+        return count == 0 ? origin.totalBytes() : entries.totalBytes(count - 1);
     }
 
     /** Like {@link LogPosition#totalBytes()}, for an entry in the log, or the base. */
     public long totalBytes(Index index) {
-        int entries = (int) index.minus(base.index());
-        Invariants.check(entries >= 0 && entries <= size, "the log holds the index", index, this);
-        return totalBytes(entries);
+        int count = (int) index.minus(base.index());
+        Invariants.check(count >= 0 && count <= size, "the log holds the index", index, this);
+        return totalBytes(count);
     }
 
     /**
@@ -253,40 +239,53 @@ public final class Log {
      * {@code bytesMax} bytes; empty at the end of the log.
      */
     public List<Entry> slice(Index from, int entriesMax, int bytesMax) {
+        int start = start(from);
+        int end = start;
+        long totalMax = totalBytes(start) + bytesMax;
+        while (end < size
+                && end - start < entriesMax
+                && (end == start || totalBytes(end + 1) <= totalMax)) end++;
+        Entry[] slice = new Entry[end - start];
+        for (int i = start; i < end; i++) slice[i - start] = at(i);
+        return List.of(slice);
+    }
+
+    /**
+     * Like {@link #slice}, for a reader in this process, to which the limits of a message do not
+     * apply.
+     */
+    public List<Entry> localSlice(Index from, int entriesMax, int bytesMax) {
+        boolean whole = size > BATCHED_ENTRIES_MAX && start(from) == 0;
+        return whole ? new LogSlice(this, 0, size) : slice(from, entriesMax, bytesMax);
+    }
+
+    private int start(Index from) {
         int start = (int) (from.minus(base.index()) - 1);
         Invariants.check(start >= 0 && start <= size, "a slice starts in the log", from, this);
-        int end = start;
-        long bytes = 0;
-        while (end < size && end - start < entriesMax) {
-            bytes += at(end).sizeBytes();
-            if (bytes > bytesMax && end > start) break;
-            end++;
-        }
-        return List.of(Arrays.copyOfRange(shared.array, start, end));
+        return start;
     }
 
     /** All entries from {@code from} to {@code to}, both included. */
     public List<Entry> range(Index from, Index to) {
         if (to.isBefore(from)) return List.of();
-        return slice(from, (int) to.minus(from) + 1, Integer.MAX_VALUE);
+        int start = start(from);
+        return new LogSlice(this, start, (int) Math.min(to.minus(from) + 1, size - start));
     }
 
-    /** This log and then {@code entries}, which must follow it index by index. */
-    public Log append(List<Entry> entries) {
-        if (entries.isEmpty()) return this;
-        Shared target = room(entries);
+    /** This log and then {@code more}, which must follow it index by index. */
+    public Log append(List<Entry> more) {
+        if (more.isEmpty()) return this;
+        if (size == 0 && more instanceof LogSlice slice) {
+            Log whole = slice.wholeLog().filter(log -> log.origin.equals(origin)).orElse(null);
+            if (whole != null) return whole.with(origin, whole.entries.detached(), whole.noted);
+        }
         NotedEntry newest = noted;
-        EntryId last = lastId();
+        EntryId last = lastId;
         long stamp = stampMillis;
         int counts = version;
         int activeFormat = format;
-        long bytes = totalBytes(size);
-        int end = size;
-        for (Entry entry : entries) {
+        for (Entry entry : more) {
             checkFollows(last, stamp, entry);
-            bytes += entry.sizeBytes();
-            target.totals[end] = bytes;
-            target.array[end++] = entry;
             if (NotedEntry.isNoted(entry.content())) {
                 newest = new NotedEntry(newest, entry.id(), entry.content());
             }
@@ -298,8 +297,18 @@ public final class Log {
             last = entry.id();
             stamp = entry.stampMillis();
         }
-        target.used = Math.max(target.used, end);
-        return new Log(origin, target, end, newest, stamp, counts, activeFormat);
+        return new Log(
+                origin,
+                entries.append(more, totalBytes(size)),
+                newest,
+                stamp,
+                counts,
+                activeFormat);
+    }
+
+    /** A log with the same last entry. */
+    private Log with(LogPosition start, EntryArray held, NotedEntry newest) {
+        return new Log(start, held, newest, stampMillis, version, format);
     }
 
     private static void checkFollows(EntryId last, long stamp, Entry entry) {
@@ -323,52 +332,23 @@ public final class Log {
         Invariants.check(raised.format() >= format, "data formats never fall", format, raised);
     }
 
-    /**
-     * The shared array if the entries fit after the end, or are there already. Otherwise a copy.
-     */
-    private Shared room(List<Entry> entries) {
-        if (standBehind(entries)) return shared;
-        boolean longest = shared.used == size;
-        if (longest && shared.array.length - size >= entries.size()) return shared;
-        int grown = longest ? size + size / 2 + 16 : size + 16;
-        int capacity = Math.max(size + entries.size(), grown);
-        Entry[] copy = new Entry[capacity];
-        for (int i = 0; i < size; i++) copy[i] = at(i);
-        long[] totals = Arrays.copyOf(shared.totals, capacity);
-        return new Shared(copy, totals, size);
-    }
-
-    /** A decision is folded when it is made and again when it is written: the second is free. */
-    @SuppressWarnings("ReferenceEquality") // the very same object is meant
-    private boolean standBehind(List<Entry> entries) {
-        if (shared.used - size < entries.size()) return false;
-        for (int i = 0; i < entries.size(); i++) {
-            if (at(size + i) != entries.get(i)) return false;
-        }
-        return true;
-    }
-
     /** This log up to {@code last}, which it holds or which is its base. */
     public Log cutAfter(Index last) {
         int kept = (int) last.minus(base.index());
         Invariants.check(kept >= 0 && kept <= size, "a cut lies in the log", last, this);
         if (kept == size) return this;
         NotedEntry left = NotedEntry.upTo(noted, last);
-        return new Log(origin, shared, kept, left, stampAt(last), version(last), format(last));
+        return new Log(
+                origin, entries.first(kept), left, stampAt(last), version(last), format(last));
     }
 
-    /**
-     * This log without the entries up to {@code last}, which it holds or which is its base. They
-     * are let go of: what stays is copied, so cuts should be further apart than what they leave is
-     * long.
-     */
+    /** This log without the entries up to {@code last}, which it holds or which is its base. */
     public Log cutBefore(Index last) {
         int cut = (int) last.minus(base.index());
         Invariants.check(cut >= 0 && cut <= size, "a cut lies in the log", last, this);
         if (cut == 0) return this;
         LogPosition behind = position(last);
-        Entry[] rest = Arrays.copyOfRange(shared.array, cut, size);
-        return after(behind).append(List.of(rest));
+        return with(behind, entries.without(cut), NotedEntry.after(behind, noted));
     }
 
     /** The newest readmission of a replica up to the log's end. */
@@ -469,8 +449,8 @@ public final class Log {
         return ids;
     }
 
-    private Entry at(int position) {
-        return shared.array[position];
+    Entry at(int position) {
+        return entries.at(position);
     }
 
     @Override
@@ -478,7 +458,7 @@ public final class Log {
         if (!(other instanceof Log that) || size != that.size || !origin.equals(that.origin)) {
             return false;
         }
-        return Arrays.equals(shared.array, 0, size, that.shared.array, 0, size);
+        return new LogSlice(this, 0, size).equals(new LogSlice(that, 0, size));
     }
 
     @Override

@@ -3,7 +3,9 @@ package io.ringfence.protocol.log;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Readmission;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.TreeMap;
 
 /**
@@ -33,6 +35,17 @@ record NotedEntry(NotedEntry earlier, EntryId at, Content content) {
             newest = new NotedEntry(newest, each.getKey(), each.getValue());
         }
         return newest;
+    }
+
+    /** The entries of a log that is compacted to that origin; null when there are none. */
+    static NotedEntry after(LogPosition origin, NotedEntry newest) {
+        Deque<NotedEntry> later = new ArrayDeque<>();
+        for (NotedEntry n = newest;
+                n != null && n.at.index().isAfter(origin.index());
+                n = n.earlier) later.push(n);
+        NotedEntry all = upTo(origin);
+        for (NotedEntry n : later) all = new NotedEntry(all, n.at, n.content);
+        return all;
     }
 
     /** The newest one that is not after {@code last}; null without one. */

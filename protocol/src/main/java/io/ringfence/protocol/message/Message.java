@@ -26,6 +26,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
+import io.ringfence.protocol.log.LogSlice;
 import io.ringfence.protocol.log.Snapshot;
 import java.util.List;
 import java.util.Optional;
@@ -318,7 +319,7 @@ public sealed interface Message
     record LogFetched(Standing from, Term term, LeaderId leader, EntryId after, List<Entry> entries)
             implements Answer {
         public LogFetched {
-            entries = List.copyOf(entries);
+            entries = LogSlice.copyOf(entries);
         }
     }
 

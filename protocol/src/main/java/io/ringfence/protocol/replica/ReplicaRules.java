@@ -12,8 +12,6 @@ import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.TermFence;
 import io.ringfence.protocol.log.Committed;
-import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
@@ -237,7 +235,7 @@ public final class ReplicaRules {
         if (m instanceof InstallSnapshot offer) return install.onOffer(s, volatileState, offer);
         if (m instanceof Quarantine verdict) return onQuarantine(s, volatileState, verdict);
         if (m instanceof HoldVote hold) return lease.on(s, volatileState, hold);
-        if (m instanceof FetchLog fetch) return onFetchLog(s, fetch);
+        if (m instanceof FetchLog fetch) return ReplicaFetch.on(s, fetch);
         if (m instanceof Found found) return onFound(s, found);
         throw new AssertionError("no rule of a replica for " + m);
     }
@@ -396,35 +394,6 @@ public final class ReplicaRules {
                                 program.version(),
                                 program.format()))
                 .after(events);
-    }
-
-    /** Only the leader that this very log was granted to gets it. */
-    private Decision onFetchLog(ReplicaState s, FetchLog m) {
-        if (!isAsGranted(s, m)) {
-            String reason = "the log here is no longer the one that was granted";
-            return refuse(s, m.leader(), Boundary.FETCH, reason);
-        }
-        Log log = s.log();
-        if (!log.holds(m.after())) {
-            Index hint = ReplicaAppend.hint(log, m.after(), log.base().index());
-            return reply(
-                    new Message.FetchMismatch(
-                            s.standing(), s.term(), m.leader(), m.after(), hint, log.origin()));
-        }
-        List<Entry> entries = log.slice(m.after().index().next(), m.entriesMax(), m.bytesMax());
-        return reply(
-                new Message.LogFetched(s.standing(), s.term(), m.leader(), m.after(), entries));
-    }
-
-    /**
-     * Safety does not depend on this check, because a leader adopts only a log that ends with the
-     * granted entry. It tells the leader at once that it has to campaign again.
-     */
-    private static boolean isAsGranted(ReplicaState s, FetchLog m) {
-        return s.vote().equals(Optional.of(m.leader()))
-                && s.standing().isVoter()
-                && s.standing().incarnation().equals(m.incarnation())
-                && s.log().lastId().equals(m.last());
     }
 
     /** The leader compared digests, and this replica differs from a majority. */

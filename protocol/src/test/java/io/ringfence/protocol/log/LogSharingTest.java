@@ -99,13 +99,13 @@ class LogSharingTest {
     }
 
     @Test
-    void appendingToAShorterVersionCopies() {
+    void appendingToAShorterVersionCopiesOneSegment() {
         Log before = appendOneByOne(Log.EMPTY, 100_000);
         List<Entry> one = List.of(Entry.of(EntryId.of(1, 100_001), 0, NO_OP));
         List<Entry> other = List.of(Entry.of(EntryId.of(2, 100_001), 0, NO_OP));
         Log longer = before.append(one);
         long copied = allocatedBytes(() -> before.append(other));
-        assertThat(copied).isGreaterThan(4 * 100_000);
+        assertThat(copied).isLessThan(20_000);
         assertThat(longer.lastId()).isEqualTo(id("1/100001"));
     }
 

@@ -1,0 +1,82 @@
+package io.ringfence.internal.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.api.Change;
+import io.ringfence.api.Codec;
+import io.ringfence.protocol.EntryId;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class ChangeRingTest {
+    private static Codec<String, String> codec(String prefix) {
+        return new Codec<>() {
+            @Override
+            public byte[] encodeCommand(String command) {
+                return encodeReply(command);
+            }
+
+            @Override
+            public String decodeCommand(byte[] bytes) {
+                return decodeReply(bytes);
+            }
+
+            @Override
+            public byte[] encodeReply(String reply) {
+                return (prefix + reply).getBytes(StandardCharsets.UTF_8);
+            }
+
+            @Override
+            public String decodeReply(byte[] bytes) {
+                return new String(bytes, StandardCharsets.UTF_8).substring(prefix.length());
+            }
+        };
+    }
+
+    private Codec<String, String> codec = codec("");
+    private final ChangeRing<String> ring = new ChangeRing<>(codec);
+
+    private Change<String> add(long index, String what) {
+        EntryId at = EntryId.of(1 + index / 100, index);
+        ring.add(at, what, codec.encodeReply(what));
+        return new Change<>(at, what);
+    }
+
+    @Test
+    void changesComeOutAsTheyWentInWhileTheRingGrowsAndShrinks() {
+        SplittableRandom chance = new SplittableRandom(1);
+        Deque<Change<String>> expected = new ArrayDeque<>();
+        for (int index = 1; index <= 20_000; index++) {
+            int bytes = chance.nextInt(20) == 0 ? 2_000 : chance.nextInt(200);
+            expected.add(add(index, bytes == 0 ? "" : index + "x".repeat(bytes)));
+            int removals = index / 2_000 % 2 == 0 ? chance.nextInt(2) : chance.nextInt(5);
+            for (int i = 0; i < removals && !expected.isEmpty(); i++) {
+                assertThat(ring.get(0).change()).isEqualTo(expected.remove());
+                ring.removeOldest();
+            }
+            assertThat(ring.size()).isEqualTo(expected.size());
+        }
+    }
+
+    @Test
+    void aSmallChangeIsDecodedOnceAndALargeOneIsKeptAsItIs() {
+        String large = "x".repeat(ChangeRing.ENCODED_BYTES_MAX + 1);
+        add(1, "small");
+        add(2, large);
+        assertThat(ring.get(0).change()).isSameAs(ring.get(0).change());
+        assertThat(ring.get(1).change().what()).isSameAs(large);
+    }
+
+    @Test
+    void aChangeIsDecodedByTheCodecThatEncodedIt() {
+        add(1, "first");
+        codec = codec("v2:");
+        ring.use(codec);
+        add(2, "second");
+        assertThat(ring.get(0).change().what()).isEqualTo("first");
+        assertThat(ring.get(1).change().what()).isEqualTo("second");
+    }
+}

@@ -1,0 +1,48 @@
+package io.ringfence.protocol.replica;
+
+import io.ringfence.protocol.Boundary;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Message.FetchLog;
+import java.util.List;
+import java.util.Optional;
+
+/** The rule by which a new leader reads the log of a replica that voted for it. */
+final class ReplicaFetch {
+    private ReplicaFetch() {}
+
+    /** Only the leader that this very log was granted to gets it. */
+    static Decision on(ReplicaState s, FetchLog m) {
+        if (!isAsGranted(s, m)) {
+            String reason = "the log here is no longer the one that was granted";
+            return ReplicaRules.refuse(s, m.leader(), Boundary.FETCH, reason);
+        }
+        Log log = s.log();
+        if (!log.holds(m.after())) {
+            Index hint = ReplicaAppend.hint(log, m.after(), log.base().index());
+            return ReplicaRules.reply(
+                    new Message.FetchMismatch(
+                            s.standing(), s.term(), m.leader(), m.after(), hint, log.origin()));
+        }
+        Index from = m.after().index().next();
+        List<Entry> entries =
+                m.leader().replica().equals(s.replica())
+                        ? log.localSlice(from, m.entriesMax(), m.bytesMax())
+                        : log.slice(from, m.entriesMax(), m.bytesMax());
+        return ReplicaRules.reply(
+                new Message.LogFetched(s.standing(), s.term(), m.leader(), m.after(), entries));
+    }
+
+    /**
+     * Safety does not depend on this check, because a leader adopts only a log that ends with the
+     * granted entry. It tells the leader at once that it has to campaign again.
+     */
+    private static boolean isAsGranted(ReplicaState s, FetchLog m) {
+        return s.vote().equals(Optional.of(m.leader()))
+                && s.standing().isVoter()
+                && s.standing().incarnation().equals(m.incarnation())
+                && s.log().lastId().equals(m.last());
+    }
+}
