@@ -4,17 +4,21 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import com.typesafe.config.Config;
 import io.ringfence.persistence.journal.Deletions;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.replica.Checkpoint;
+import io.ringfence.protocol.replica.Checkpoints;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when Akka stores a snapshot of a replica's actor, and what is deleted from the journal
- * then ({@code docs/adr/0012}). One for each actor, which calls its methods.
+ * Decides when the state of a replica's actor is stored, and what is deleted from the journal then
+ * (ADRs 0012 and 0054). One for each actor, which calls its methods.
  *
- * <p>Akka's own retention by count is off: it takes a snapshot, however long the log in it is, and
- * the actor answers nobody while it is stored.
+ * <p>The usual way is a {@link Checkpoint}, which another actor stores. The replica answers nobody
+ * while Akka stores a snapshot of it, so Akka's own retention by count is off.
  */
 public final class Retention {
     private static final String DELETIONS = "deletions";
@@ -31,6 +35,13 @@ public final class Retention {
     private final LongSupplier freeHeapBytes;
     private long events;
     private long sizeAtSnapshot;
+    private final Checkpoints checkpoints = new Checkpoints();
+
+    /** The number of the newest event; 0 while it is not known. */
+    private long newest;
+
+    /** Akka stores the state after the events that are being written. */
+    private boolean storing;
 
     private Retention(
             Deletions.Target target, int everyEvents, long bytesMax, LongSupplier freeHeapBytes) {
@@ -89,15 +100,35 @@ public final class Retention {
      *     before that one
      */
     public boolean isDue(ReplicaState before, Event event, long number) {
+        storing = isDueAfter(before, event, number);
+        // Akka does not ask about the events that it writes together with this one.
+        newest = storing ? 0 : number;
+        return storing;
+    }
+
+    private boolean isDueAfter(ReplicaState before, Event event, long number) {
+        // Earlier releases cannot read a checkpoint. An operator's snapshot replaces it.
+        boolean requested =
+                event instanceof Event.SnapshotTaken e
+                        && before.log().entry(e.snapshot().index()).content()
+                                instanceof Content.SnapshotMarker;
+        if (!requested && checkpoints.isCompletedBy(event)) return false;
         boolean replaces =
                 event instanceof Event.SnapshotInstalled
                         || event instanceof Event.RebuildStarted
                         || event instanceof Event.Rebuilt;
         boolean cuts = event instanceof Event.SnapshotTaken;
         Log log = replaces || cuts ? before.apply(event).log() : before.log();
-        long written = events == 0 ? 0 : everWritten(log) - sizeAtSnapshot;
-        boolean shortened = replaces || (cuts && log.sizeBytes() <= written);
+        boolean shortened = replaces || requested || (cuts && isShort(log));
         return isDue(shortened, log.size(), log.sizeBytes(), number);
+    }
+
+    private boolean isShort(Log log) {
+        return log.sizeBytes() <= (events == 0 ? 0 : everWritten(log) - sizeAtSnapshot);
+    }
+
+    private boolean fits(long bytes) {
+        return bytes < bytesMax && bytes <= freeHeapBytes.getAsLong() / HEAP_FACTOR;
     }
 
     /**
@@ -105,7 +136,7 @@ public final class Retention {
      * or of entries that were let go of.
      */
     boolean isDue(boolean shortened, long entries, long bytes, long number) {
-        if (bytes >= bytesMax || bytes > freeHeapBytes.getAsLong() / HEAP_FACTOR) return false;
+        if (!fits(bytes)) return false;
         return shortened || (number % everyEvents == 0 && events + 1 >= everyEvents + entries);
     }
 
@@ -114,10 +145,39 @@ public final class Retention {
      */
     public void onStored(ActorContext<?> context, long number) {
         events = 0;
-        // A child of that name is gone when the actor was restarted.
-        context.getChild(DELETIONS)
-                .<ActorRef<Long>>map(ActorRef::unsafeUpcast)
-                .orElseGet(() -> context.spawn(Deletions.of(target), DELETIONS))
-                .tell(number);
+        deletions(context).tell(new Deletions.Stored(number));
+    }
+
+    /** After the actor has read its journal. */
+    public void onRecovered() {
+        newest = 0;
+        checkpoints.clear();
+    }
+
+    /**
+     * A snapshot of the state machine starts at that entry.
+     *
+     * @param state after all events so far, which are durable
+     */
+    public void onSnapshotStarted(EntryId at, ReplicaState state) {
+        if (newest > 0) checkpoints.onStarted(at, newest, state);
+    }
+
+    /** Call it for each event, once that is durable. */
+    public void onWritten(ActorContext<?> context, Event event) {
+        Checkpoint checkpoint = checkpoints.onWritten(event).orElse(null);
+        if (checkpoint == null || storing) return;
+        Log log = checkpoint.state().log();
+        if (!isShort(log) || !fits(log.sizeBytes())) return;
+        events = newest - checkpoint.number() + 1;
+        sizeAtSnapshot = everWritten(log);
+        deletions(context).tell(new Deletions.Store(checkpoint));
+    }
+
+    /** A child of that name is gone when the actor was restarted. */
+    private ActorRef<Deletions.Command> deletions(ActorContext<?> context) {
+        return context.getChild(DELETIONS)
+                .<ActorRef<Deletions.Command>>map(ActorRef::unsafeUpcast)
+                .orElseGet(() -> context.spawn(Deletions.of(target), DELETIONS));
     }
 }

@@ -5,6 +5,7 @@ import io.ringfence.persistence.codec.EventCodec;
 import io.ringfence.persistence.codec.MessageCodec;
 import io.ringfence.persistence.codec.StateCodec;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.replica.Checkpoint;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
 
@@ -14,7 +15,8 @@ import io.ringfence.protocol.replica.ReplicaState;
  * <p>A manifest is a format and a kind, {@code E1:EntriesAppended}. Formats: {@link
  * EventCodec#FORMAT}, {@link StateCodec#FORMAT}, {@link MessageCodec#FORMAT}, version 2 of each for
  * what names the members of a group, version 3 for what names a version of the rules, and version 4
- * for what names a data format.
+ * for what names a data format. A {@link Checkpoint} is a state of version 5, and is read as a
+ * state.
  */
 public final class RingfenceSerializer extends SerializerWithStringManifest {
     /** Stands in every row of a journal, so it never changes: "RF_" and 1. */
@@ -30,6 +32,7 @@ public final class RingfenceSerializer extends SerializerWithStringManifest {
         if (value instanceof Event event) return EventCodec.manifest(event);
         if (value instanceof Message message) return MessageCodec.manifest(message);
         if (value instanceof ReplicaState state) return StateCodec.manifest(state);
+        if (value instanceof Checkpoint) return StateCodec.CHECKPOINT;
         throw unknown(value);
     }
 
@@ -38,6 +41,7 @@ public final class RingfenceSerializer extends SerializerWithStringManifest {
         if (value instanceof Event event) return EventCodec.encode(event);
         if (value instanceof Message message) return MessageCodec.encode(message);
         if (value instanceof ReplicaState state) return StateCodec.encode(state);
+        if (value instanceof Checkpoint checkpoint) return StateCodec.encode(checkpoint.state());
         throw unknown(value);
     }
 
@@ -52,10 +56,14 @@ public final class RingfenceSerializer extends SerializerWithStringManifest {
                     MessageCodec.FORMAT_3,
                     MessageCodec.FORMAT_4 ->
                     MessageCodec.decode(manifest, bytes);
-            case StateCodec.FORMAT, StateCodec.FORMAT_2, StateCodec.FORMAT_3, StateCodec.FORMAT_4 ->
+            case StateCodec.FORMAT,
+                    StateCodec.FORMAT_2,
+                    StateCodec.FORMAT_3,
+                    StateCodec.FORMAT_4,
+                    StateCodec.FORMAT_5 ->
                     StateCodec.decode(manifest, bytes);
             default -> {
-                String known = "this version reads E1 to E4, M1 to M4 and S1 to S4 only";
+                String known = "this version reads E1 to E4, M1 to M4 and S1 to S5 only";
                 throw new CorruptRecord(manifest, known);
             }
         };

@@ -31,6 +31,9 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +42,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Akka's snapshots of a replica that writes values of 100 KiB. */
 class ReplicaRetentionTest {
@@ -50,8 +55,12 @@ class ReplicaRetentionTest {
     private static final Incarnation FIRST = Incarnation.first("i");
     private static final Config DEFAULTS = ConfigFactory.load();
 
-    /** An event to write; answered when it is written. */
-    private record Write(Event event, ActorRef<ReplicaState> replyTo) {}
+    /**
+     * An event to write; answered when it is written.
+     *
+     * @param startsSnapshot whether a snapshot starts at the last entry then
+     */
+    private record Write(Event event, boolean startsSnapshot, ActorRef<ReplicaState> replyTo) {}
 
     /** A replica that writes what it is told to. */
     private static final class Scribe extends EventSourcedBehavior<Write, Event, ReplicaState> {
@@ -89,6 +98,13 @@ class ReplicaRetentionTest {
             return (state, write) ->
                     Effect()
                             .persist(List.of(write.event()))
+                            .thenRun(
+                                    (ReplicaState after) -> {
+                                        retention.onWritten(context, write.event());
+                                        if (write.startsSnapshot())
+                                            retention.onSnapshotStarted(
+                                                    after.log().lastId(), after);
+                                    })
                             .thenReply(write.replyTo(), after -> after);
         }
 
@@ -96,7 +112,7 @@ class ReplicaRetentionTest {
         public EventHandler<ReplicaState, Event> eventHandler() {
             return (state, event) -> {
                 retention.onFolded(state);
-                return state.apply(event);
+                return state.replay(event);
             };
         }
 
@@ -147,9 +163,14 @@ class ReplicaRetentionTest {
 
     private static ReplicaState write(
             ActorSystem<Void> system, ActorRef<Write> scribe, Event event) {
+        return write(system, scribe, event, false);
+    }
+
+    private static ReplicaState write(
+            ActorSystem<Void> system, ActorRef<Write> scribe, Event event, boolean startsSnapshot) {
         return AskPattern.<Write, ReplicaState>ask(
                         scribe,
-                        replyTo -> new Write(event, replyTo),
+                        replyTo -> new Write(event, startsSnapshot, replyTo),
                         Duration.ofSeconds(60),
                         system.scheduler())
                 .toCompletableFuture()
@@ -185,6 +206,137 @@ class ReplicaRetentionTest {
             system.terminate();
             system.getWhenTerminated().toCompletableFuture().join();
         }
+    }
+
+    /** Where the storing of a checkpoint is cut short: by a failure of that statement. */
+    enum Crash {
+        BEFORE_THE_CHECKPOINT("INSERT ON snapshot"),
+        BEFORE_ROWS_ARE_DELETED("UPDATE ON event_journal"),
+        WHILE_ROWS_ARE_DELETED("DELETE ON event_journal"),
+        BEFORE_OLDER_STATES_ARE_DELETED("DELETE ON snapshot");
+
+        private final String statement;
+
+        Crash(String statement) {
+            this.statement = statement;
+        }
+    }
+
+    private interface Life<T> {
+        T run(ActorSystem<Void> system, ActorRef<Write> scribe) throws Exception;
+    }
+
+    private static <T> T life(Database database, Life<T> life) throws Exception {
+        Config smallTail =
+                ConfigFactory.parseString(
+                        "ringfence.retention { akka-snapshot-size = 2 MiB, akka-snapshot-events = 5"
+                            + " }");
+        Config config =
+                Journal.configure(
+                        smallTail.withFallback(Timeouts.GENEROUS).withFallback(DEFAULTS),
+                        database,
+                        GROUP,
+                        R1);
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "scribe", config);
+        try {
+            return life.run(
+                    system,
+                    system.systemActorOf(Behaviors.setup(Scribe::new), "r1", Props.empty()));
+        } finally {
+            system.terminate();
+            system.getWhenTerminated().toCompletableFuture().join();
+        }
+    }
+
+    /** More is written during the snapshot than Akka would store: 30 entries, 3 MB. */
+    private static ReplicaState writeThroughASnapshot(
+            ActorSystem<Void> system, ActorRef<Write> scribe) {
+        write(system, scribe, new Event.Started(FIRST));
+        write(system, scribe, new Event.VoteGranted(Term.of(1), Samples.L1));
+        ReplicaState state = write(system, scribe, founded());
+        for (int i = 1; i <= EVERY; i++) state = write(system, scribe, append(state), i == EVERY);
+        Event taken = taken(state);
+        for (int i = 0; i < 3 * TAIL; i++) state = write(system, scribe, append(state));
+        return write(system, scribe, taken);
+    }
+
+    private static void assertRecovers(Database database, ReplicaState written) throws Exception {
+        Event next = append(written);
+        ReplicaState recovered = life(database, (system, scribe) -> write(system, scribe, next));
+        assertThat(recovered).isEqualTo(written.apply(next));
+    }
+
+    @Test
+    void rowsAreDeletedBehindACheckpointHoweverLongTheLogIs() throws Exception {
+        Database database = SERVER.fresh();
+        Schema.prepare(database);
+        ReplicaState written =
+                life(
+                        database,
+                        (system, scribe) -> {
+                            ReplicaState state = writeThroughASnapshot(system, scribe);
+                            Eventually.until(
+                                    "only the rows after the checkpoint are left",
+                                    () -> rows(database) == 3 * TAIL + 2);
+                            return state;
+                        });
+        assertThat(SharedServer.rows(database, "SELECT snapshot_ser_manifest FROM snapshot"))
+                .containsExactly("S5:Checkpoint");
+        assertThat(largest(database)).isLessThan((TAIL + 1L) * VALUE_BYTES);
+        assertRecovers(database, written);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Crash.class)
+    void aReplicaRecoversFromACrashAtEachStepOfACheckpoint(Crash crash) throws Exception {
+        Database database = SERVER.fresh();
+        Schema.prepare(database);
+        String passes = crash == Crash.WHILE_ROWS_ARE_DELETED ? "2" : "0";
+        execute(
+                database,
+                """
+                CREATE SEQUENCE attempts;
+                CREATE FUNCTION crash() RETURNS trigger LANGUAGE plpgsql AS $$
+                    BEGIN IF nextval('attempts') > %s THEN RAISE 'crash'; END IF; RETURN NULL; END $$;
+                CREATE TRIGGER crash BEFORE %s EXECUTE FUNCTION crash()
+                """
+                        .formatted(passes, crash.statement));
+        String crashed = "SELECT 1 FROM attempts WHERE is_called AND last_value > " + passes;
+        ReplicaState written =
+                life(
+                        database,
+                        (system, scribe) -> {
+                            ReplicaState state = writeThroughASnapshot(system, scribe);
+                            Eventually.until(
+                                    "the step has failed",
+                                    () -> !SharedServer.rows(database, crashed).isEmpty());
+                            return state;
+                        });
+        assertRecovers(database, written);
+    }
+
+    private static void execute(Database database, String sql) throws SQLException {
+        try (Connection connection = database.connect(Duration.ofSeconds(60));
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    @Test
+    void aRequestedSnapshotIsStoredInTheFormatOfEarlierReleases() {
+        Retention retention = retention(DEFAULTS);
+        ReplicaState state = holding(20, retention);
+        retention.isDue(state, append(state), 23);
+        retention.onSnapshotStarted(state.log().lastId(), state);
+        assertThat(retention.isDue(state, taken(state), 24)).isFalse();
+
+        Entry marker = Entry.of(EntryId.of(1, 21), 21, new Content.SnapshotMarker());
+        ReplicaState marked =
+                state.apply(
+                        new Event.EntriesAppended(
+                                state.log().lastId(), List.of(marker), marker.index()));
+        retention.onSnapshotStarted(marker.id(), marked);
+        assertThat(retention.isDue(marked, taken(marked), 25)).isTrue();
     }
 
     private static long largest(Database database) throws Exception {

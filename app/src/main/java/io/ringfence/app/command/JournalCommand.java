@@ -184,7 +184,7 @@ final class JournalCommand {
             if (row.sequenceNumber() <= stateNumber) return line;
             try {
                 Optional<Discarded> gone = Discarded.by(event, state, state.commitIndex());
-                state = state.apply(event);
+                state = state.replay(event);
                 if (gone.isEmpty()) return line;
                 discarded += gone.get().count();
                 return line + ", " + ReplicaLines.discarded(gone.get());

@@ -202,7 +202,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     }
 
     private ReplicaState fold(ReplicaState state, Event event) {
-        ReplicaState after = state.apply(event);
+        ReplicaState after = state.replay(event);
         written = after;
         retention.onFolded(state);
         reports.folded(event, after);
@@ -289,6 +289,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 .thenRun(
                         after -> {
                             metrics.persisted(decision.events(), begun);
+                            decision.events().forEach(event -> retention.onWritten(context, event));
                             reports.wrote(shared.timers().nowMillis() - begunMillis);
                             decision.actions().forEach(action -> perform(after, action, leader));
                             show(after);
@@ -323,6 +324,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         } else if (action instanceof Action.Reset) {
             applier.reset();
         } else if (!reports.tell(action)) {
+            if (action instanceof Action.TakeSnapshot a)
+                retention.onSnapshotStarted(a.at().id(), after);
             snapshots.perform(after, action);
         }
     }
@@ -406,6 +409,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
      */
     private void onRecovered(ReplicaState state) {
         ticks.begin();
+        retention.onRecovered();
         volatileState = VolatileState.NONE;
         written = state;
         applier.reset();

@@ -130,7 +130,7 @@ public final class StoppedReplica implements AutoCloseable {
 
         @Override
         public EventHandler<ReplicaState, Event> eventHandler() {
-            return ReplicaState::apply;
+            return ReplicaState::replay;
         }
 
         @Override

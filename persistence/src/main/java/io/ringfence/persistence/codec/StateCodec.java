@@ -36,6 +36,12 @@ public final class StateCodec {
     /** States that name a data format, version 4. */
     public static final String FORMAT_4 = "S4";
 
+    /** Checkpoints, version 5. Earlier builds cannot replay the events after one. */
+    public static final String FORMAT_5 = "S5";
+
+    /** The manifest of a {@link Checkpoint}, whose bytes are those of its state. */
+    public static final String CHECKPOINT = FORMAT_5 + ":Checkpoint";
+
     private static final String MANIFEST = FORMAT + ":FollowerState";
 
     private StateCodec() {}
@@ -60,7 +66,7 @@ public final class StateCodec {
     /** Like {@link #decode(byte[])}. Also throws when the manifest names another kind. */
     public static ReplicaState decode(String manifest, byte[] bytes) {
         ReplicaState state = decode(bytes);
-        RecordDecoder.checkManifest(manifest, manifest(state));
+        if (!manifest.equals(CHECKPOINT)) RecordDecoder.checkManifest(manifest, manifest(state));
         return state;
     }
 

@@ -16,17 +16,19 @@ import akka.persistence.DeleteSnapshotsFailure;
 import akka.persistence.DeleteSnapshotsSuccess;
 import akka.persistence.Recovery;
 import akka.persistence.RecoveryCompleted;
+import akka.persistence.SaveSnapshotFailure;
+import akka.persistence.SaveSnapshotSuccess;
 import akka.persistence.SnapshotSelectionCriteria;
+import io.ringfence.protocol.replica.Checkpoint;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes what snapshots of a persistent actor stand for, beside that actor. It is told the number
- * of the last event of each snapshot that was stored; those that are stored while it deletes have
- * their turn afterwards, the newest for all.
+ * Stores checkpoints, and deletes the journal rows that stored states replace, beside a persistent
+ * actor. Of the commands that arrive while it works, it carries out only the newest.
  */
-public final class Deletions extends AbstractBehavior<Long> {
+public final class Deletions extends AbstractBehavior<Deletions.Command> {
     private static final Logger LOG = LoggerFactory.getLogger(Deletions.class);
 
     /** Rests so many times as long as the last deletion took: writes matter more. */
@@ -40,60 +42,79 @@ public final class Deletions extends AbstractBehavior<Long> {
     public record Target(
             String persistenceId, String journalPluginId, String snapshotPluginId, int step) {}
 
+    /** A state that replaces the events up to a number. */
+    public sealed interface Command {
+        long number();
+    }
+
+    /** Akka has stored the state. */
+    public record Stored(long number) implements Command {}
+
+    /** The state has to be stored first. */
+    public record Store(Checkpoint checkpoint) implements Command {
+        @Override
+        public long number() {
+            return checkpoint.number();
+        }
+    }
+
     private final Target target;
-    private long newest;
+    private Command newest = new Stored(0);
     private long begun;
     private boolean busy;
 
     /** All events up to it are gone; 0 when that is not known. One at a time writes it. */
     private volatile long erased;
 
-    private Deletions(ActorContext<Long> context, Target target) {
+    private Deletions(ActorContext<Command> context, Target target) {
         super(context);
         this.target = target;
     }
 
-    public static Behavior<Long> of(Target target) {
+    public static Behavior<Command> of(Target target) {
         return Behaviors.setup(context -> new Deletions(context, target));
     }
 
     @Override
-    public Receive<Long> createReceive() {
+    public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Long.class, this::onStored)
+                .onMessage(Command.class, this::onCommand)
                 .onSignal(Terminated.class, ended -> onEnded())
                 .build();
     }
 
-    private Behavior<Long> onStored(long number) {
-        newest = number;
-        if (!busy) begin(number);
+    private Behavior<Command> onCommand(Command command) {
+        if (command.number() <= newest.number()) return this;
+        newest = command;
+        if (!busy) begin(command);
         return this;
     }
 
-    private Behavior<Long> onEnded() {
+    private Behavior<Command> onEnded() {
         busy = false;
-        if (newest > begun) begin(newest);
+        if (newest.number() > begun) begin(newest);
         return this;
     }
 
-    private void begin(long upTo) {
+    private void begin(Command command) {
         busy = true;
-        begun = upTo;
-        Props eraser = Props.create(Eraser.class, () -> new Eraser(upTo));
+        begun = command.number();
+        newest = new Stored(begun);
+        Props eraser = Props.create(Eraser.class, () -> new Eraser(command));
         Adapter.watch(getContext(), Adapter.actorOf(getContext(), eraser));
     }
 
     private record Rested() {}
 
     /**
-     * Deletes events that a snapshot replaces, then older snapshots, and stops. It is an actor of
-     * its own beside the replica, because a typed one can only delete by count. It writes nothing.
-     * All replicas delete at the same moment, so it works slowly.
+     * Stores the checkpoint, deletes the events that it replaces, then older snapshots, and stops.
+     * It is an actor of its own beside the replica, because a typed one can only delete by count.
+     * It writes no events. All replicas delete at the same moment, so it works slowly.
      *
      * <p>An inner class, because Akka asks for the ids during construction.
      */
     private final class Eraser extends AbstractPersistentActorWithTimers {
+        private final Command command;
         private final long upTo;
 
         /** All events up to it are gone. */
@@ -101,8 +122,14 @@ public final class Deletions extends AbstractBehavior<Long> {
 
         private long askedNanos;
 
-        Eraser(long upTo) {
-            this.upTo = upTo;
+        Eraser(Command command) {
+            this.command = command;
+            this.upTo = command.number();
+        }
+
+        @Override
+        public long snapshotSequenceNr() {
+            return upTo;
         }
 
         @Override
@@ -129,7 +156,7 @@ public final class Deletions extends AbstractBehavior<Long> {
         @Override
         public AbstractActor.Receive createReceiveRecover() {
             return receiveBuilder()
-                    .match(RecoveryCompleted.class, done -> deleteNext())
+                    .match(RecoveryCompleted.class, done -> onRecovered())
                     .matchAny(first -> gone = lastSequenceNr() - 1)
                     .build();
         }
@@ -137,12 +164,19 @@ public final class Deletions extends AbstractBehavior<Long> {
         @Override
         public AbstractActor.Receive createReceive() {
             return receiveBuilder()
+                    .match(SaveSnapshotSuccess.class, saved -> deleteNext())
+                    .match(SaveSnapshotFailure.class, failed -> giveUp(failed.cause()))
                     .match(DeleteMessagesSuccess.class, this::onDeleted)
                     .match(Rested.class, rested -> deleteNext())
                     .match(DeleteMessagesFailure.class, failed -> giveUp(failed.cause()))
                     .match(DeleteSnapshotsFailure.class, failed -> giveUp(failed.cause()))
                     .match(DeleteSnapshotsSuccess.class, done -> getContext().stop(getSelf()))
                     .build();
+        }
+
+        private void onRecovered() {
+            if (command instanceof Store store) saveSnapshot(store.checkpoint());
+            else deleteNext();
         }
 
         private void onDeleted(DeleteMessagesSuccess deleted) {

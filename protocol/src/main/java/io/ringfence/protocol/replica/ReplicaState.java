@@ -172,6 +172,18 @@ public record ReplicaState(
         return after;
     }
 
+    /**
+     * Like {@link #apply}, for an event of a journal: a {@link Checkpoint} may include it already.
+     */
+    public ReplicaState replay(Event event) {
+        boolean included =
+                event instanceof Event.SnapshotTaken e
+                        && snapshot()
+                                .filter(s -> !s.index().isBefore(e.snapshot().index()))
+                                .isPresent();
+        return included ? this : apply(event);
+    }
+
     private ReplicaState fold(Event event) {
         if (event instanceof Event.Started e) {
             Invariants.check(incarnation.isEmpty(), "a replica starts once", replica, e);

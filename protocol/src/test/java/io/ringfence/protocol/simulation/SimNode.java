@@ -7,6 +7,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderLines;
 import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.replica.Checkpoints;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -36,6 +37,9 @@ final class SimNode {
 
     /** The disk: all that outlives the process. */
     final List<Event> journal = new ArrayList<>();
+
+    /** Forgotten when the replica restarts. */
+    final Checkpoints checkpoints = new Checkpoints();
 
     /** On the same disk. */
     final SimStore store = new SimStore();

@@ -7,7 +7,9 @@ import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.replica.Checkpoint;
 import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.ReplicaState;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,6 +48,7 @@ final class SnapshotLedger {
 
     /** After an event: what it names is whole, of what is committed, and says all that is said. */
     void onEvent(SimNode node, KeptSnapshots kept, Event event) {
+        node.checkpoints.onWritten(event).ifPresent(checkpoint -> checkRecovery(node, checkpoint));
         if (event instanceof Event.Quarantined) {
             quarantined++;
             node.damaged |= ledger.isSucceeded(node.state);
@@ -92,6 +95,16 @@ final class SnapshotLedger {
                 model.position(named.index()));
     }
 
+    private static void checkRecovery(SimNode node, Checkpoint checkpoint) {
+        ReplicaState state = checkpoint.state();
+        for (Event event : node.journal.subList((int) checkpoint.number(), node.journal.size()))
+            state = state.replay(event);
+        Ledger.check(
+                state.equals(node.state),
+                "a checkpoint and the events after it give the replica's state",
+                node.id + " after event " + checkpoint.number());
+    }
+
     /** Who cannot read its state has none of which it could. */
     private static void checkAllTried(SimNode node, KeptSnapshots kept) {
         if (!node.lost) return;
@@ -110,6 +123,7 @@ final class SnapshotLedger {
                 "snapshots are taken at the same entries by all",
                 node.id + " takes one at " + at.id());
         ledger.machines().accept(new SimulatedGroup.Take(node.id, at.id()));
+        node.checkpoints.onStarted(at.id(), node.journal.size(), node.state);
     }
 
     /** When the snapshot that a replica named is not there at its start. */

@@ -187,6 +187,7 @@ final class World {
     void recover(SimNode n) {
         n.reset();
         n.store.jobs.clear();
+        n.checkpoints.clear();
         Decision decision = rules(n).on(n.state, n.volatileState, new Message.Recovered());
         for (Action action : decision.actions()) perform(n, n.id, null, action);
     }
