@@ -5,7 +5,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import com.typesafe.config.Config;
 import io.ringfence.persistence.journal.Deletions;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.replica.Checkpoint;
 import io.ringfence.protocol.replica.Checkpoints;
@@ -35,6 +34,7 @@ public final class Retention {
     private final LongSupplier freeHeapBytes;
     private long events;
     private long sizeAtSnapshot;
+    private long sizeNow;
     private final Checkpoints checkpoints = new Checkpoints();
 
     /** The number of the newest event; 0 while it is not known. */
@@ -84,6 +84,7 @@ public final class Retention {
      */
     void onFolded(long written) {
         boolean first = events++ == 0;
+        sizeNow = written;
         sizeAtSnapshot = first ? written : Math.min(sizeAtSnapshot, written);
     }
 
@@ -110,8 +111,7 @@ public final class Retention {
         // Earlier releases cannot read a checkpoint. An operator's snapshot replaces it.
         boolean requested =
                 event instanceof Event.SnapshotTaken e
-                        && before.log().entry(e.snapshot().index()).content()
-                                instanceof Content.SnapshotMarker;
+                        && before.log().isSnapshotMarker(e.snapshot().at());
         if (!requested && checkpoints.isCompletedBy(event)) return false;
         boolean replaces =
                 event instanceof Event.SnapshotInstalled
@@ -144,8 +144,8 @@ public final class Retention {
      * After Akka stored a snapshot: deletes everything that it replaces, while the actor continues.
      */
     public void onStored(ActorContext<?> context, long number) {
+        deletions(context).tell(new Deletions.Stored(number, eventBytes()));
         events = 0;
-        deletions(context).tell(new Deletions.Stored(number));
     }
 
     /** After the actor has read its journal. */
@@ -169,9 +169,14 @@ public final class Retention {
         if (checkpoint == null || storing) return;
         Log log = checkpoint.state().log();
         if (!isShort(log) || !fits(log.sizeBytes())) return;
+        deletions(context).tell(new Deletions.Store(checkpoint, eventBytes()));
         events = newest - checkpoint.number() + 1;
         sizeAtSnapshot = everWritten(log);
-        deletions(context).tell(new Deletions.Store(checkpoint));
+    }
+
+    /** The average size of the events since the state was last stored. */
+    private long eventBytes() {
+        return (sizeNow - sizeAtSnapshot) / Math.max(1, events);
     }
 
     /** A child of that name is gone when the actor was restarted. */

@@ -29,6 +29,9 @@ public interface ReplicaMessage {
     /** Time passed. */
     record Wake() implements ReplicaMessage {}
 
+    /** A snapshot that was held back may be written now. */
+    record SnapshotDue() implements ReplicaMessage {}
+
     /** The journal was empty. */
     record Begin(Message.Start start) implements ReplicaMessage {}
 

@@ -38,6 +38,7 @@ import io.ringfence.internal.message.ReplicaMessage.DeliverChunk;
 import io.ringfence.internal.message.ReplicaMessage.Look;
 import io.ringfence.internal.message.ReplicaMessage.ReadChunk;
 import io.ringfence.internal.message.ReplicaMessage.Restored;
+import io.ringfence.internal.message.ReplicaMessage.SnapshotDue;
 import io.ringfence.internal.message.ReplicaMessage.Taken;
 import io.ringfence.internal.message.ReplicaMessage.Tell;
 import io.ringfence.internal.message.ReplicaMessage.Undecodable;
@@ -53,6 +54,7 @@ import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Decision;
@@ -224,6 +226,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 .onCommand(Unrestored.class, this::onUnrestored)
                 .onCommand(Unwritten.class, m -> Effect().none().thenRun(s -> snapshots.on(s, m)))
                 .onCommand(Undecodable.class, m -> Effect().none().thenRun(() -> snapshots.on(m)))
+                .onCommand(
+                        SnapshotDue.class, m -> Effect().none().thenRun(applier.taker()::release))
                 .onCommand(Wake.class, (s, m) -> onWake(s))
                 .onCommand(Look.class, this::onLook)
                 .build();
@@ -324,10 +328,15 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         } else if (action instanceof Action.Reset) {
             applier.reset();
         } else if (!reports.tell(action)) {
-            if (action instanceof Action.TakeSnapshot a)
-                retention.onSnapshotStarted(a.at().id(), after);
+            if (action instanceof Action.TakeSnapshot a) onSnapshotStarts(after, a.at().id());
             snapshots.perform(after, action);
         }
+    }
+
+    private void onSnapshotStarts(ReplicaState state, EntryId at) {
+        retention.onSnapshotStarted(at, state);
+        boolean skips = !volatileState.skipping().equals(SnapshotSkipping.NONE);
+        if (skips && !state.log().isSnapshotMarker(at)) snapshots.stagger();
     }
 
     /** Durable is not enough: who was superseded while it was stopped says nothing. */

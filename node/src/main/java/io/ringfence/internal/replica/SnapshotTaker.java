@@ -47,6 +47,8 @@ final class SnapshotTaker {
     /** The next snapshot to write, while another one is being written. */
     private Optional<Request> next = Optional.empty();
 
+    private boolean held;
+
     SnapshotTaker(SnapshotChunks chunks, ActorRef<ReplicaMessage> replica, ReplicaMetrics metrics) {
         this.chunks = chunks;
         this.replica = replica;
@@ -58,15 +60,26 @@ final class SnapshotTaker {
         writeNext();
     }
 
+    /** No snapshot starts until {@link #release}. */
+    void hold() {
+        held = true;
+    }
+
+    void release() {
+        held = false;
+        writeNext();
+    }
+
     /** Cancels the snapshot that is being written, and the one that waits. */
     void cancel() {
         ended.cancel(false);
         next = Optional.empty();
+        held = false;
     }
 
     /** One at a time, and then the newest of those that were requested meanwhile. */
     void writeNext() {
-        if (next.isEmpty() || !ended.isDone()) return;
+        if (held || next.isEmpty() || !ended.isDone()) return;
         Request request = next.get();
         next = Optional.empty();
         write(request);

@@ -21,6 +21,7 @@ import io.ringfence.protocol.message.MessageLines;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.ReplicaState;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Carries out the snapshot actions that the rules decide on. */
 final class Snapshots {
+    private static final long STAGGER_MILLIS = 600;
+
     private final ActorContext<ReplicaMessage> context;
     private final ActorSystem<?> system;
     private final StateMachine<?, ?, ?> machine;
@@ -52,6 +55,17 @@ final class Snapshots {
         this.shared = shared;
         this.chunks = chunks;
         this.applier = applier;
+    }
+
+    /**
+     * All replicas take a snapshot at the same entry. If they also wrote it at the same moment, no
+     * quorum would be at full speed, so each waits for a random time.
+     */
+    void stagger() {
+        applier.taker().hold();
+        Duration pause =
+                Duration.ofMillis(Math.floorMod(shared.timers().tick().chance(), STAGGER_MILLIS));
+        context.scheduleOnce(pause, context.getSelf(), new ReplicaMessage.SnapshotDue());
     }
 
     /** The request for a chunk, whose answer is for that reader. */

@@ -34,6 +34,9 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     /** Rests so many times as long as the last deletion took: writes matter more. */
     private static final int RESTS = 4;
 
+    /** A deletion keeps a CPU of the database busy, for about 5 ms for each MiB. */
+    private static final long STEP_BYTES = 2 << 20;
+
     /**
      * @param journalPluginId where its events are
      * @param snapshotPluginId where its snapshots are
@@ -45,13 +48,16 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     /** A state that replaces the events up to a number. */
     public sealed interface Command {
         long number();
+
+        /** The average size of those events. */
+        long eventBytes();
     }
 
     /** Akka has stored the state. */
-    public record Stored(long number) implements Command {}
+    public record Stored(long number, long eventBytes) implements Command {}
 
     /** The state has to be stored first. */
-    public record Store(Checkpoint checkpoint) implements Command {
+    public record Store(Checkpoint checkpoint, long eventBytes) implements Command {
         @Override
         public long number() {
             return checkpoint.number();
@@ -59,12 +65,15 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     }
 
     private final Target target;
-    private Command newest = new Stored(0);
+    private Command newest = new Stored(0, 0);
     private long begun;
     private boolean busy;
 
     /** All events up to it are gone; 0 when that is not known. One at a time writes it. */
     private volatile long erased;
+
+    /** The next command waits, so the rows arrive faster than they are deleted. */
+    private volatile boolean behind;
 
     private Deletions(ActorContext<Command> context, Target target) {
         super(context);
@@ -86,6 +95,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     private Behavior<Command> onCommand(Command command) {
         if (command.number() <= newest.number()) return this;
         newest = command;
+        behind = busy;
         if (!busy) begin(command);
         return this;
     }
@@ -98,8 +108,9 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
 
     private void begin(Command command) {
         busy = true;
+        behind = false;
         begun = command.number();
-        newest = new Stored(begun);
+        newest = new Stored(begun, 0);
         Props eraser = Props.create(Eraser.class, () -> new Eraser(command));
         Adapter.watch(getContext(), Adapter.actorOf(getContext(), eraser));
     }
@@ -183,12 +194,14 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
             gone = deleted.toSequenceNr();
             erased = gone;
             Duration took = Duration.ofNanos(System.nanoTime() - askedNanos);
-            timers().startSingleTimer(Rested.class, new Rested(), took.multipliedBy(RESTS));
+            timers().startSingleTimer(
+                            Rested.class, new Rested(), took.multipliedBy(behind ? 0 : RESTS));
         }
 
         private void deleteNext() {
             askedNanos = System.nanoTime();
-            if (gone < upTo) deleteMessages(Math.min(upTo, gone + target.step()));
+            long step = Math.min(target.step(), 1 + STEP_BYTES / Math.max(1, command.eventBytes()));
+            if (gone < upTo) deleteMessages(Math.min(upTo, gone + step));
             else deleteSnapshots(SnapshotSelectionCriteria.create(upTo - 1, Long.MAX_VALUE));
         }
 

@@ -192,6 +192,11 @@ public final class Log {
         return new Readmission(c.replica(), c.incarnation(), at);
     }
 
+    /** Whether the log has that entry, and an operator requested a snapshot by it. */
+    public boolean isSnapshotMarker(EntryId id) {
+        return holds(id) && newestMark(id.index()).equals(id.index());
+    }
+
     /** The newest snapshot marker up to {@code last}; zero without one. */
     Index newestMark(Index last) {
         NotedEntry n = NotedEntry.upTo(noted, last);
