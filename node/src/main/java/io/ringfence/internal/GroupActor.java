@@ -143,7 +143,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         this.refs = new Refs(replica, router, reader, status, leadership, watchers);
         context.spawn(
                 ClientGatewayActor.create(
-                        refs::take, router, () -> shared.published().fence().isPresent()),
+                        refs::takeAll, router, () -> shared.published().fence().isPresent()),
                 DOOR,
                 here);
         GroupShutdown shutdown = new GroupShutdown(context.getSystem(), shared, router);

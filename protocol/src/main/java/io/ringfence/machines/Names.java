@@ -25,7 +25,13 @@ final class Names {
         utf8Bytes("name to list after", after);
     }
 
+    static boolean isAscii(String text) {
+        for (int i = 0; i < text.length(); i++) if (text.charAt(i) > 0x7f) return false;
+        return true;
+    }
+
     private static int utf8Bytes(String what, String text) {
+        if (isAscii(text)) return text.length();
         try {
             return StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text)).remaining();
         } catch (CharacterCodingException e) {

@@ -6,7 +6,6 @@ import com.google.protobuf.WireFormat;
 import io.ringfence.api.Codec;
 import io.ringfence.protocol.Payload;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /**
  * The registry's bytes as they are, the others' as {@code suite.proto} has them. The number of the
@@ -24,6 +23,8 @@ final class SuiteCodec implements Codec<SuiteCommand, SuiteReply> {
 
     /** Whether what these bytes are is the registry's. */
     static boolean isOfRegistry(byte[] bytes) {
+        // A tag of one byte has a number from 1 to 15.
+        if (bytes.length > 0 && bytes[0] >= 8) return true;
         try {
             int tag = CodedInputStream.newInstance(bytes).readTag();
             return WireFormat.getTagFieldNumber(tag) < FIRST_NUMBER;
@@ -34,10 +35,9 @@ final class SuiteCodec implements Codec<SuiteCommand, SuiteReply> {
 
     /** Asked of every command: it looks at two bytes. */
     static boolean isTransaction(Payload command) {
-        ByteBuffer bytes = command.buffer();
-        return bytes.remaining() > 1
-                && bytes.get(bytes.position()) == TRANSACTION_FIRST
-                && bytes.get(bytes.position() + 1) == TRANSACTION_SECOND;
+        return command.size() > 1
+                && command.byteAt(0) == TRANSACTION_FIRST
+                && command.byteAt(1) == TRANSACTION_SECOND;
     }
 
     @Override

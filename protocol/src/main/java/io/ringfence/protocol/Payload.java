@@ -3,6 +3,7 @@ package io.ringfence.protocol;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 
 /** Bytes that nobody changes: a command as its state machine encoded it. */
 public final class Payload {
@@ -48,6 +49,16 @@ public final class Payload {
     /** A copy. */
     public byte[] toByteArray() {
         return Arrays.copyOfRange(array, offset, offset + size);
+    }
+
+    /** Copies all bytes into the array, from that position on. */
+    public void copyTo(byte[] target, int at) {
+        ByteBuffer.wrap(target).put(at, array, offset, size);
+    }
+
+    /** The byte at that position, from 0. */
+    public byte byteAt(int position) {
+        return array[offset + Objects.checkIndex(position, size)];
     }
 
     public String utf8() {

@@ -5,6 +5,8 @@ import akka.cluster.Member;
 import io.ringfence.api.internal.ClientRequest;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Term;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /** The messages of {@code GroupActor}. */
@@ -62,9 +64,15 @@ public interface GroupActorMessage {
             ActorRef<StatusMessage> status,
             ActorRef<LeadershipTransferMessage> leadership,
             ActorRef<WatchersMessage> watchers) {
-        /** Gives the request to the leader, or to this node if it can answer. */
-        public void take(ClientRequest request) {
-            take(request, Runnable::run);
+        /** Gives each request to the leader, or to this node if it can answer. */
+        public void takeAll(List<ClientRequest> requests) {
+            List<ClientRequest> routed = new ArrayList<>(requests.size());
+            for (ClientRequest each : requests) {
+                if (each.kind() == ClientRequest.Kind.WATCH || each.consistency().isByReplica())
+                    take(each, Runnable::run);
+                else routed.add(each);
+            }
+            if (!routed.isEmpty()) router.tell(new RouterMessage.TakeAll(routed));
         }
 
         /**

@@ -16,6 +16,9 @@ public interface RouterMessage {
     /** A request from a client of this node's. */
     record Take(ClientRequest request) implements RouterMessage {}
 
+    /** Requests that arrived together, in their order. */
+    record TakeAll(List<ClientRequest> requests) implements RouterMessage {}
+
     /** The outcome of a request. */
     record Settled(long id, Outcome<Payload> outcome) implements RouterMessage, Wire {}
 

@@ -21,6 +21,9 @@ final class AppliedDigest {
     private final MessageDigest sha256 = sha256();
     private byte[] value = new byte[0];
 
+    /** Reused for the head of each entry, and for small payloads. */
+    private final ByteBuffer scratch = ByteBuffer.allocate(512);
+
     private static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
@@ -35,13 +38,12 @@ final class AppliedDigest {
 
     void add(Entry entry) {
         sha256.update(value);
-        ByteBuffer head = ByteBuffer.allocate(3 * Long.BYTES + 1);
-        head.putLong(entry.epoch().value()).putLong(entry.index().value());
-        head.putLong(entry.stampMillis()).put(kind(entry.content())).flip();
-        sha256.update(head);
+        scratch.clear().putLong(entry.epoch().value()).putLong(entry.index().value());
+        scratch.putLong(entry.stampMillis()).put(kind(entry.content()));
+        addScratch();
         if (entry.content() instanceof Content.Command command) {
             command.session().ifPresent(this::add);
-            sha256.update(command.payload().buffer());
+            addBytes(command.payload());
         } else if (entry.content() instanceof Content.OpenSession opening) {
             SessionLimits limits = opening.limits();
             ByteBuffer terms = ByteBuffer.allocate(2 * Long.BYTES + 2 * Integer.BYTES);
@@ -97,16 +99,29 @@ final class AppliedDigest {
     }
 
     private void add(Payload part) {
-        sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.size()).flip());
-        sha256.update(part.buffer());
+        scratch.clear().putInt(part.size());
+        addScratch();
+        addBytes(part);
+    }
+
+    private void addBytes(Payload bytes) {
+        if (bytes.size() > scratch.capacity()) {
+            sha256.update(bytes.buffer());
+            return;
+        }
+        bytes.copyTo(scratch.array(), 0);
+        sha256.update(scratch.array(), 0, bytes.size());
+    }
+
+    private void addScratch() {
+        sha256.update(scratch.array(), 0, scratch.position());
     }
 
     private void add(InSession command) {
         EntryId session = command.session();
-        ByteBuffer place = ByteBuffer.allocate(4 * Long.BYTES);
-        place.putLong(session.epoch().value()).putLong(session.index().value());
-        place.putLong(command.sequence()).putLong(command.acknowledgedBelow()).flip();
-        sha256.update(place);
+        scratch.clear().putLong(session.epoch().value()).putLong(session.index().value());
+        scratch.putLong(command.sequence()).putLong(command.acknowledgedBelow());
+        addScratch();
     }
 
     private static byte kind(Content content) {

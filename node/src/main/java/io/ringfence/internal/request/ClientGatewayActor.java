@@ -10,6 +10,8 @@ import io.ringfence.api.internal.ClientWire;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -23,7 +25,9 @@ public final class ClientGatewayActor {
      * @param leads whether the leader is on this node now
      */
     public static Behavior<ClientWire.ToNode> create(
-            Consumer<ClientRequest> taker, ActorRef<RouterMessage> router, BooleanSupplier leads) {
+            Consumer<List<ClientRequest>> taker,
+            ActorRef<RouterMessage> router,
+            BooleanSupplier leads) {
         return Behaviors.setup(
                 context -> {
                     ServiceAnswers answers = new ServiceAnswers(context.getExecutionContext());
@@ -52,17 +56,21 @@ public final class ClientGatewayActor {
     }
 
     private static Behavior<ClientWire.ToNode> take(
-            ClientWire.ToNode message, Consumer<ClientRequest> taker, ServiceAnswers answers) {
+            ClientWire.ToNode message,
+            Consumer<List<ClientRequest>> taker,
+            ServiceAnswers answers) {
         if (message instanceof ClientWire.Request m) {
-            taker.accept(ask(m, answer -> m.replyTo().tell(answer)));
+            taker.accept(List.of(ask(m, answer -> m.replyTo().tell(answer))));
         } else if (message instanceof ClientWire.Batch m) {
+            List<ClientRequest> requests = new ArrayList<>(m.requests().size());
             for (ClientWire.Request one : m.requests()) {
                 Consumer<ClientWire.Answered> told =
                         m.takesAnswers()
                                 ? answer -> answers.add(one.replyTo(), answer)
                                 : answer -> one.replyTo().tell(answer);
-                taker.accept(ask(one, told));
+                requests.add(ask(one, told));
             }
+            taker.accept(requests);
         }
         return Behaviors.same();
     }

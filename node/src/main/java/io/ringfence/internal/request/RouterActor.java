@@ -32,6 +32,7 @@ import io.ringfence.internal.message.RouterMessage.Settled;
 import io.ringfence.internal.message.RouterMessage.SettledAll;
 import io.ringfence.internal.message.RouterMessage.SubscribeServing;
 import io.ringfence.internal.message.RouterMessage.Take;
+import io.ringfence.internal.message.RouterMessage.TakeAll;
 import io.ringfence.internal.message.RouterMessage.Wake;
 import io.ringfence.protocol.LeaderHint;
 import io.ringfence.protocol.Payload;
@@ -157,7 +158,8 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     @Override
     public Receive<RouterMessage> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Take.class, this::onTake)
+                .onMessage(Take.class, m -> take(List.of(m.request())))
+                .onMessage(TakeAll.class, m -> take(m.requests()))
                 .onMessage(Dispatch.class, m -> dispatch())
                 .onMessage(Settled.class, this::onSettled)
                 .onMessage(SettledAll.class, this::onSettledAll)
@@ -183,20 +185,25 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
                 .build();
     }
 
-    private Behavior<RouterMessage> onTake(Take m) {
-        ClientRequest request = shared.metrics().router().measured(m.request());
-        if (pendingRequests.size() >= shared.settings().requestsMax()) {
-            long retryAfter = shared.settings().tick().toMillis();
-            request.outcome().accept(new Outcome.Rejected<>(new Rejection.Overloaded(retryAfter)));
-            return this;
-        }
+    private Behavior<RouterMessage> take(List<ClientRequest> requests) {
         if (pendingRequests.size() == 0 && !timers.isTimerActive(new Wake())) {
             timers.startTimerWithFixedDelay(new Wake(), shared.settings().tick());
         }
-        pendingRequests.add(request, shared.timers().nowMillis());
+        long nowMillis = shared.timers().nowMillis();
+        for (ClientRequest each : requests)
+            add(shared.metrics().router().measured(each), nowMillis);
         if (!gathering) getContext().getSelf().tell(new Dispatch());
         gathering = true;
         return this;
+    }
+
+    private void add(ClientRequest request, long nowMillis) {
+        if (pendingRequests.size() < shared.settings().requestsMax()) {
+            pendingRequests.add(request, nowMillis);
+            return;
+        }
+        long retryAfter = shared.settings().tick().toMillis();
+        request.outcome().accept(new Outcome.Rejected<>(new Rejection.Overloaded(retryAfter)));
     }
 
     /** Sends waiting requests to the leader, if one serves. */

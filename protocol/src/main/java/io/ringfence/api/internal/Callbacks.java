@@ -14,6 +14,8 @@ public final class Callbacks {
     /** Never on the dispatcher, so that a timeout also fires while the dispatcher is busy. */
     private final CallbackQueue others;
 
+    private final RequestTimeouts timeouts;
+
     /** With callback threads only. */
     public Callbacks(String group) {
         this(group, CallbackQueue.THREADS);
@@ -27,6 +29,7 @@ public final class Callbacks {
         SlowCallLog log = new SlowCallLog(group, System::nanoTime);
         this.outcomes = new CallbackQueue(dispatcher, CallMonitor.TIMER, log);
         this.others = new CallbackQueue(CallbackQueue.THREADS, CallMonitor.TIMER, log);
+        this.timeouts = new RequestTimeouts(CallMonitor.TIMER, System::nanoTime, others);
     }
 
     /** Completes the stage of a request, after those whose outcomes came earlier. */
@@ -44,6 +47,11 @@ public final class Callbacks {
         return stage.isDone()
                 ? stage.copy()
                 : stage.whenCompleteAsync((result, failure) -> {}, others);
+    }
+
+    /** Like {@link #completeOnTimeout}, but cheaper, and less punctual. */
+    <T> void completeAfter(CompletableFuture<T> stage, T late, long nanos) {
+        timeouts.add(stage, late, nanos);
     }
 
     /** As {@link CompletableFuture#completeOnTimeout}, but on a callback thread. */

@@ -8,12 +8,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The requests of this JVM's clients that have no outcome yet; each gets exactly one. A command of
@@ -84,10 +86,14 @@ public final class PendingRequests<T> {
         }
     }
 
-    private record Deadline(long millis, long id) {}
+    /**
+     * Were never handed to anybody, in the order of their arrival. All are newer than those that
+     * wait.
+     */
+    private List<PendingRequest<T>> fresh = new ArrayList<>();
 
     private final TreeMap<Long, PendingRequest<T>> waiting = new TreeMap<>();
-    private final TreeMap<Long, PendingRequest<T>> handed = new TreeMap<>();
+    private final Map<Long, PendingRequest<T>> handed = new LinkedHashMap<>();
 
     /** Wait for a while before they wait for somebody to be handed to. */
     private final TreeMap<Long, PendingRequest<T>> paused = new TreeMap<>();
@@ -95,9 +101,6 @@ public final class PendingRequests<T> {
     /** Who ended a moment ago. */
     private final Set<Object> ended = new HashSet<>();
 
-    private final TreeSet<Deadline> deadlines =
-            new TreeSet<>(
-                    Comparator.comparingLong(Deadline::millis).thenComparingLong(Deadline::id));
     private final String idle;
     private long last;
     private long nowMillis;
@@ -112,16 +115,14 @@ public final class PendingRequests<T> {
     }
 
     public int size() {
-        return deadlines.size();
+        return fresh.size() + waiting.size() + handed.size() + paused.size();
     }
 
     public void add(ClientRequest request, long nowMillis) {
         this.nowMillis = nowMillis;
         long id = ++last;
         long deadline = nowMillis + request.within().toMillis();
-        deadlines.add(new Deadline(deadline, id));
-        waiting.put(
-                id,
+        fresh.add(
                 new PendingRequest<>(
                         id, request, deadline, Optional.empty(), idle, nowMillis, 0, false));
     }
@@ -131,8 +132,10 @@ public final class PendingRequests<T> {
      * would never answer.
      */
     public List<PendingRequest<T>> handAllTo(T target) {
-        if (hasEnded(target)) return List.of();
-        List<PendingRequest<T>> all = new ArrayList<>(waiting.values());
+        if (hasEnded(target) || (fresh.isEmpty() && waiting.isEmpty())) return List.of();
+        List<PendingRequest<T>> all = fresh;
+        fresh = new ArrayList<>();
+        all.addAll(0, waiting.values());
         waiting.clear();
         for (PendingRequest<T> pending : all)
             handed.put(pending.id(), pending.at(target, nowMillis));
@@ -254,14 +257,33 @@ public final class PendingRequests<T> {
 
     public void expire(long nowMillis) {
         this.nowMillis = nowMillis;
-        while (!deadlines.isEmpty() && deadlines.first().millis() <= nowMillis) {
-            long id = deadlines.first().id();
+        waitWithFresh();
+        for (PendingRequest<T> late : overdue()) {
+            long id = late.id();
             PendingRequest<T> unsent = waiting.remove(id);
             if (unsent == null) unsent = paused.remove(id);
             if (unsent != null) end(unsent, giveUp(unsent, unsent.reason()));
             else expireHanded(handed.remove(id));
         }
         resend();
+    }
+
+    private void waitWithFresh() {
+        for (PendingRequest<T> pending : fresh) waiting.put(pending.id(), pending);
+        fresh.clear();
+    }
+
+    /**
+     * Searching at each tick costs less than keeping all requests in the order of their deadlines.
+     */
+    private List<PendingRequest<T>> overdue() {
+        return Stream.of(waiting, paused, handed)
+                .flatMap(some -> some.values().stream())
+                .filter(pending -> pending.deadlineMillis() <= nowMillis)
+                .sorted(
+                        Comparator.<PendingRequest<T>>comparingLong(PendingRequest::deadlineMillis)
+                                .thenComparingLong(PendingRequest::id))
+                .toList();
     }
 
     private void expireHanded(PendingRequest<T> pending) {
@@ -295,6 +317,7 @@ public final class PendingRequests<T> {
 
     /** This JVM's part ends. */
     public void giveUp(String reason) {
+        waitWithFresh();
         for (TreeMap<Long, PendingRequest<T>> unsent : List.of(waiting, paused)) {
             for (PendingRequest<T> pending : List.copyOf(unsent.values())) {
                 end(pending, giveUp(pending, reason));
@@ -316,7 +339,7 @@ public final class PendingRequests<T> {
     }
 
     private void end(PendingRequest<T> pending, Outcome<Payload> outcome) {
-        deadlines.remove(new Deadline(pending.deadlineMillis(), pending.id()));
+
         pending.request().outcome().accept(certain(pending, outcome));
     }
 

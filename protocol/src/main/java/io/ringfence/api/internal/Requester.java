@@ -26,6 +26,10 @@ public final class Requester<C, R> {
     private static final String ENDED = "this node stops";
     private static final String LATE = "no answer in time: this node is busy, or it stops";
 
+    private static final Outcome<Payload> LATE_WRITE = new Outcome.Unknown<>(LATE);
+    private static final Outcome<Payload> LATE_READ =
+            new Outcome.Rejected<>(new Rejection.NotServing(LATE));
+
     private final Codec<C, R> codec;
     private final int commandBytesMax;
     private final Consumer<ClientRequest> taker;
@@ -158,8 +162,9 @@ public final class Requester<C, R> {
         if (end.isDone()) return CompletableFuture.completedFuture(notTaken());
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
         taker.accept(wanted.to(told -> callbacks.complete(outcome, told)));
-        long limit = wanted.within().plus(GRACE).toNanos();
-        return callbacks.completeOnTimeout(outcome, late(wanted.changes()), limit);
+        long limit = wanted.within().toNanos() + GRACE.toNanos();
+        callbacks.completeAfter(outcome, wanted.changes() ? LATE_WRITE : LATE_READ, limit);
+        return outcome;
     }
 
     /** The entry that is the result. */
@@ -202,12 +207,6 @@ public final class Requester<C, R> {
 
     private static <R> Outcome<R> notTaken() {
         return new Outcome.Rejected<>(new Rejection.NotServing(ENDED));
-    }
-
-    private static Outcome<Payload> late(boolean changes) {
-        return changes
-                ? new Outcome.Unknown<>(LATE)
-                : new Outcome.Rejected<>(new Rejection.NotServing(LATE));
     }
 
     private Outcome<R> decoded(Outcome<Payload> outcome) {
