@@ -72,7 +72,7 @@ public final class NodeMetrics implements AutoCloseable {
         metrics.gauge(
                 "ringfence.keys",
                 "Keys that the replica on this node has.",
-                state -> state.registry().size());
+                state -> state.keys().size());
         metrics.gauge("ringfence.leases", "Leases that are held.", NodeMetrics::held);
         return metrics;
     }

@@ -1,6 +1,5 @@
 package io.ringfence.machines;
 
-import io.ringfence.machines.RegistryReply.Value;
 import io.ringfence.protocol.EntryId;
 import java.util.Collections;
 import java.util.List;
@@ -126,7 +125,7 @@ public final class EphemeralKeys {
 
     private static Suite.State end(Suite.State state, String lease) {
         EphemeralKeys keys = state.ephemeral();
-        TreePMap<String, Value> registry = state.registry();
+        KeyTree registry = state.keys();
         TreePMap<String, String> leaseOf = keys.leaseOf;
         for (String key : keys.keysOf.get(lease)) {
             registry = registry.minus(key);

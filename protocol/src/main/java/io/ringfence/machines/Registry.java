@@ -16,7 +16,7 @@ import org.pcollections.TreePMap;
  */
 public final class Registry {
     private static final StateMachine<TreePMap<String, Value>, RegistryCommand, RegistryReply>
-            MACHINE = new RegistryMachine();
+            MACHINE = new RegistryMachine<>(RegistryKeys.IN_TREE_MAP);
     private static final Codec<RegistryCommand, RegistryReply> CODEC = new RegistryCodec();
 
     private Registry() {}

@@ -25,19 +25,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.pcollections.TreePMap;
 
-/** The rules of {@link Registry}. */
-final class RegistryMachine
-        implements StateMachine<TreePMap<String, Value>, RegistryCommand, RegistryReply> {
+/**
+ * The rules of {@link Registry}.
+ *
+ * @param <S> the map that has the keys
+ */
+final class RegistryMachine<S extends Map<String, Value>>
+        implements StateMachine<S, RegistryCommand, RegistryReply> {
     /** The total size of the keys in one listing, so that the answer fits into one message. */
     private static final int LISTING_CHARS_MAX = 32 * 1024;
 
-    private static final SnapshotCodec<TreePMap<String, Value>> SNAPSHOTS = new RegistrySnapshots();
+    private final RegistryKeys<S> keys;
+    private final SnapshotCodec<S> snapshots;
+
+    RegistryMachine(RegistryKeys<S> keys) {
+        this.keys = keys;
+        this.snapshots = new RegistrySnapshots<>(keys);
+    }
 
     @Override
-    public TreePMap<String, Value> empty() {
-        return TreePMap.empty();
+    public S empty() {
+        return keys.of(KeyTree.EMPTY);
     }
 
     @Override
@@ -46,20 +55,19 @@ final class RegistryMachine
     }
 
     @Override
-    public SnapshotCodec<TreePMap<String, Value>> snapshots() {
-        return SNAPSHOTS;
+    public SnapshotCodec<S> snapshots() {
+        return snapshots;
     }
 
     @Override
-    public Applied<TreePMap<String, Value>, RegistryReply> apply(
-            TreePMap<String, Value> state, Context context, RegistryCommand command) {
+    public Applied<S, RegistryReply> apply(S state, Context context, RegistryCommand command) {
         if (command instanceof Put c) return put(state, context.entryId().index(), c);
         if (command instanceof Delete c) return delete(state, c);
         return new Applied<>(state, query(state, command));
     }
 
     @Override
-    public RegistryReply query(TreePMap<String, Value> state, RegistryCommand query) {
+    public RegistryReply query(S state, RegistryCommand query) {
         if (query instanceof Get q) {
             Value value = state.get(q.key());
             return value == null ? new NotFound() : value;
@@ -70,10 +78,7 @@ final class RegistryMachine
 
     @Override
     public Optional<RegistryReply> change(
-            TreePMap<String, Value> before,
-            Context context,
-            RegistryCommand command,
-            Applied<TreePMap<String, Value>, RegistryReply> applied) {
+            S before, Context context, RegistryCommand command, Applied<S, RegistryReply> applied) {
         if (command instanceof Put c && applied.reply() instanceof Stored stored) {
             Value value = new Value(stored.version(), c.value());
             return Optional.of(new Changed(c.key(), Optional.of(value)));
@@ -87,15 +92,18 @@ final class RegistryMachine
     /** A key by its {@code Get}, and by {@code ListKeys} all that it would list without a limit. */
     @Override
     public Function<RegistryReply, Optional<RegistryReply>> watched(RegistryCommand query) {
-        Predicate<String> keys = keys(query);
+        Predicate<String> wanted = wanted(query);
         return told -> {
-            if (told instanceof Changed c) return Optional.of(told).filter(t -> keys.test(c.key()));
+            if (told instanceof Changed c)
+                return Optional.of(told).filter(t -> wanted.test(c.key()));
             return RegistryReply.together(
-                    RegistryReply.changes(told).stream().filter(c -> keys.test(c.key())).toList());
+                    RegistryReply.changes(told).stream()
+                            .filter(c -> wanted.test(c.key()))
+                            .toList());
         };
     }
 
-    private static Predicate<String> keys(RegistryCommand query) {
+    private static Predicate<String> wanted(RegistryCommand query) {
         if (query instanceof Get q) return q.key()::equals;
         if (query instanceof ListKeys q) {
             return key ->
@@ -105,8 +113,7 @@ final class RegistryMachine
         throw new IllegalArgumentException("a write is not a query: nothing is watched by it");
     }
 
-    private static Applied<TreePMap<String, Value>, RegistryReply> put(
-            TreePMap<String, Value> state, Index version, Put c) {
+    private Applied<S, RegistryReply> put(S state, Index version, Put c) {
         if (!(c.condition() instanceof Condition.None)) {
             Optional<Index> current = version(state, c.key());
             if (!holds(c.condition(), current)) {
@@ -114,21 +121,20 @@ final class RegistryMachine
             }
         }
         Value value = new Value(version, c.value());
-        return new Applied<>(state.plus(c.key(), value), new Stored(version));
+        return new Applied<>(keys.plus(state, c.key(), value), new Stored(version));
     }
 
     /** The condition comes first: deleting what must have a version, and is absent, failed it. */
-    private static Applied<TreePMap<String, Value>, RegistryReply> delete(
-            TreePMap<String, Value> state, Delete c) {
+    private Applied<S, RegistryReply> delete(S state, Delete c) {
         Optional<Index> current = version(state, c.key());
         if (!holds(c.condition(), current)) {
             return new Applied<>(state, new ConditionFailed(current));
         }
         if (current.isEmpty()) return new Applied<>(state, new NotFound());
-        return new Applied<>(state.minus(c.key()), new Deleted(current.get()));
+        return new Applied<>(keys.minus(state, c.key()), new Deleted(current.get()));
     }
 
-    private static Optional<Index> version(TreePMap<String, Value> state, String key) {
+    private Optional<Index> version(S state, String key) {
         return Optional.ofNullable(state.get(key)).map(Value::version);
     }
 
@@ -141,12 +147,13 @@ final class RegistryMachine
         throw new AssertionError("no rule for " + condition);
     }
 
-    private static Listing list(TreePMap<String, Value> state, ListKeys q) {
+    private Listing list(S state, ListKeys q) {
         boolean goesOn = q.after().compareTo(q.prefix()) >= 0;
-        var behind = goesOn ? state.tailMap(q.after(), false) : state.tailMap(q.prefix(), true);
+        var behind =
+                goesOn ? keys.from(state, q.after(), false) : keys.from(state, q.prefix(), true);
         List<Item> items = new ArrayList<>();
         int chars = 0;
-        for (Map.Entry<String, Value> e : behind.entrySet()) {
+        for (Map.Entry<String, Value> e : behind) {
             if (!e.getKey().startsWith(q.prefix())) break;
             chars += e.getKey().length();
             if (items.size() == q.limit() || chars > LISTING_CHARS_MAX) {

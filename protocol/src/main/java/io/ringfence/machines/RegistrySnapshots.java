@@ -8,13 +8,17 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.TreeMap;
-import org.pcollections.TreePMap;
 
 /** A registry's state as records: one for each key, in the order of the keys. */
-final class RegistrySnapshots implements SnapshotCodec<TreePMap<String, Value>> {
+final class RegistrySnapshots<S extends Map<String, Value>> implements SnapshotCodec<S> {
+    private final RegistryKeys<S> keys;
+
+    RegistrySnapshots(RegistryKeys<S> keys) {
+        this.keys = keys;
+    }
+
     @Override
-    public Iterator<byte[]> encode(TreePMap<String, Value> state) {
+    public Iterator<byte[]> encode(S state) {
         return state.entrySet().stream().map(RegistrySnapshots::record).iterator();
     }
 
@@ -29,22 +33,22 @@ final class RegistrySnapshots implements SnapshotCodec<TreePMap<String, Value>> 
     }
 
     @Override
-    public TreePMap<String, Value> decode(Iterator<byte[]> records) {
-        TreeMap<String, Value> state = new TreeMap<>();
+    public S decode(Iterator<byte[]> records) {
+        KeyTree.Builder state = new KeyTree.Builder();
         while (records.hasNext()) add(state, records.next());
-        return TreePMap.from(state);
+        return keys.of(state.build());
     }
 
     @Override
-    public void verify(TreePMap<String, Value> state, Iterator<byte[]> records) {
+    public void verify(S state, Iterator<byte[]> records) {
         RecordCheck check = new RecordCheck(records);
         check.entries("the key", state, RegistrySnapshots::entry);
         check.end();
     }
 
-    static void add(Map<String, Value> state, byte[] record) {
+    static void add(KeyTree.Builder state, byte[] record) {
         Map.Entry<String, Value> entry = entry(record);
-        state.put(entry.getKey(), entry.getValue());
+        state.add(entry.getKey(), entry.getValue());
     }
 
     static Map.Entry<String, Value> entry(byte[] record) {

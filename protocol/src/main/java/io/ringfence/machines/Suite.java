@@ -32,15 +32,26 @@ public final class Suite {
     /**
      * The state of each machine.
      *
+     * @param keys of the registry
      * @param ephemeral which keys of the registry belong to which lease
      * @param transacts whether there ever was a transaction: then every replica knows them
      */
     public record State(
-            TreePMap<String, Value> registry,
+            KeyTree keys,
             TreePMap<String, Lease> leases,
             long nextTimestamp,
             EphemeralKeys ephemeral,
             boolean transacts) {
+        /** Copies the keys of the registry. */
+        public State(
+                TreePMap<String, Value> registry,
+                TreePMap<String, Lease> leases,
+                long nextTimestamp,
+                EphemeralKeys ephemeral,
+                boolean transacts) {
+            this(KeyTree.of(registry), leases, nextTimestamp, ephemeral, transacts);
+        }
+
         /** One without a transaction. */
         public State(
                 TreePMap<String, Value> registry,
@@ -50,24 +61,29 @@ public final class Suite {
             this(registry, leases, nextTimestamp, ephemeral, false);
         }
 
-        State with(TreePMap<String, Value> newRegistry) {
-            return new State(newRegistry, leases, nextTimestamp, ephemeral, transacts);
+        /** A copy of {@link #keys}. Each call takes time and memory for all keys. */
+        public TreePMap<String, Value> registry() {
+            return RegistryKeys.IN_TREE_MAP.of(keys);
+        }
+
+        State with(KeyTree newKeys) {
+            return new State(newKeys, leases, nextTimestamp, ephemeral, transacts);
         }
 
         State with(EphemeralKeys newEphemeral) {
-            return new State(registry, leases, nextTimestamp, newEphemeral, transacts);
+            return new State(keys, leases, nextTimestamp, newEphemeral, transacts);
         }
 
         State withLeases(TreePMap<String, Lease> newLeases) {
-            return new State(registry, newLeases, nextTimestamp, ephemeral, transacts);
+            return new State(keys, newLeases, nextTimestamp, ephemeral, transacts);
         }
 
         State withNextTimestamp(long next) {
-            return new State(registry, leases, next, ephemeral, transacts);
+            return new State(keys, leases, next, ephemeral, transacts);
         }
 
         State transacting() {
-            return transacts ? this : new State(registry, leases, nextTimestamp, ephemeral, true);
+            return transacts ? this : new State(keys, leases, nextTimestamp, ephemeral, true);
         }
     }
 

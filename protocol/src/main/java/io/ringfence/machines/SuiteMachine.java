@@ -28,12 +28,16 @@ import java.util.function.ObjLongConsumer;
 
 /** The rules of {@link Suite}. */
 final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply> {
+    static final RegistryMachine<KeyTree> REGISTRY =
+            new RegistryMachine<>(RegistryKeys.IN_KEY_TREE);
+
     private static final State EMPTY =
             new State(
-                    Registry.machine().empty(),
+                    REGISTRY.empty(),
                     WriterLease.machine().empty(),
                     TimestampOracle.machine().empty(),
-                    EphemeralKeys.NONE);
+                    EphemeralKeys.NONE,
+                    false);
 
     private final ObjLongConsumer<State> seen;
     private final SnapshotCodec<State> snapshots;
@@ -87,7 +91,7 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
     }
 
     static Applied<State, SuiteReply> apply(State state, Context context, RegistryCommand c) {
-        var after = Registry.machine().apply(state.registry(), context, c);
+        var after = REGISTRY.apply(state.keys(), context, c);
         State written = state.with(after.state());
         if (after.reply() instanceof Stored && c instanceof Put put) {
             return new Applied<>(written.with(state.ephemeral().without(put.key())), after.reply());
@@ -121,7 +125,7 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
     @Override
     public SuiteReply query(State state, SuiteCommand query) {
         if (query instanceof RegistryCommand q) {
-            return Registry.machine().query(state.registry(), q);
+            return REGISTRY.query(state.keys(), q);
         }
         if (query instanceof LeaseCommand q) {
             return WriterLease.machine().query(state.leases(), q);
@@ -180,12 +184,11 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
         }
         if (!(applied.reply() instanceof RegistryReply reply)) return Optional.empty();
         SuiteCommand write = command instanceof PutEphemeral c ? c.put() : command;
-        return Registry.machine()
-                .change(
-                        before.registry(),
-                        context,
-                        (RegistryCommand) write,
-                        new Applied<>(applied.state().registry(), reply));
+        return REGISTRY.change(
+                before.keys(),
+                context,
+                (RegistryCommand) write,
+                new Applied<>(applied.state().keys(), reply));
     }
 
     @Override
@@ -193,7 +196,7 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
         if (!(query instanceof RegistryCommand q)) {
             throw new IllegalArgumentException("only keys of the registry can be watched");
         }
-        Function<RegistryReply, Optional<RegistryReply>> ofRegistry = Registry.machine().watched(q);
+        Function<RegistryReply, Optional<RegistryReply>> ofRegistry = REGISTRY.watched(q);
         return change -> ofRegistry.apply((RegistryReply) change).map(told -> told);
     }
 }

@@ -31,7 +31,7 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
 
     @Override
     public Iterator<byte[]> encode(Suite.State state) {
-        Iterable<byte[]> keys = () -> Registry.machine().snapshots().encode(state.registry());
+        Iterable<byte[]> keys = () -> SuiteMachine.REGISTRY.snapshots().encode(state.keys());
         Stream<byte[]> leases = state.leases().entrySet().stream().map(SuiteSnapshots::record);
         Stream<byte[]> timestamps =
                 Stream.of(state.nextTimestamp()).filter(t -> t > 0).map(SuiteSnapshots::record);
@@ -69,7 +69,7 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
 
     @Override
     public Suite.State decode(Iterator<byte[]> records) {
-        TreeMap<String, Value> registry = new TreeMap<>();
+        KeyTree.Builder registry = new KeyTree.Builder();
         TreeMap<String, Lease> leases = new TreeMap<>();
         long nextTimestamp = 0;
         TreeMap<String, String> ephemeral = new TreeMap<>();
@@ -89,10 +89,11 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
             } else if (kept.hasTransacts()) transacts = kept.getTransacts();
             else throw new IllegalArgumentException("a record that this version does not know");
         }
-        requireBoth(ephemeral, registry, leases);
+        KeyTree keys = registry.build();
+        requireBoth(ephemeral, keys, leases);
         Suite.State state =
                 new Suite.State(
-                        TreePMap.from(registry),
+                        keys,
                         TreePMap.from(leases),
                         nextTimestamp,
                         EphemeralKeys.of(ephemeral),
@@ -104,7 +105,7 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
     @Override
     public void verify(Suite.State state, Iterator<byte[]> records) {
         RecordCheck check = new RecordCheck(records);
-        check.entries("the key", state.registry(), SuiteSnapshots::key);
+        check.entries("the key", state.keys(), SuiteSnapshots::key);
         check.entries("the lease", state.leases(), r -> LeaseSnapshots.entry(kept(r).getLease()));
         if (state.nextTimestamp() != 0) {
             check.value(
@@ -116,7 +117,7 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
         if (state.transacts())
             check.value("the use of transactions", true, r -> kept(r).getTransacts());
         check.end();
-        requireBoth(state.ephemeral().all(), state.registry(), state.leases());
+        requireBoth(state.ephemeral().all(), state.keys(), state.leases());
     }
 
     private static Map.Entry<String, Value> key(byte[] record) {

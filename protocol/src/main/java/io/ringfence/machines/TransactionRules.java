@@ -43,7 +43,7 @@ final class TransactionRules {
     }
 
     private static boolean holds(State state, Context context, Check check) {
-        if (check instanceof Check.Absent c) return !state.registry().containsKey(c.key());
+        if (check instanceof Check.Absent c) return !state.keys().containsKey(c.key());
         if (check instanceof Check.Version c) {
             return value(state, c.key()).filter(v -> v.version().equals(c.version())).isPresent();
         }
@@ -59,7 +59,7 @@ final class TransactionRules {
     }
 
     private static Optional<Value> value(State state, String key) {
-        return Optional.ofNullable(state.registry().get(key));
+        return Optional.ofNullable(state.keys().get(key));
     }
 
     /** What it wrote, for watches, as one value. */

@@ -49,7 +49,7 @@ class SnapshotVerificationTest {
 
     @Test
     void everyRecordCounts() {
-        assertVerifies(new RegistrySnapshots(), KEYS);
+        assertVerifies(new RegistrySnapshots<>(RegistryKeys.IN_TREE_MAP), KEYS);
         assertVerifies(new LeaseSnapshots(), LEASES);
         assertVerifies(Suite.machine().snapshots(), SUITE);
         assertVerifies(AtomicCounter.machine().snapshots(), 7L);
