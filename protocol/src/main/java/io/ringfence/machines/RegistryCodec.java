@@ -26,6 +26,8 @@ import java.util.Optional;
 final class RegistryCodec implements Codec<RegistryCommand, RegistryReply> {
     @Override
     public byte[] encodeCommand(RegistryCommand command) {
+        byte[] plain = PlainRecords.encode(command);
+        if (plain != null) return plain;
         RegistryProto.Command.Builder out = RegistryProto.Command.newBuilder();
         if (command instanceof Put c) out.setPut(put(c));
         else if (command instanceof Delete c) out.setDelete(delete(c));
@@ -60,6 +62,8 @@ final class RegistryCodec implements Codec<RegistryCommand, RegistryReply> {
 
     @Override
     public RegistryCommand decodeCommand(byte[] bytes) {
+        Put plain = PlainRecords.decodePut(bytes);
+        if (plain != null) return plain;
         RegistryProto.Command in;
         try {
             in = RegistryProto.Command.parseFrom(bytes);
@@ -109,7 +113,8 @@ final class RegistryCodec implements Codec<RegistryCommand, RegistryReply> {
 
     @Override
     public byte[] encodeReply(RegistryReply reply) {
-        return message(reply).toByteArray();
+        byte[] plain = PlainRecords.encode(reply);
+        return plain != null ? plain : message(reply).toByteArray();
     }
 
     static RegistryProto.Reply message(RegistryReply reply) {
@@ -168,6 +173,8 @@ final class RegistryCodec implements Codec<RegistryCommand, RegistryReply> {
 
     @Override
     public RegistryReply decodeReply(byte[] bytes) {
+        Stored plain = PlainRecords.decodeStored(bytes);
+        if (plain != null) return plain;
         try {
             return reply(RegistryProto.Reply.parseFrom(bytes));
         } catch (InvalidProtocolBufferException e) {

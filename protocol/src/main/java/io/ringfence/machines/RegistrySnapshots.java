@@ -24,6 +24,8 @@ final class RegistrySnapshots<S extends Map<String, Value>> implements SnapshotC
 
     private static byte[] record(Map.Entry<String, Value> entry) {
         Value value = entry.getValue();
+        byte[] plain = PlainRecords.encodeKept(entry.getKey(), value);
+        if (plain != null) return plain;
         return RegistryProto.Kept.newBuilder()
                 .setKey(entry.getKey())
                 .setVersion(value.version().value())
@@ -52,6 +54,8 @@ final class RegistrySnapshots<S extends Map<String, Value>> implements SnapshotC
     }
 
     static Map.Entry<String, Value> entry(byte[] record) {
+        Map.Entry<String, Value> plain = PlainRecords.decodeKept(record);
+        if (plain != null) return plain;
         RegistryProto.Kept kept = kept(record);
         Payload bytes = Payload.wrap(kept.getValue().toByteArray());
         return Map.entry(kept.getKey(), new Value(Index.of(kept.getVersion()), bytes));

@@ -12,6 +12,8 @@ import static io.ringfence.persistence.codec.ValueCodec.term;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.ringfence.api.internal.FieldReader;
+import io.ringfence.api.internal.FieldWriter;
 import io.ringfence.persistence.proto.Proto;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
@@ -54,7 +56,31 @@ public final class EntryCodec {
      * An entry that keeps {@code bytes}, its payload a slice of them: the caller lets go of them.
      */
     public static Entry decode(byte[] bytes) {
+        Entry plain = plainCommand(bytes);
+        if (plain != null) return plain;
         return RecordDecoder.decode(FORMAT, Proto.Entry.parser(), bytes, 0, p -> value(p, bytes));
+    }
+
+    /** Null unless the entry is a command without a session, and has no other field (ADR 0055). */
+    private static Entry plainCommand(byte[] bytes) {
+        FieldReader in = new FieldReader(bytes);
+        long epoch = in.fixed(Proto.Entry.EPOCH_FIELD_NUMBER);
+        long index = in.fixed(Proto.Entry.INDEX_FIELD_NUMBER);
+        long stamp = in.fixed(Proto.Entry.STAMP_MILLIS_FIELD_NUMBER);
+        Payload command = in.bytes(Proto.Entry.COMMAND_FIELD_NUMBER);
+        in.expect(isUsual(epoch) && isUsual(index) && isUsual(stamp));
+        return in.matched()
+                ? Entry.decoded(
+                        EntryId.of(epoch, index),
+                        stamp,
+                        new Content.Command(command),
+                        ENTRIES,
+                        bytes)
+                : null;
+    }
+
+    private static boolean isUsual(long number) {
+        return number > 0 && number < Long.MAX_VALUE;
     }
 
     public static List<ByteString> encodeAll(List<Entry> entries) {
@@ -89,6 +115,16 @@ public final class EntryCodec {
     }
 
     private static byte[] make(Entry entry) {
+        if (entry.content() instanceof Content.Command c && c.session().isEmpty()) {
+            return new FieldWriter(
+                            3 * FieldWriter.FIXED_BYTES
+                                    + FieldWriter.delimitedBytes(c.payload().size()))
+                    .fixed(Proto.Entry.EPOCH_FIELD_NUMBER, entry.epoch().value())
+                    .fixed(Proto.Entry.INDEX_FIELD_NUMBER, entry.index().value())
+                    .fixed(Proto.Entry.STAMP_MILLIS_FIELD_NUMBER, entry.stampMillis())
+                    .bytes(Proto.Entry.COMMAND_FIELD_NUMBER, c.payload())
+                    .toByteArray();
+        }
         Proto.Entry.Builder record =
                 Proto.Entry.newBuilder()
                         .setEpoch(entry.epoch().value())
@@ -102,11 +138,8 @@ public final class EntryCodec {
             return record.setNoOp(Proto.NoOp.getDefaultInstance());
         }
         if (content instanceof Content.Command c) {
-            if (c.session().isPresent()) {
-                return record.setSessionCommand(
-                        SessionCodec.record(c.payload(), c.session().get()));
-            }
-            return record.setCommand(UnsafeByteOperations.unsafeWrap(c.payload().buffer()));
+            return record.setSessionCommand(
+                    SessionCodec.record(c.payload(), c.session().orElseThrow()));
         }
         if (content instanceof Content.OpenSession c) {
             return record.setOpenSession(

@@ -13,6 +13,7 @@ import io.ringfence.api.internal.proto.ClientProto;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Term;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The messages between services and nodes as bytes, and back. The manifest is the version and the
@@ -79,15 +80,20 @@ public final class ClientSerializer extends SerializerWithStringManifest {
         }
         if (message instanceof ClientWire.Request m) return bytes(m);
         if (message instanceof ClientWire.Batch m) {
-            return RequestBatches.encode(m.requests(), m.takesAnswers(), this);
+            return PlainBundles.encode(m, refs)
+                    .orElseGet(() -> RequestBatches.encode(m.requests(), m.takesAnswers(), this));
         }
         if (message instanceof ClientWire.Answered m) return record(m).toByteArray();
         if (message instanceof ClientWire.AnsweredAll m) {
-            ClientProto.AnsweredAll.Builder all = ClientProto.AnsweredAll.newBuilder();
-            m.answers().forEach(one -> all.addAnswers(record(one)));
-            return all.build().toByteArray();
+            return PlainBundles.encode(m).orElseGet(() -> record(m).toByteArray());
         }
         throw new IllegalArgumentException("no bytes for a " + message.getClass().getName());
+    }
+
+    static ClientProto.AnsweredAll record(ClientWire.AnsweredAll m) {
+        ClientProto.AnsweredAll.Builder all = ClientProto.AnsweredAll.newBuilder();
+        m.answers().forEach(one -> all.addAnswers(record(one)));
+        return all.build();
     }
 
     private static ClientProto.Answered record(ClientWire.Answered m) {
@@ -155,10 +161,18 @@ public final class ClientSerializer extends SerializerWithStringManifest {
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
         try {
-            return message(bytes, manifest);
+            Optional<ClientWire> plain = plain(bytes, manifest);
+            return plain.isPresent() ? plain.get() : message(bytes, manifest);
         } catch (InvalidProtocolBufferException | RuntimeException e) {
             throw new IllegalArgumentException(manifest + " refused: " + e.getMessage(), e);
         }
+    }
+
+    private Optional<ClientWire> plain(byte[] bytes, String manifest) {
+        if (manifest.equals("C1:Bundle")) return PlainBundles.decodeBatch(bytes, refs);
+        return manifest.equals("C1:AnsweredAll")
+                ? PlainBundles.decodeAnswers(bytes)
+                : Optional.empty();
     }
 
     private Object message(byte[] bytes, String manifest) throws InvalidProtocolBufferException {
