@@ -13,8 +13,8 @@ final class LeaderAppends {
     private LeaderAppends() {}
 
     /**
-     * Sends what the replica lacks, as far as its window allows. An append that is not full waits
-     * until the one before is answered, because a round costs the same with more entries.
+     * Sends what the replica lacks, as far as its window allows. An append that is not full usually
+     * waits until the one before is answered, because a round costs the same with more entries.
      */
     @SuppressWarnings("ReferenceEquality") // the very same object is meant
     static void fill(LeaderStep step, Progress p) {
@@ -24,7 +24,7 @@ final class LeaderAppends {
         while (now.open()
                 && now.catchUp().isEmpty()
                 && !now.next().isAfter(log.lastId().index())
-                && mayFollow(now, log, settings)) {
+                && mayFollow(step, now)) {
             List<Entry> entries =
                     log.slice(now.next(), settings.batchEntriesMax(), settings.batchBytesMax());
             append(step, now, entries);
@@ -34,13 +34,32 @@ final class LeaderAppends {
         if (now != p) step.become(step.replication().with(now).sent(now.next()));
     }
 
-    private static boolean mayFollow(Progress p, Log log, LeaderSettings settings) {
-        if (p.inFlight().isEmpty()) return true;
+    private static boolean mayFollow(LeaderStep step, Progress p) {
+        if (p.inFlight().isEmpty() || isDistant(step, p)) return true;
+        LeaderSettings settings = step.settings();
+        Log log = step.replication().log();
         if (p.inFlight().size() >= settings.windowMax()) return false;
         Index sent = Index.of(p.next().value() - 1);
         Index last = log.lastId().index();
         return last.minus(sent) >= settings.batchEntriesMax()
                 || log.totalBytes(last) - log.totalBytes(sent) >= settings.batchBytesMax();
+    }
+
+    /**
+     * Whether the local replica has already written entries that still wait to be sent to this one.
+     * Then the network is slower than the disk, and waiting would cost a round trip. Such appends
+     * take at most half of the window (ADR 0033).
+     */
+    private static boolean isDistant(LeaderStep step, Progress p) {
+        Index local = step.replication().progress().get(step.localReplica()).match();
+        return p.inFlight().size() < step.settings().windowMax() / 2 && !local.isBefore(p.next());
+    }
+
+    /** After the local replica has written entries. */
+    static void fillDistant(LeaderStep step) {
+        for (Progress p : step.replication().progress().values()) {
+            if (!p.inFlight().isEmpty() && isDistant(step, p)) fill(step, p);
+        }
     }
 
     private static void append(LeaderStep step, Progress p, List<Entry> entries) {

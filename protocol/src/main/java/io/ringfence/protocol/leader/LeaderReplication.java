@@ -327,6 +327,7 @@ final class LeaderReplication {
         if (news) snapshots.onHeld(step);
         if (!sound && quorum.isSound(step, m.from().replica())) openToRecovering(step);
         tend(step, m.from().replica());
+        LeaderAppends.fillDistant(step);
         tendMembers(step);
     }
 

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 
 /**
  * How the replicas and leaders of a simulated world are configured, in the words of a script.
@@ -42,6 +43,7 @@ record SimSettings(
 
         private final String word;
         private final LeaderSettings leader;
+        private final LeaderSettings wide;
 
         Pace(
                 String word,
@@ -51,20 +53,23 @@ record SimSettings(
                 long retransmit,
                 long backoff) {
             this.word = word;
-            this.leader =
-                    new LeaderSettings(
-                            electionTimeout,
-                            checkQuorum,
-                            heartbeat,
-                            retransmit,
-                            backoff,
-                            3,
-                            4_096,
-                            2,
-                            12,
-                            65_536,
-                            1_024,
-                            60_000);
+            IntFunction<LeaderSettings> withWindow =
+                    window ->
+                            new LeaderSettings(
+                                    electionTimeout,
+                                    checkQuorum,
+                                    heartbeat,
+                                    retransmit,
+                                    backoff,
+                                    3,
+                                    4_096,
+                                    window,
+                                    12,
+                                    65_536,
+                                    1_024,
+                                    60_000);
+            this.leader = withWindow.apply(2);
+            this.wide = withWindow.apply(8);
         }
     }
 
@@ -148,7 +153,7 @@ record SimSettings(
     }
 
     LeaderSettings leader() {
-        return pace.leader;
+        return tuned ? pace.wide : pace.leader;
     }
 
     Follower.Times times() {
