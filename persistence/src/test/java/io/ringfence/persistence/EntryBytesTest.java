@@ -22,6 +22,7 @@ import io.ringfence.protocol.replica.ReplicaState;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** An entry's bytes are made once, and are the same wherever they are. */
@@ -185,5 +186,30 @@ class EntryBytesTest {
                         throw new AssertionError("nothing is decoded");
                     }
                 });
+    }
+
+    @Test
+    void aPlainCommandHasTheBytesOfTheGeneratedClasses() {
+        SplittableRandom chance = new SplittableRandom(1);
+        for (int i = 0; i < 2_000; i++) {
+            byte[] command = new byte[chance.nextInt(1 << chance.nextInt(16))];
+            chance.nextBytes(command);
+            EntryId id = EntryId.of(1 + chance.nextInt(300), 1 + chance.nextLong(1L << 60));
+            Entry entry =
+                    Entry.of(
+                            id,
+                            chance.nextLong(1L << chance.nextInt(60)),
+                            new Content.Command(Payload.wrap(command)));
+            byte[] generated =
+                    Proto.Entry.newBuilder()
+                            .setEpoch(id.epoch().value())
+                            .setIndex(id.index().value())
+                            .setStampMillis(entry.stampMillis())
+                            .setCommand(ByteString.copyFrom(command))
+                            .build()
+                            .toByteArray();
+            assertThat(EntryCodec.encode(entry)).isEqualTo(generated);
+            assertThat(EntryCodec.decode(generated)).isEqualTo(entry);
+        }
     }
 }

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -126,5 +127,40 @@ class SnapshotTakerTest {
         assertThat(take(codec, ReplicaMessage.Unwritten.class).failure().reason())
                 .hasSizeLessThan(2_000)
                 .hasLineCount(1);
+    }
+
+    @Test
+    void aSnapshotThatIsHeldBackStartsWhenItIsReleased() {
+        AtomicBoolean started = new AtomicBoolean();
+        SnapshotCodec<Byte> codec =
+                new SnapshotCodec<>() {
+                    @Override
+                    public int version() {
+                        started.set(true);
+                        return 1;
+                    }
+
+                    @Override
+                    public Iterator<byte[]> encode(Byte state) {
+                        return List.of(new byte[] {state}).iterator();
+                    }
+
+                    @Override
+                    public Byte decode(Iterator<byte[]> records) {
+                        return records.next()[0];
+                    }
+                };
+        LogPosition at = new LogPosition(EntryId.of(1, 1), 0, 0, List.of());
+        taker.hold();
+        taker.take(
+                new SnapshotTaker.Request(
+                        1,
+                        at,
+                        Digest.NONE,
+                        new SnapshotContent<>((byte) 7, Sessions.NONE, codec, 0)));
+        assertThat(started).isFalse();
+        taker.release();
+        assertThat(started).isTrue();
+        replica.expectMessageClass(ReplicaMessage.Taken.class, TestNode.PATIENCE);
     }
 }

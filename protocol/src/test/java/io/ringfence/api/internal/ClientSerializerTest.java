@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
@@ -173,5 +174,44 @@ class ClientSerializerTest {
                         "12143212090300000000000000110400000000000000",
                         "12113a0f0a0466756c6c11e803000000000000",
                         "120a81010700000000000000");
+    }
+
+    @Test
+    void plainBundlesHaveTheBytesOfTheGeneratedClasses() throws NotSerializableException {
+        SplittableRandom chance = new SplittableRandom(1);
+        for (int round = 0; round < 200; round++) {
+            List<ClientWire.Request> requests = new ArrayList<>();
+            List<ClientWire.Answered> answers = new ArrayList<>();
+            for (int i = chance.nextInt(20); i >= 0; i--) {
+                byte[] bytes = new byte[chance.nextInt(1 << chance.nextInt(16))];
+                chance.nextBytes(bytes);
+                Payload payload = Payload.wrap(bytes);
+                boolean rare = chance.nextInt(50) == 0;
+                requests.add(
+                        new ClientWire.PlainRequest(
+                                chance.nextLong(),
+                                chance.nextBoolean(),
+                                rare,
+                                payload,
+                                chance.nextInt(9_000),
+                                service.getRef()));
+                EntryId at = EntryId.of(1 + chance.nextInt(300), 1 + chance.nextLong(1L << 60));
+                answers.add(
+                        new ClientWire.Answered(
+                                chance.nextLong(), new Outcome.Done<>(payload, at, rare ? 5 : 0)));
+            }
+            assertBytes(
+                    new ClientWire.Batch(requests, true),
+                    RequestBatches.encode(requests, true, SERIALIZER));
+            ClientWire.AnsweredAll all = new ClientWire.AnsweredAll(answers);
+            assertBytes(all, ClientSerializer.record(all).toByteArray());
+        }
+    }
+
+    private static void assertBytes(ClientWire message, byte[] generated)
+            throws NotSerializableException {
+        assertThat(SERIALIZER.toBinary(message)).isEqualTo(generated);
+        assertThat(SERIALIZER.fromBinary(generated, SERIALIZER.manifest(message)))
+                .isEqualTo(message);
     }
 }

@@ -94,6 +94,18 @@ public final class LeaderScene {
         return scene;
     }
 
+    /** With that many appends in flight from now on. */
+    LeaderScene withWindow(int window) {
+        LeaderSettings wide =
+                new LeaderSettings(
+                        1_000, 1_000, 100, 300, 50, 3, 2_048, window, 12, 8_192, 1_024, 60_000);
+        state =
+                LeaderStateBuilder.builder(state)
+                        .seat(new LeaderState.Seat(state.seat().roster(), R1, wide))
+                        .build();
+        return this;
+    }
+
     /** The same of a group whose leader decides on commands. */
     static LeaderScene fencingWithEvents(String log) {
         LeaderScene scene = campaigning();

@@ -45,6 +45,21 @@ class LeaderWindowTest {
     }
 
     @Test
+    void aDistantReplicaGetsWhatTheLocalOneHasWrittenInHalfOfItsWindow() {
+        leader.withWindow(4).propose(1);
+        leader.acknowledged(R1, 3).propose(2);
+        assertThat(appends(R2)).isEmpty();
+
+        leader.acknowledged(R1, 4);
+        assertThat(appends(R2)).hasSize(1);
+        assertThat(leader.progress(R2).inFlight()).hasSize(2);
+
+        leader.propose(3);
+        leader.acknowledged(R1, 5);
+        assertThat(appends(R2)).isEmpty();
+    }
+
+    @Test
     void atMostSoManyAppendsAreInFlight() {
         proposeUpTo(5);
         leader.propose(6);
