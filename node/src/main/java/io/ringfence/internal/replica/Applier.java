@@ -152,6 +152,7 @@ final class Applier<S, C, R> {
         waiting = Optional.empty();
         held.forEach(this::inOrder);
         answerQueries();
+        handOver();
     }
 
     private void inOrder(Runnable work) {

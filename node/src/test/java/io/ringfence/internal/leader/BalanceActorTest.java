@@ -119,7 +119,8 @@ class BalanceActorTest {
                         none.transfer(),
                         none.untold(),
                         none.snapshotPins(),
-                        none.voteHold());
+                        none.voteHold(),
+                        none.skipping());
         PublishedState published = new PublishedState();
         published.replica(new PublishedState.View(ReplicaState.blank(R1), led, EntryId.ZERO));
         published.serving(new ServingState.Serving(Term.of(1)));

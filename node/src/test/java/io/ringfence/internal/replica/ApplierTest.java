@@ -10,8 +10,13 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Counter;
 import io.ringfence.Disk;
+import io.ringfence.Group;
 import io.ringfence.TestNode;
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.api.EventSourced;
 import io.ringfence.internal.context.GroupMetrics;
+import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.persistence.MemoryChunks;
@@ -112,6 +117,48 @@ class ApplierTest {
         assertThat(last.refersTo(null)).isFalse();
         restore(snapshot);
         assertThat(alone).isTrue();
+    }
+
+    @Test
+    void aLeaderGetsTheStateOfARestoredSnapshotThoughNoEntryFollows() {
+        EntryId fence = EntryId.of(1, 1);
+        Applier<?, ?, ?> deciding =
+                new Applier<>(
+                        Machines.of(Group.of("stock", new Tally()).machine(), 1_000),
+                        chunks,
+                        replica.getRef(),
+                        GroupMetrics.none().replica(),
+                        new LeaderReservations<>(
+                                Duration.ZERO, TestInbox.<RouterMessage>create().getRef()),
+                        new LeaderWishes());
+        deciding.takeSnapshot(new LogPosition(fence, 0, 0, List.of()));
+        ReplicaMessage.Taken taken =
+                replica.expectMessageClass(ReplicaMessage.Taken.class, TestNode.PATIENCE);
+        TestProbe<LeaderMessage> leader = kit.createTestProbe(LeaderMessage.class);
+        deciding.take(new ReplicaMessage.HandOverState(fence, 1_000, leader.getRef()));
+
+        deciding.restore(((Message.SnapshotWritten) taken.message()).snapshot());
+        replica.expectMessageClass(ReplicaMessage.Restored.class, TestNode.PATIENCE).goOn().run();
+
+        assertThat(leader.expectMessageClass(LeaderMessage.StateTaken.class).state().at())
+                .isEqualTo(fence);
+    }
+
+    private static final class Tally implements EventSourced<Long, Long, Long, Long> {
+        @Override
+        public Long empty() {
+            return 0L;
+        }
+
+        @Override
+        public Decision<Long, Long> decide(Long sum, Context context, Long more) {
+            return Decision.persist(more, sum + more);
+        }
+
+        @Override
+        public Long apply(Long sum, Long more) {
+            return sum + more;
+        }
     }
 
     /** Of an unknown version. Its entries share their bytes, and so take little heap. */

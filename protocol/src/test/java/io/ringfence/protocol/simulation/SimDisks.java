@@ -47,8 +47,7 @@ final class SimDisks {
     boolean maySpare(SimNode n, boolean wipedBefore) {
         if (isAnew() && !originIsSpread()) return false;
         if (world.nodes().size() > world.roster().voters().size()) return mayChangingSpare(n);
-        Term newest = Term.ZERO;
-        for (SimNode each : nodes) newest = newest.max(foundingTerm(each));
+        Term newest = newestFounding();
         int voters = 0;
         int empty = 0;
         for (SimNode other : nodes) {
@@ -104,7 +103,10 @@ final class SimDisks {
 
     private boolean isMet(Members members, SimNode without) {
         Set<ReplicaId> sound = new TreeSet<>();
+        Term newest = newestFounding();
         for (SimNode other : nodes) {
+            // It may have accepted only a founding that came to nothing.
+            if (!foundingTerm(other).equals(newest)) continue;
             Standing standing = other.recovered().standing();
             Optional<Incarnation> voter = members.voter(other.id);
             boolean counts = voter.equals(Optional.of(standing.incarnation()));
@@ -120,9 +122,7 @@ final class SimDisks {
     boolean mayReturn(SimNode n) {
         if (n.shelved == null || !world.ledger().isFounded()) return false;
         ReplicaState old = n.recovered(n.shelved.journal());
-        Term newest = Term.ZERO;
-        for (SimNode each : nodes) newest = newest.max(foundingTerm(each));
-        return old.log().isEmpty() || foundingTerm(old).equals(newest);
+        return old.log().isEmpty() || foundingTerm(old).equals(newestFounding());
     }
 
     /**
@@ -131,6 +131,12 @@ final class SimDisks {
      */
     private static boolean isVoter(SimNode n) {
         return n.recovered().standing().isVoter() && !n.rotten && !n.returned;
+    }
+
+    private Term newestFounding() {
+        Term newest = Term.ZERO;
+        for (SimNode each : nodes) newest = newest.max(foundingTerm(each));
+        return newest;
     }
 
     private static Term foundingTerm(SimNode n) {

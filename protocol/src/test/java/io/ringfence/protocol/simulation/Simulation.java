@@ -440,7 +440,9 @@ final class Simulation extends SimOperations {
 
     /** How long a group that can serve may take to do so: leaders of before hold on for a while. */
     int patienceRounds() {
-        return (int) (settings.leader().checkQuorumMillis() + 8_000) / ROUND_MILLIS;
+        // A snapshot is offered after two more intervals, if a voter never reports on it.
+        int intervals = settings.takesSnapshots() ? 3 : 1;
+        return (int) (intervals * settings.leader().checkQuorumMillis() + 8_000) / ROUND_MILLIS;
     }
 
     /** Ever fewer writes: who writes faster than a snapshot travels is never caught up with. */

@@ -164,6 +164,11 @@ class SimulationTest {
         if (only == 0) assertThat(installed).isGreaterThan((last - first + 1) / 2);
     }
 
+    @Test
+    void aLeaderGetsTheStateFromASnapshotThatEndsItsLog() throws IOException {
+        run(() -> Simulation.deciding(SafetyRules.ALL, 1_490), 1_490);
+    }
+
     /** Their snapshots decayed while they learnt, and they were to vote. */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {6_000_402, 10_014_190})

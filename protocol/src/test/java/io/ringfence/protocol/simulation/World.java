@@ -426,7 +426,10 @@ final class World {
             throw new PropertyViolation("nothing critical without damage", a.sentence());
         } else if (!(action instanceof Action.ReportDiscarded || action instanceof Action.Report)) {
             shell.perform(n, action);
-            if (action instanceof Action.Restore) clients.onRestored(n);
+            if (action instanceof Action.Restore) {
+                clients.onRestored(n);
+                applyUpTo(n, n.state.log(), Index.ZERO);
+            }
         }
     }
 
