@@ -77,6 +77,8 @@ class DamagedSnapshotsTest {
                         assertThat(snapshots(disk))
                                 .extracting(s -> s.entryId().index().value())
                                 .containsExactly(20L, 10L));
+        // The chunks are stored before the journal names their snapshot.
+        await(() -> assertThat(nodes.get(disk).status().snapshot().index().value()).isEqualTo(20));
     }
 
     /** Ends its node, damages so many of its snapshots, and starts it again. */

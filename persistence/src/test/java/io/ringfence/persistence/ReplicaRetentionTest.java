@@ -230,7 +230,7 @@ class ReplicaRetentionTest {
         Config smallTail =
                 ConfigFactory.parseString(
                         "ringfence.retention { akka-snapshot-size = 2 MiB, akka-snapshot-events = 5"
-                            + " }");
+                                + " }");
         Config config =
                 Journal.configure(
                         smallTail.withFallback(Timeouts.GENEROUS).withFallback(DEFAULTS),
@@ -297,7 +297,8 @@ class ReplicaRetentionTest {
                 """
                 CREATE SEQUENCE attempts;
                 CREATE FUNCTION crash() RETURNS trigger LANGUAGE plpgsql AS $$
-                    BEGIN IF nextval('attempts') > %s THEN RAISE 'crash'; END IF; RETURN NULL; END $$;
+                    BEGIN IF nextval('attempts') > %s THEN RAISE 'crash'; END IF;
+                    RETURN NULL; END $$;
                 CREATE TRIGGER crash BEFORE %s EXECUTE FUNCTION crash()
                 """
                         .formatted(passes, crash.statement));

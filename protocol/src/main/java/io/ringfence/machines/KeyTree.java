@@ -230,7 +230,7 @@ public final class KeyTree extends AbstractMap<String, Value> {
             if (nodes.size() == 1) return new KeyTree(nodes.get(0), level, size);
             List<String> parentKeys = new ArrayList<>();
             List<Object[]> parents = new ArrayList<>();
-            long count = (nodes.size() + KeyNodes.KEYS_MAX) / (KeyNodes.KEYS_MAX + 1);
+            long count = ((long) nodes.size() + KeyNodes.KEYS_MAX) / (KeyNodes.KEYS_MAX + 1);
             for (int i = 0; i < count; i++) {
                 int from = (int) ((long) nodes.size() * i / count);
                 int to = (int) (nodes.size() * (i + 1L) / count);

@@ -58,8 +58,8 @@ final class Plan {
             defaultValue = "ringfence,ringfence-http,zookeeper,jraft",
             description =
                     "Of ringfence, ringfence-http, ringfence-client, ringfence-client-tls,"
-                        + " ringfence-events, ringfence-delayed, zookeeper, jraft (default:"
-                        + " ${DEFAULT-VALUE}).")
+                            + " ringfence-events, ringfence-delayed, zookeeper, jraft (default:"
+                            + " ${DEFAULT-VALUE}).")
     private List<String> systems;
 
     @Option(
@@ -83,7 +83,7 @@ final class Plan {
             split = ",",
             description =
                     "Other clones of Ringfence, to measure right after this one. Of several, the"
-                        + " names of the directories are the titles of the columns.")
+                            + " names of the directories are the titles of the columns.")
     private List<Path> baselines = List.of();
 
     @Option(
@@ -142,7 +142,7 @@ final class Plan {
             defaultValue = "60",
             description =
                     "The shortest load before anything is measured. It continues until the"
-                        + " compilers are quiet (default: ${DEFAULT-VALUE}).")
+                            + " compilers are quiet (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds;
 
     @Option(
@@ -332,7 +332,7 @@ final class Plan {
                                 refusal(
                                         "--figures",
                                         "of writes, reads, idle, commands, sizes, wrk, delays,"
-                                            + " failover"));
+                                                + " failover"));
     }
 
     private static void require(boolean holds, String option, String wanted) {
