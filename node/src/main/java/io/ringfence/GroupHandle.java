@@ -1,10 +1,13 @@
 package io.ringfence;
 
 import io.ringfence.api.Consistency;
+import io.ringfence.api.EventSourced;
 import io.ringfence.api.GroupClient;
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
+import io.ringfence.outbox.Outbox;
+import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
@@ -166,6 +169,52 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
     default CompletionStage<Outcome<Members>> change(
             MemberChange change, Optional<EntryId> ifAt, Duration within) {
         Rejection none = new Rejection.BadRequest("the members cannot be changed here");
+        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+    }
+
+    /**
+     * Runs a task whenever this node leads the group, until the registration is closed or the actor
+     * system ends. Register it on every node that may lead.
+     *
+     * @param name for the task's thread, and for the log
+     */
+    default Registration whileLeading(String name, LeaderTask task) {
+        throw new UnsupportedOperationException("this handle runs no tasks");
+    }
+
+    /**
+     * Delivers an outbox whenever this node leads the group, until the registration is closed or
+     * the actor system ends. Register it on every node that may lead.
+     *
+     * @param machine the group's state machine, which gives the type of the events
+     * @throws IllegalArgumentException when the group has another state machine, or the outbox
+     *     already has a handler on this node
+     */
+    default <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
+        throw new UnsupportedOperationException("this handle delivers no outboxes");
+    }
+
+    /**
+     * The outboxes that contain events or have a handler, as the leader's node sees them. Waits
+     * like {@link #query}. Never completes exceptionally.
+     *
+     * @param within at most a day
+     */
+    default CompletionStage<Outcome<List<OutboxStatus>>> outboxes(Duration within) {
+        Rejection none = new Rejection.BadRequest("this handle has no outboxes");
+        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+    }
+
+    /**
+     * Removes events from an outbox without delivering them. A call of the handler that is in
+     * flight may still succeed, but its command is dropped. Waits like {@link #submit}. Never
+     * completes exceptionally.
+     *
+     * @param upTo the last entry whose events are removed, such as {@link OutboxStatus#oldest}
+     * @param within at most a day
+     */
+    default CompletionStage<Outcome<EntryId>> skip(String outbox, EntryId upTo, Duration within) {
+        Rejection none = new Rejection.BadRequest("this handle has no outboxes");
         return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
     }
 

@@ -7,19 +7,26 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
+import io.ringfence.api.EventSourced;
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.Callbacks;
+import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.outbox.Outbox;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -44,6 +51,8 @@ public final class HostedGroup<C, R> {
     private final BooleanSupplier closes;
     private final Callbacks callbacks;
     private final List<Consumer<ServingState>> followers = new CopyOnWriteArrayList<>();
+    private final Registrations<C, R> registrations = new Registrations<>();
+    private final Set<String> outboxes = ConcurrentHashMap.newKeySet();
     private Optional<GroupSession<C, R>> session = Optional.empty();
     private GroupHandle<C, R> sessionOf;
     private volatile CompletableFuture<GroupHandle<C, R>> handle = new CompletableFuture<>();
@@ -83,6 +92,7 @@ public final class HostedGroup<C, R> {
         absence = AWAY;
         GroupHandle<C, R> here = Ringfence.get(next).init(group);
         lastHandle = Optional.of(here);
+        registrations.moveTo(here);
         here.subscribeServing(
                 next.systemActorOf(
                         following(), "ringfence-host-serving-" + group.name(), Props.empty()));
@@ -162,6 +172,33 @@ public final class HostedGroup<C, R> {
      */
     public void followServing(Consumer<ServingState> follower) {
         followers.add(follower);
+    }
+
+    /** Like {@link GroupHandle#whileLeading}, through all actor systems. */
+    public Registration whileLeading(String name, LeaderTask task) {
+        Objects.requireNonNull(task, "task");
+        return registrations.add(here -> here.whileLeading(name, task));
+    }
+
+    /** Like {@link GroupHandle#deliver}, through all actor systems. */
+    public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
+        // There may be no actor system yet that would find these mistakes.
+        if (EventSourcedMachine.of(group.machine(), machine).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the group "
+                            + name()
+                            + " has another state machine: pass the same instance as to Group.of");
+        }
+        if (!outboxes.add(outbox.name()))
+            throw new IllegalArgumentException(
+                    "the outbox " + outbox.name() + " already has a handler");
+        Registration registered = registrations.add(here -> here.deliver(machine, outbox));
+        AtomicBoolean closed = new AtomicBoolean();
+        return () -> {
+            if (closed.getAndSet(true)) return;
+            registered.close();
+            outboxes.remove(outbox.name());
+        };
     }
 
     /** What this node knows of the leader now. */

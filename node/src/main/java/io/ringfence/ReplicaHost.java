@@ -86,6 +86,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         this.metrics = setup.metrics();
         all.add(main);
         setup.further().forEach(group -> all.add(new HostedGroup<>(group, shutdown::asked)));
+        setup.outboxes().forEach(delivery -> all.forEach(delivery::addTo));
         this.systems = setup.systems();
         this.settings = settings;
         this.directory = directory;
@@ -211,6 +212,11 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     /** As {@link HostedGroup#query}, for the first group. */
     public CompletionStage<Outcome<R>> query(C query, Duration within) {
         return main.query(query, within);
+    }
+
+    /** As {@link HostedGroup#whileLeading}, for the first group. */
+    public Registration whileLeading(String name, LeaderTask task) {
+        return main.whileLeading(name, task);
     }
 
     /** As {@link HostedGroup#readiness}, for the first group. */

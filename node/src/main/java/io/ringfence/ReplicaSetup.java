@@ -5,7 +5,10 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ringfence.api.EventSourced;
+import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.outbox.Outbox;
 import io.ringfence.persistence.Database;
 import io.ringfence.protocol.ReplicaId;
 import java.nio.file.Path;
@@ -24,6 +27,7 @@ import java.util.stream.Stream;
  * @param systems creates the program's own actor systems; empty for one without other actors
  * @param further groups, each with a replica here too
  * @param metrics of all groups are recorded there
+ * @param outboxes the handlers of outboxes
  */
 public record ReplicaSetup<C, R>(
         Group<?, C, R> group,
@@ -32,9 +36,35 @@ public record ReplicaSetup<C, R>(
         Optional<Database> database,
         Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems,
         List<Group<?, ?, ?>> further,
-        Optional<MeterRegistry> metrics) {
+        Optional<MeterRegistry> metrics,
+        List<Delivery<?, ?, ?>> outboxes) {
+    /** The handler of an outbox, for the group with that state machine. */
+    public record Delivery<D, E, A>(EventSourced<?, D, E, A> machine, Outbox<E, D> outbox) {
+        boolean isFor(Group<?, ?, ?> group) {
+            return EventSourcedMachine.of(group.machine(), machine).isPresent();
+        }
+
+        @SuppressWarnings("unchecked") // the machine is the same, and with it the types
+        void addTo(HostedGroup<?, ?> group) {
+            if (isFor(group.description())) ((HostedGroup<D, A>) group).deliver(machine, outbox);
+        }
+    }
+
     public ReplicaSetup {
         further = List.copyOf(further);
+        outboxes = List.copyOf(outboxes);
+    }
+
+    /** Without outbox handlers. */
+    public ReplicaSetup(
+            Group<?, C, R> group,
+            Path directory,
+            Config overrides,
+            Optional<Database> database,
+            Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems,
+            List<Group<?, ?, ?>> further,
+            Optional<MeterRegistry> metrics) {
+        this(group, directory, overrides, database, systems, further, metrics, List.of());
     }
 
     /** With one group. */
@@ -103,13 +133,21 @@ public record ReplicaSetup<C, R>(
 
     /** With those settings instead of the overrides that it has. */
     public ReplicaSetup<C, R> withOverrides(Config settings) {
-        return new ReplicaSetup<>(group, directory, settings, database, systems, further, metrics);
+        return new ReplicaSetup<>(
+                group, directory, settings, database, systems, further, metrics, outboxes);
     }
 
     /** With a PostgreSQL that somebody else runs. A lock there keeps other processes out. */
     public ReplicaSetup<C, R> withDatabase(Database given) {
         return new ReplicaSetup<>(
-                group, directory, overrides, Optional.of(given), systems, further, metrics);
+                group,
+                directory,
+                overrides,
+                Optional.of(given),
+                systems,
+                further,
+                metrics,
+                outboxes);
     }
 
     /**
@@ -122,7 +160,14 @@ public record ReplicaSetup<C, R>(
      */
     public ReplicaSetup<C, R> withSystem(Function<ActorSystemSetup, ActorSystem<?>> creating) {
         return new ReplicaSetup<>(
-                group, directory, overrides, database, Optional.of(creating), further, metrics);
+                group,
+                directory,
+                overrides,
+                database,
+                Optional.of(creating),
+                further,
+                metrics,
+                outboxes);
     }
 
     /**
@@ -137,13 +182,52 @@ public record ReplicaSetup<C, R>(
         }
         List<Group<?, ?, ?>> more = new ArrayList<>(further);
         more.add(another);
-        return new ReplicaSetup<>(group, directory, overrides, database, systems, more, metrics);
+        return new ReplicaSetup<>(
+                group, directory, overrides, database, systems, more, metrics, outboxes);
     }
 
     /** With metrics in that registry, through all actor systems: see {@link Ringfence#metrics}. */
     public ReplicaSetup<C, R> withMetrics(MeterRegistry registry) {
         return new ReplicaSetup<>(
-                group, directory, overrides, database, systems, further, Optional.of(registry));
+                group,
+                directory,
+                overrides,
+                database,
+                systems,
+                further,
+                Optional.of(registry),
+                outboxes);
+    }
+
+    /**
+     * With the handler of an outbox, which runs whenever this node leads. Every node needs it.
+     *
+     * @param machine of a group of this setup. If several groups share it, the handler delivers the
+     *     outbox of each, on a thread for each
+     * @throws IllegalArgumentException when no group has that state machine, or the outbox already
+     *     has a handler
+     */
+    public <D, E, A> ReplicaSetup<C, R> withOutbox(
+            EventSourced<?, D, E, A> machine, Outbox<E, D> outbox) {
+        Delivery<D, E, A> delivery = new Delivery<>(machine, outbox);
+        if (all().stream().noneMatch(delivery::isFor)) {
+            throw new IllegalArgumentException(
+                    "no group of this setup has the state machine of the outbox "
+                            + outbox.name()
+                            + ": pass the same instance as to Group.of, after withGroup");
+        }
+        if (outboxes.stream()
+                .anyMatch(
+                        each ->
+                                each.machine().equals(machine)
+                                        && each.outbox().name().equals(outbox.name()))) {
+            throw new IllegalArgumentException(
+                    "the outbox " + outbox.name() + " already has a handler");
+        }
+        List<Delivery<?, ?, ?>> more = new ArrayList<>(outboxes);
+        more.add(delivery);
+        return new ReplicaSetup<>(
+                group, directory, overrides, database, systems, further, metrics, more);
     }
 
     /** Every group that is to have a replica here. */

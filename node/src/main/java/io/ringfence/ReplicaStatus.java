@@ -39,6 +39,7 @@ import java.util.Optional;
  * @param process of its node; empty when that was never heard
  * @param rules the versions of the state machine's rules there; empty when that was never heard
  * @param snapshotFailure why its latest snapshot failed; empty once a later snapshot has succeeded
+ * @param effects its timers and outboxes; empty in a group that has never used either
  */
 public record ReplicaStatus(
         String node,
@@ -67,7 +68,68 @@ public record ReplicaStatus(
         Optional<NamedMembers> members,
         Optional<ProcessStatus> process,
         Optional<RulesStatus> rules,
-        Optional<SnapshotFailure> snapshotFailure) {
+        Optional<SnapshotFailure> snapshotFailure,
+        Optional<EffectsStatus> effects) {
+    /** Without timers and outboxes. */
+    public ReplicaStatus(
+            String node,
+            String group,
+            Optional<String> groupId,
+            String replica,
+            String role,
+            long term,
+            Optional<String> vote,
+            EntryId last,
+            long commitIndex,
+            long appliedIndex,
+            EntryId snapshot,
+            long retainedFrom,
+            String digest,
+            Optional<Resync> resync,
+            Optional<String> quarantine,
+            ServingState serving,
+            Optional<String> leader,
+            Optional<String> phase,
+            long discarded,
+            long fenced,
+            Optional<Failover> lastFailover,
+            boolean reachable,
+            long ageMillis,
+            Optional<NamedMembers> members,
+            Optional<ProcessStatus> process,
+            Optional<RulesStatus> rules,
+            Optional<SnapshotFailure> snapshotFailure) {
+        this(
+                node,
+                group,
+                groupId,
+                replica,
+                role,
+                term,
+                vote,
+                last,
+                commitIndex,
+                appliedIndex,
+                snapshot,
+                retainedFrom,
+                digest,
+                resync,
+                quarantine,
+                serving,
+                leader,
+                phase,
+                discarded,
+                fenced,
+                lastFailover,
+                reachable,
+                ageMillis,
+                members,
+                process,
+                rules,
+                snapshotFailure,
+                Optional.empty());
+    }
+
     /** Without a snapshot failure. */
     public ReplicaStatus(
             String node,

@@ -42,6 +42,10 @@ final class MeasuredGroup<C, R> implements AutoCloseable {
         return started;
     }
 
+    List<GroupHandle<C, R>> nodes() {
+        return nodes;
+    }
+
     @Override
     public void close() {
         hosts.forEach(ReplicaHost::close);

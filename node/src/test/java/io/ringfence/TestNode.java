@@ -81,7 +81,7 @@ public final class TestNode implements AutoCloseable {
         return start(replica, disk, new Counter(false), reads, voters);
     }
 
-    private static Config config(String replica, Disk disk, Config over) {
+    static Config config(String replica, Disk disk, Config over) {
         String settings =
                 """
                 ringfence {

@@ -34,6 +34,11 @@ final class Events {
         return text.toString();
     }
 
+    /** One event. A line break in the data starts another line of data, and no other field. */
+    static String of(Index id, String data) {
+        return "id: " + id + "\ndata: " + data.replaceAll("\r\n|\r|\n", "\ndata: ") + "\n\n";
+    }
+
     private static Map<String, Object> fields(Changed changed, EntryId at) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("change", changed.value().isPresent() ? "put" : "delete");

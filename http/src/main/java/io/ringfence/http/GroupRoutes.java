@@ -30,6 +30,7 @@ final class GroupRoutes {
         new BackupRoutes(settings, group).addTo(routes);
         new LeaderRoutes(settings, group).addTo(routes);
         new MembersRoutes(settings, group).addTo(routes);
+        new OutboxRoutes(settings, group).addTo(routes);
         new StatusRoutes(group, names).addTo(routes);
         PageRoutes.addTo(routes);
         return routes.on(
@@ -47,7 +48,17 @@ final class GroupRoutes {
         HttpSettings settings = HttpSettings.of(config);
         int commandBytesMax = Math.toIntExact(config.getBytes("ringfence.leader.command-size"));
         new RegistryRoutes(settings, group).addTo(routes);
-        new WatchRoutes(settings, group, config.getInt("ringfence.http.watches")).addTo(routes);
+        WatchRoutes<SuiteCommand, SuiteReply> watches =
+                new WatchRoutes<>(
+                        settings,
+                        group,
+                        new WatchFeed.OfKeys(),
+                        new WatchPlaces(config.getInt("ringfence.http.watches")));
+        routes.on(
+                "GET",
+                "/v1/watch",
+                Access.toPrefix(Right.READ_KEYS),
+                request -> watches.answer(request));
         new TransactionRoutes(settings, group, commandBytesMax).addTo(routes);
         new LeaseRoutes(settings, group).addTo(routes);
         new TimestampRoutes(settings, group).addTo(routes);

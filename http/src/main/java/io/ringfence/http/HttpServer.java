@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,6 +97,18 @@ public final class HttpServer implements AutoCloseable {
             HttpListening listening,
             List<HostedGroup<?, ?>> groups,
             NodeMetrics metrics) {
+        return ofGroups(config, listening, groups, metrics, new HashMap<>());
+    }
+
+    /**
+     * @param routesOf gets the routes of each group
+     */
+    static HttpServer ofGroups(
+            Config config,
+            HttpListening listening,
+            List<HostedGroup<?, ?>> groups,
+            NodeMetrics metrics,
+            Map<HostedGroup<?, ?>, Routes> routesOf) {
         List<String> names = groups.stream().map(HostedGroup::name).sorted().toList();
         List<OperatedGroup<?, ?>> operated = new ArrayList<>();
         Map<String, Routes> all = new TreeMap<>();
@@ -109,6 +122,7 @@ public final class HttpServer implements AutoCloseable {
                 GroupRoutes.addSuite(config, ofSuite(each), routes);
             }
             all.put(group.name(), routes);
+            routesOf.put(group, routes);
         }
         Site site = new GroupPaths(all, groups.get(0).name());
         return listen(config, listening, site, new Draining(operated.get(0)), metrics);

@@ -1,8 +1,12 @@
 package io.ringfence.http;
 
+import com.typesafe.config.Config;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * HTTP for the operators of a program's own groups: the status page, health, metrics, backups,
@@ -20,8 +24,11 @@ import io.ringfence.ReplicaHost;
 public final class OperatorHttp implements AutoCloseable {
     private final HttpServer server;
 
-    private OperatorHttp(HttpServer server) {
+    private final MachineWatches watches;
+
+    private OperatorHttp(HttpServer server, MachineWatches watches) {
         this.server = server;
+        this.watches = watches;
     }
 
     /**
@@ -43,12 +50,33 @@ public final class OperatorHttp implements AutoCloseable {
                         .filter(PrometheusMeterRegistry.class::isInstance)
                         .map(PrometheusMeterRegistry.class::cast)
                         .orElseGet(() -> new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
-        return new OperatorHttp(
+        Config config = host.system().settings().config();
+        Map<HostedGroup<?, ?>, Routes> routes = new HashMap<>();
+        HttpServer server =
                 HttpServer.ofGroups(
-                        host.system().settings().config(),
-                        listening,
-                        host.groups(),
-                        NodeMetrics.of(registry)));
+                        config, listening, host.groups(), NodeMetrics.of(registry), routes);
+        return new OperatorHttp(server, new MachineWatches(config, routes));
+    }
+
+    /**
+     * Streams a watch of that group as server-sent events, at {@code /v1/watch/NAME}. The first
+     * event has the type {@code state}, and contains the result of the query. Each later event
+     * contains one change. A client that reconnects continues after its last event, or gets the
+     * state again if it is too far behind. With tokens, the route needs the right {@code
+     * read-keys}.
+     *
+     * @param query one that the state machine's {@code watched} accepts
+     * @param origins of other web pages that may read the stream
+     */
+    public <C, R> OperatorHttp watch(
+            String name, HostedGroup<C, R> group, C query, String... origins) {
+        return watch(WatchRoute.of(name, group, parameters -> query).withOrigins(origins));
+    }
+
+    /** The same with a query for each request, or with another text than JSON. */
+    public OperatorHttp watch(WatchRoute<?, ?> route) {
+        watches.add(route);
+        return this;
     }
 
     public int port() {

@@ -30,15 +30,26 @@ final class PageRoutes {
     private static final String SCRIPT = "text/javascript; charset=UTF-8";
     private static final Map<String, String> FILES =
             Map.of(
-                    "page.css", "text/css; charset=UTF-8",
-                    "page.js", SCRIPT,
-                    "dom.js", SCRIPT,
-                    "replicas.js", SCRIPT,
-                    "details.js", SCRIPT,
-                    "digests.js", SCRIPT,
-                    "leader.js", SCRIPT,
-                    "charts.js", SCRIPT,
-                    "token.js", SCRIPT);
+                    "page.css",
+                    "text/css; charset=UTF-8",
+                    "page.js",
+                    SCRIPT,
+                    "dom.js",
+                    SCRIPT,
+                    "replicas.js",
+                    SCRIPT,
+                    "details.js",
+                    SCRIPT,
+                    "digests.js",
+                    SCRIPT,
+                    "effects.js",
+                    SCRIPT,
+                    "leader.js",
+                    SCRIPT,
+                    "charts.js",
+                    SCRIPT,
+                    "token.js",
+                    SCRIPT);
 
     private PageRoutes() {}
 

@@ -1,18 +1,18 @@
 package io.ringfence.http;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What is answered at which path. Filled first, and only read from then on. */
+/** What is answered at which path. Only paths without a name may be added while the server runs. */
 final class Routes implements Site {
     /** Any text in the place of a name; a slash in it is percent-encoded. */
     static final String NAME = "{name}";
@@ -42,7 +42,7 @@ final class Routes implements Site {
     }
 
     private final String group;
-    private final Map<String, Place> whole = new HashMap<>();
+    private final Map<String, Place> whole = new ConcurrentHashMap<>();
     private final List<Pattern> patterns = new ArrayList<>();
 
     /**
@@ -87,7 +87,7 @@ final class Routes implements Site {
     private Place place(String path, String counted) {
         int name = path.indexOf('{');
         if (name < 0) {
-            return whole.computeIfAbsent(path, p -> new Place(counted, new LinkedHashMap<>()));
+            return whole.computeIfAbsent(path, p -> new Place(counted, new ConcurrentHashMap<>()));
         }
         String before = path.substring(0, name);
         String behind = path.substring(path.indexOf('}') + 1);

@@ -1,5 +1,6 @@
 package io.ringfence.http;
 
+import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.FailoverBound;
 import io.ringfence.GroupRules;
@@ -7,6 +8,7 @@ import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.RulesStatus;
 import io.ringfence.SnapshotFailure;
+import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
@@ -81,6 +83,37 @@ final class StatusJson {
         json.put("ageMillis", s.ageMillis());
         json.put("process", s.process().map(StatusJson::of).orElse(null));
         json.put("rules", s.rules().map(StatusJson::of).orElse(null));
+        s.effects()
+                .ifPresent(
+                        effects -> {
+                            json.put("timers", timers(effects));
+                            json.put("outboxes", outboxes(effects.outboxes()));
+                        });
+        return json;
+    }
+
+    private static Map<String, Object> timers(EffectsStatus effects) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("count", effects.timers());
+        json.put("lateMillis", effects.timersLateMillis());
+        return json;
+    }
+
+    static List<Map<String, Object>> outboxes(List<OutboxStatus> outboxes) {
+        return outboxes.stream().map(StatusJson::of).toList();
+    }
+
+    private static Map<String, Object> of(OutboxStatus outbox) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("name", outbox.name());
+        json.put("events", outbox.events());
+        json.put("bytes", outbox.bytes());
+        json.put("oldest", outbox.oldest().map(StatusJson::of).orElse(null));
+        json.put("ageMillis", outbox.ageMillis());
+        json.put("handled", outbox.handled());
+        json.put("failures", outbox.failures());
+        json.put("lastError", outbox.lastError().orElse(null));
+        json.put("problem", outbox.problem().orElse(null));
         return json;
     }
 
@@ -155,7 +188,7 @@ final class StatusJson {
         return json;
     }
 
-    private static Map<String, Object> of(EntryId id) {
+    static Map<String, Object> of(EntryId id) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("epoch", id.epoch().value());
         json.put("index", id.index().value());

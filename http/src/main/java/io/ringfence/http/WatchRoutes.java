@@ -3,9 +3,6 @@ package io.ringfence.http;
 import io.ringfence.GroupHandle;
 import io.ringfence.api.Changes;
 import io.ringfence.api.Outcome;
-import io.ringfence.machines.RegistryCommand.ListKeys;
-import io.ringfence.machines.SuiteCommand;
-import io.ringfence.machines.SuiteReply;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import java.nio.charset.StandardCharsets;
@@ -16,13 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code /v1/watch}: streams the changes of keys, from an index on. It asks for more changes only
- * when the client has taken the last ones. A client that falls behind what the replica keeps gets
- * the end of the stream.
+ * {@code /v1/watch}: streams the changes of a state machine, from an index on. It asks for more
+ * changes only when the client has taken the last ones. A client that falls behind what the replica
+ * keeps gets the end of the stream.
  */
-final class WatchRoutes {
+final class WatchRoutes<C, R> {
     /** After this many entries that are not part of the watch, the client gets its position. */
     private static final int POSITION_EVERY = 100;
+
+    private static final int GONE = 410;
 
     private static final String EVENTS = "text/event-stream";
 
@@ -30,17 +29,22 @@ final class WatchRoutes {
     private static final long FULL_MILLIS = 10_000;
 
     private final HttpSettings settings;
-    private final OperatedGroup<SuiteCommand, SuiteReply> group;
+    private final OperatedGroup<C, R> group;
+    private final WatchFeed<C, R> feed;
     private final WatchPlaces places;
 
     /**
-     * @param watchesMax at a time; one more is refused, and leaves its connection to others
+     * @param places a watch that gets none is rejected, and leaves its connection to others
      */
     WatchRoutes(
-            HttpSettings settings, OperatedGroup<SuiteCommand, SuiteReply> group, int watchesMax) {
+            HttpSettings settings,
+            OperatedGroup<C, R> group,
+            WatchFeed<C, R> feed,
+            WatchPlaces places) {
         this.settings = settings;
         this.group = group;
-        this.places = new WatchPlaces(watchesMax);
+        this.feed = feed;
+        this.places = places;
     }
 
     /**
@@ -52,18 +56,13 @@ final class WatchRoutes {
     private record Place(Index next, Index told) {}
 
     /** One client's watch, at the group of the node as it is now. */
-    private record Watch(
-            GroupHandle<SuiteCommand, SuiteReply> handle, ListKeys keys, WatchPlaces.Place place) {
-        CompletionStage<Outcome<Changes<SuiteReply>>> changes(Index from, Duration within) {
-            return handle.changes(keys, from, within);
+    private record Watch<C, R>(GroupHandle<C, R> handle, C query, WatchPlaces.Place place) {
+        CompletionStage<Outcome<Changes<R>>> changes(Index from, Duration within) {
+            return handle.changes(query, from, within);
         }
     }
 
-    void addTo(Routes routes) {
-        routes.on("GET", "/v1/watch", Access.toPrefix(Right.READ_KEYS), request -> answer(request));
-    }
-
-    private CompletionStage<Response> answer(Request request) {
+    CompletionStage<Response> answer(Request request) {
         return places.take()
                 .map(place -> answer(request, place))
                 .orElseGet(() -> CompletableFuture.completedFuture(full()))
@@ -103,26 +102,30 @@ final class WatchRoutes {
     }
 
     private CompletionStage<Response> watch(Request request, WatchPlaces.Place place) {
-        String prefix = request.query("prefix").orElse("");
-        Watch watch = new Watch(group.handle(), new ListKeys(prefix, "", 1), place);
-        return from(request)
-                .map(from -> begin(watch, from, ""))
-                .orElseGet(() -> beginNow(watch, Requests.timeout(request, settings)));
+        Watch<C, R> watch = new Watch<>(group.handle(), feed.query(request), place);
+        Optional<Index> from = from(request);
+        if (from.isEmpty()) return beginNow(watch, Requests.timeout(request, settings));
+        return begin(watch, from.get(), "")
+                .thenCompose(
+                        response ->
+                                response.status() == GONE && feed.startsWithState()
+                                        ? beginNow(watch, Requests.timeout(request, settings))
+                                        : CompletableFuture.completedFuture(response));
     }
 
     /**
      * Starts after everything that was written before the request arrived. A read finds that index.
      */
-    private CompletionStage<Response> beginNow(Watch watch, Duration within) {
-        return RegistryRoutes.inTime(watch.handle().query(watch.keys(), within), within)
+    private CompletionStage<Response> beginNow(Watch<C, R> watch, Duration within) {
+        return RegistryRoutes.inTime(watch.handle().query(watch.query(), within), within)
                 .thenCompose(
                         outcome -> {
-                            if (!(outcome instanceof Outcome.Done<SuiteReply> done)) {
+                            if (!(outcome instanceof Outcome.Done<R> done)) {
                                 Response problem = Problem.of(outcome).response();
                                 return CompletableFuture.completedFuture(problem);
                             }
                             Index last = done.at().index();
-                            return begin(watch, last.next(), Events.position(last));
+                            return begin(watch, last.next(), feed.start(done));
                         });
     }
 
@@ -146,27 +149,27 @@ final class WatchRoutes {
     }
 
     /** Errors at the beginning are a status, because few clients look at an error event. */
-    private CompletionStage<Response> begin(Watch watch, Index from, String head) {
+    private CompletionStage<Response> begin(Watch<C, R> watch, Index from, String head) {
         return RegistryRoutes.answered(
                 watch.changes(from, Duration.ZERO),
                 Duration.ZERO,
                 done -> {
-                    Changes<SuiteReply> first = done.result();
+                    Changes<R> first = done.result();
                     Place place = new Place(first.next(), lastOf(first, from));
-                    String begun = head + Events.of(first.changes()) + Events.alive();
+                    String begun = head + feed.events(first.changes()) + Events.alive();
                     return Response.of(EVENTS, new Telling(watch, place, begun));
                 });
     }
 
     /** The stream of one client. */
     private final class Telling implements Response.Stream {
-        private final Watch watch;
+        private final Watch<C, R> watch;
         private String begun;
 
         /** Empty once the end was told. */
         private Optional<Place> at;
 
-        Telling(Watch watch, Place first, String begun) {
+        Telling(Watch<C, R> watch, Place first, String begun) {
             this.watch = watch;
             this.at = Optional.of(first);
             this.begun = begun;
@@ -195,8 +198,8 @@ final class WatchRoutes {
                     .thenApply(outcome -> Optional.of(Payload.utf8(told(place, outcome))));
         }
 
-        private String told(Place place, Outcome<Changes<SuiteReply>> outcome) {
-            if (outcome instanceof Outcome.Done<Changes<SuiteReply>> done) {
+        private String told(Place place, Outcome<Changes<R>> outcome) {
+            if (outcome instanceof Outcome.Done<Changes<R>> done) {
                 return told(place, done.result());
             }
             at = Optional.empty();
@@ -207,10 +210,10 @@ final class WatchRoutes {
          * A client that watches something that seldom changes gets the position of the log, so that
          * it does not fall behind.
          */
-        private String told(Place place, Changes<SuiteReply> changes) {
+        private String told(Place place, Changes<R> changes) {
             if (!changes.changes().isEmpty()) {
                 at = Optional.of(new Place(changes.next(), lastOf(changes, place.next())));
-                return Events.of(changes.changes());
+                return feed.events(changes.changes());
             }
             Index last = Index.of(changes.next().value() - 1);
             boolean far = last.minus(place.told()) >= POSITION_EVERY;
@@ -224,7 +227,7 @@ final class WatchRoutes {
         }
     }
 
-    private static Index lastOf(Changes<SuiteReply> told, Index from) {
+    private Index lastOf(Changes<R> told, Index from) {
         int count = told.changes().size();
         return count == 0
                 ? Index.of(Math.max(0, from.value() - 1))

@@ -125,7 +125,8 @@ class MetricsHttpTest {
 
     private static String chapter() throws IOException {
         String all = Files.readString(DOCS.resolve("operate/monitoring.md"));
-        return all.substring(all.indexOf("\n## Metrics\n"));
+        return all.substring(
+                all.indexOf("\n## Metrics\n"), all.indexOf("\n### Timers and outboxes\n"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ringfence.http;
 
+import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
@@ -219,5 +220,38 @@ final class Replicas {
         SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>();
         for (String each : replicas) voters.put(ReplicaId.of(each), Incarnation.first(each));
         return voters;
+    }
+
+    /** The same replica with timers and outboxes. */
+    static ReplicaStatus with(ReplicaStatus s, EffectsStatus effects) {
+        return new ReplicaStatus(
+                s.node(),
+                s.group(),
+                s.groupId(),
+                s.replica(),
+                s.role(),
+                s.term(),
+                s.vote(),
+                s.last(),
+                s.commitIndex(),
+                s.appliedIndex(),
+                s.snapshot(),
+                s.retainedFrom(),
+                s.digest(),
+                s.resync(),
+                s.quarantine(),
+                s.serving(),
+                s.leader(),
+                s.phase(),
+                s.discarded(),
+                s.fenced(),
+                s.lastFailover(),
+                s.reachable(),
+                s.ageMillis(),
+                s.members(),
+                s.process(),
+                s.rules(),
+                s.snapshotFailure(),
+                Optional.of(effects));
     }
 }

@@ -62,6 +62,8 @@ class RightsHttpTest {
             GET /v1/status                  | status operate
             GET /v1/cluster                 | status operate
             GET /v1/members                 | status operate
+            GET /v1/outboxes                | status operate
+            POST /v1/outboxes/{name}/skip   | operate
             POST /v1/members/add            | operate
             POST /v1/members/promote        | operate
             POST /v1/members/remove         | operate

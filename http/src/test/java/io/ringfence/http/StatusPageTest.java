@@ -3,9 +3,12 @@ package io.ringfence.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.Failover.Phase;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
@@ -18,6 +21,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +104,46 @@ class StatusPageTest {
 
     private static List<String> column(int which) {
         return browser.texts(ROWS + " :nth-child(" + which + "):is(td, th)");
+    }
+
+    @Test
+    @DisplayName("timers T6, outbox O5, O6: the page shows timers, and what holds up an outbox")
+    void timersAndOutboxes() throws IOException {
+        List<OutboxStatus> outboxes =
+                List.of(
+                        new OutboxStatus(
+                                "history",
+                                1_200,
+                                400_000,
+                                Optional.of(EntryId.of(3, 17)),
+                                90_000,
+                                true,
+                                9,
+                                Optional.of("<b>refused</b>")),
+                        new OutboxStatus(
+                                "mails",
+                                1,
+                                300,
+                                Optional.of(EntryId.of(3, 20)),
+                                5_000,
+                                false,
+                                0,
+                                Optional.empty()));
+        open(
+                Replicas.with(
+                        Replicas.leader("r1", Optional.empty()),
+                        new EffectsStatus(2_500, 4_000, outboxes)),
+                Replicas.follower("r2"));
+
+        assertThat(browser.texts("#timers"))
+                .containsExactly("2,500 timers are scheduled; the earliest is overdue by 4.0 s.");
+        assertThat(browser.texts("#outboxes tbody tr"))
+                .containsExactly(
+                        "history 1,200 390.6 KiB 3/17 90 s",
+                        "attempt 9 failed: <b>refused</b>",
+                        "mails 1 300 B 3/20 5.0 s",
+                        "the leader's node has no handler, so the events are kept");
+        paint("effects");
     }
 
     @Test

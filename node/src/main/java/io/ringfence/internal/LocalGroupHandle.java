@@ -10,15 +10,18 @@ import akka.stream.javadsl.Source;
 import io.ringfence.FailoverBound;
 import io.ringfence.GroupBackup;
 import io.ringfence.GroupHandle;
+import io.ringfence.LeaderTask;
+import io.ringfence.Registration;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
-import io.ringfence.api.Codec;
 import io.ringfence.api.Consistency;
+import io.ringfence.api.EventSourced;
 import io.ringfence.api.GroupMessage;
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.Callbacks;
 import io.ringfence.api.internal.ClientRequest;
 import io.ringfence.api.internal.GroupBehavior;
@@ -26,11 +29,14 @@ import io.ringfence.api.internal.Requester;
 import io.ringfence.api.internal.SessionRequester;
 import io.ringfence.api.internal.Watches;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.delivery.LeaderTaskRunner;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeadershipTransferMessage;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.StatusMessage;
+import io.ringfence.outbox.Outbox;
+import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
@@ -60,6 +66,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     private final GroupContext shared;
     private final Requester<C, R> requester;
     private final Watches<C, R> watches;
+    private final LocalOutboxes<C, R> outboxes;
     private final GroupActorMessage.Refs refs;
     private final CompletableFuture<?> end;
     private ActorRef<GroupMessage<C, R>> ref;
@@ -67,7 +74,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     LocalGroupHandle(
             ActorSystem<?> system,
             GroupContext shared,
-            Codec<C, R> codec,
+            StateMachine<?, C, R> machine,
             GroupActorMessage.Refs refs) {
         this.system = system;
         this.shared = shared;
@@ -78,12 +85,13 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
         this.requester =
                 new Requester<>(
                         callbacks,
-                        codec,
+                        machine.codec(),
                         shared.settings().leader().commandBytesMax(),
                         system,
                         request -> refs.take(request, afterOutcomes));
         this.watches = new Watches<>(requester, () -> shared.published().stopped().isPresent());
         this.refs = refs;
+        this.outboxes = new LocalOutboxes<>(shared, machine, requester);
         this.end = system.getWhenTerminated().toCompletableFuture();
     }
 
@@ -259,6 +267,26 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     /** The actor always responds, but late while the node starts or is short of CPU. */
     private Duration patience() {
         return shared.settings().statusTimeout().multipliedBy(4).plus(BUSY);
+    }
+
+    @Override
+    public Registration whileLeading(String name, LeaderTask task) {
+        return LeaderTaskRunner.start(shared.group() + "-" + name, task, shared.published());
+    }
+
+    @Override
+    public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
+        return outboxes.deliver(machine, outbox);
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<OutboxStatus>>> outboxes(Duration within) {
+        return LocalOutboxes.status(this, within);
+    }
+
+    @Override
+    public CompletionStage<Outcome<EntryId>> skip(String outbox, EntryId upTo, Duration within) {
+        return outboxes.skip(this, outbox, upTo, within);
     }
 
     @Override

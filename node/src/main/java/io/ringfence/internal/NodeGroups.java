@@ -13,6 +13,7 @@ import akka.cluster.typed.ClusterSingletonSettings;
 import akka.cluster.typed.SingletonActor;
 import com.typesafe.config.Config;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.ringfence.FailoverBound;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
@@ -21,9 +22,11 @@ import io.ringfence.OwnershipSetup;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.context.FailoverGauges;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.context.GroupMetrics;
 import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.context.HostedGroups;
@@ -157,8 +160,19 @@ public final class NodeGroups {
         GroupMetrics metrics =
                 GroupMetrics.of(meterFactory, roster.group(), settings.replica().name(), published);
         Timers timers = reachability.timers().withWallAhead(settings.clockOffset());
-        LeaderDecisions decisions = LeaderDecisions.of(roster.group(), machine);
+        LeaderDecisions decisions =
+                LeaderDecisions.of(roster.group(), machine, effects(roster, machine, timers));
         return new GroupContext(roster, settings, timers, published, metrics, decisions);
+    }
+
+    /** Only event-sourced groups have timers and outboxes, and metrics for them. */
+    private GroupEffects effects(Roster roster, StateMachine<?, ?, ?> machine, Timers timers) {
+        if (!(machine instanceof EventSourcedMachine)) return GroupEffects.none();
+        return new GroupEffects(
+                meterFactory,
+                Tags.of("group", roster.group(), "replica", settings.replica().name()),
+                timers::wallMillis,
+                system.settings().config().getBytes("ringfence.outbox.size"));
     }
 
     @SuppressWarnings("unchecked") // the machine is the same, and with it the types
@@ -207,7 +221,7 @@ public final class NodeGroups {
                         SingletonActor.of(placeholder(), "ringfence-leader-" + shared.group())
                                 .withSettings(leaderSettings(system))
                                 .withStopMessage(new LeaderMessage.Stop()));
-        return new LocalGroupHandle<>(system, shared, rules.codec(), refs);
+        return new LocalGroupHandle<>(system, shared, rules, refs);
     }
 
     private Storage storage(GroupContext shared, Ownership ownership, SoleOwnership sole) {

@@ -23,6 +23,8 @@ import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
@@ -466,6 +468,8 @@ public final class Samples {
                 new MembershipMessage.LeaderResigned(L2),
                 new MembershipMessage.ChangeMembers(1, MemberChange.add("r4"), Optional.empty()),
                 new MachineMessage.StateTaken(EntryId.of(7, 42), StateAhead.COMMANDS),
+                new MachineMessage.Acknowledge(
+                        1, new Acknowledgement("out", EventId.ZERO), Optional.empty()),
                 new MachineMessage.Halted(EntryId.of(7, 42), "it needs a later release"));
     }
 

@@ -1,6 +1,7 @@
 package io.ringfence.api;
 
 import io.ringfence.protocol.EntryId;
+import java.time.Instant;
 
 /**
  * The log position and the time of a command. They are the same on every replica.
@@ -16,5 +17,10 @@ public record Context(EntryId entryId, long timeMillis, int version) {
     /** Of version 1 of the rules. */
     public Context(EntryId entryId, long timeMillis) {
         this(entryId, timeMillis, 1);
+    }
+
+    /** {@link #timeMillis} as an instant. */
+    public Instant time() {
+        return Instant.ofEpochMilli(timeMillis);
     }
 }

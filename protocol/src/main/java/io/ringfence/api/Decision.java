@@ -1,17 +1,42 @@
 package io.ringfence.api;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /**
- * What an {@link EventSourced} state machine decides on a command: the events to persist, and the
- * reply.
+ * What an {@link EventSourced} state machine decides on a command: the events to persist, the
+ * reply, and any timers and outboxes.
  *
  * @param events in order; none when the command changes nothing
  * @param reply null rejects the command, unless the codec can write and read null
+ * @param effects timers and outboxes; {@link #schedule}, {@link #cancel} and {@link #publish} start
+ *     a decision that has some
  */
-public record Decision<E, R>(List<E> events, R reply) {
+public record Decision<E, R>(List<E> events, R reply, Effects effects) {
     public Decision {
         events = List.copyOf(events);
+        Objects.requireNonNull(effects, "effects");
+    }
+
+    /** Without timers and outboxes. */
+    public Decision(List<E> events, R reply) {
+        this(events, reply, Effects.NONE);
+    }
+
+    /** See {@link Effects#schedule}. */
+    public static Effects schedule(String key, Instant at) {
+        return Effects.NONE.schedule(key, at);
+    }
+
+    /** See {@link Effects#cancel}. */
+    public static Effects cancel(String key) {
+        return Effects.NONE.cancel(key);
+    }
+
+    /** See {@link Effects#publish}. */
+    public static Effects publish(String outbox) {
+        return Effects.NONE.publish(outbox);
     }
 
     /** The reply to a command that changes nothing. */

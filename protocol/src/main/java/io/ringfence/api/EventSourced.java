@@ -46,15 +46,26 @@ public interface EventSourced<S, C, E, R> {
     S apply(S state, E event);
 
     /**
+     * Decides on a timer that is due: see {@link Decision#schedule}. The leader calls it like
+     * {@link #decide}, and before it decides on any later command. The reply is dropped, and may be
+     * null. If it throws, the timer is postponed, by one second at first and by five minutes at
+     * most.
+     */
+    default Decision<E, R> onTimer(S state, Context context, String key) {
+        throw new UnsupportedOperationException(
+                "a timer is due, but the state machine does not override onTimer");
+    }
+
+    /**
      * The answer to a query; an exception becomes {@code Rejected(Failed(message))}. By default it
-     * is what {@link #decide} replies, and a command that has events is refused.
+     * is what {@link #decide} replies, and a command that has events or effects is refused.
      *
      * @param context of the last entry that was applied here. Its time is not the current time: it
      *     stands still while the group has no writes
      */
     default R query(S state, Context context, C query) {
         Decision<E, R> decision = decide(state, context, query);
-        if (decision.events().isEmpty()) return decision.reply();
+        if (decision.events().isEmpty() && decision.effects().isEmpty()) return decision.reply();
         throw new IllegalArgumentException("a command that changes the state: submit it");
     }
 

@@ -8,7 +8,9 @@ import io.ringfence.api.internal.codec.JsonMappers;
 import io.ringfence.api.internal.codec.JsonSnapshots;
 import io.ringfence.api.internal.codec.JsonType;
 import io.ringfence.api.internal.codec.JsonTypes;
+import io.ringfence.api.internal.codec.MappedSnapshots;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The JSON of {@link JsonCodec} with Jackson modules of your own, for types that it does not know.
@@ -47,6 +49,20 @@ public final class JsonMapping {
     /** As {@link JsonCodec#snapshots}. */
     public <S> SnapshotCodec<S> snapshots(Class<S> state) {
         return new JsonSnapshots<>(JsonType.of(mappers, JsonForm.WITHOUT_NULLS, state));
+    }
+
+    /**
+     * Snapshots of a state with derived parts, such as an index. Only the stored part is written,
+     * as the JSON of {@link EventSourced#snapshots}; the rest is derived when a snapshot is read. A
+     * release can thus add an index over all earlier events, while its snapshots stay the same.
+     *
+     * @param stored returns the part of a state that is written
+     * @param derived returns the whole state, equal to what {@code apply} would have built
+     */
+    public <S, T> SnapshotCodec<S> snapshots(
+            Class<T> type, Function<S, T> stored, Function<T, S> derived) {
+        JsonType<T> json = JsonType.of(mappers, JsonForm.WITHOUT_EMPTY, type);
+        return new MappedSnapshots<>(new JsonSnapshots<>(json), stored, derived);
     }
 
     <S, C, E, R> JsonTypes<S, C, E, R> typesOf(EventSourced<S, C, E, R> machine) {

@@ -1,5 +1,6 @@
 package io.ringfence.fence;
 
+import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.protocol.Boundary;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TermFence;

@@ -1,5 +1,6 @@
 package io.ringfence.fence;
 
+import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.TokenFence;
 import io.ringfence.protocol.TokenFence.Adopted;

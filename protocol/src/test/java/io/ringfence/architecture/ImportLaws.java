@@ -60,7 +60,9 @@ final class ImportLaws {
                     "java.util.SortedSet",
                     "java.util.StringJoiner",
                     "java.util.TreeMap",
-                    "java.util.TreeSet");
+                    "java.util.TreeSet",
+                    "org.pcollections.TreePMap",
+                    "org.pcollections.TreePSet");
 
     private static final Set<String> ALLOWED_PACKAGES =
             Set.of("java.lang", "java.lang.annotation", "java.util.function", "java.util.stream");

@@ -13,6 +13,8 @@ import static io.ringfence.protocol.Replicas.id;
 import static io.ringfence.protocol.Replicas.ids;
 import static io.ringfence.protocol.Replicas.life;
 
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Snapshot;
@@ -119,6 +121,9 @@ public final class Samples {
         messages.add(new Message.CloseSession(9, EntryId.of(1, 2)));
         messages.add(new MachineMessage.StateTaken(id("1/2"), StateAhead.COMMANDS));
         messages.add(new MachineMessage.Halted(id("1/2"), "it needs a later release"));
+        messages.add(
+                new MachineMessage.Acknowledge(
+                        1, new Acknowledgement("out", EventId.ZERO), Optional.empty()));
         messages.add(new Message.MarkSnapshot(2));
         messages.add(new Message.Promote());
         messages.add(new Message.LocalReplicaFailed(new Failure.Transient("away")));

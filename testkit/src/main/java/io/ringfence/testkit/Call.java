@@ -5,6 +5,7 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -42,6 +43,22 @@ record Call(Codec<?, ?> codec, LogEntry at, Object command) {
             state = state.flatMap(current -> result("apply", () -> rules.apply(current, event)));
         }
         return state;
+    }
+
+    /** Nobody can be told of a timer that fails, so every exception is a violation. */
+    static <T> T onTimer(LogEntry at, String key, Supplier<T> call) {
+        try {
+            return Objects.requireNonNull(call.get(), "onTimer returned null");
+        } catch (Exception | Error e) {
+            Violation violation =
+                    new Violation(
+                            Property.TIMERS_FIRE,
+                            at,
+                            "timer: " + Result.text(key),
+                            Result.text(e) + origin(e));
+            violation.initCause(e);
+            throw violation;
+        }
     }
 
     private <T> Optional<T> result(String method, Supplier<T> call) {

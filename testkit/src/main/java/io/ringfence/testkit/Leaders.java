@@ -1,13 +1,19 @@
 package io.ringfence.testkit;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
+import io.ringfence.api.internal.DecisionEffects;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.simulation.SimulatedGroup.Apply;
 import io.ringfence.protocol.simulation.SimulatedGroup.Step;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +26,15 @@ import java.util.Optional;
  */
 final class Leaders<S, C, E, R> {
     private static final byte[] NONE = {};
+
+    /** Before one of so many commands, the clock jumps to the next timer. */
+    private static final int JUMP_EVERY = 4;
+
+    /** A timer further away is not reached. */
+    private static final long JUMP_MILLIS_MAX = Duration.ofDays(3_650).toMillis();
+
+    /** Before one command; a periodic timer would otherwise fill a jump with entries. */
+    private static final int FIRINGS_MAX = 16;
 
     private final EventSourced<S, C, E, R> rules;
     private final Codec<C, R> codec;
@@ -36,6 +51,17 @@ final class Leaders<S, C, E, R> {
         this.states = new EntryCheck<>(replicas);
     }
 
+    /**
+     * What a leader decides by.
+     *
+     * @param aheadMillis how far its clock was moved forward, to reach timers
+     */
+    private record Ahead<S>(S state, PendingEffects timers, long aheadMillis) {}
+
+    private Ahead<S> start(S state) {
+        return new Ahead<>(state, PendingEffects.NONE, 0);
+    }
+
     /** What the other replicas have, and the events that were decided here. */
     Subject<S, E, String> replicas() {
         return replicas;
@@ -44,12 +70,13 @@ final class Leaders<S, C, E, R> {
     /** The same history, where the log has events in the place of commands. */
     Scenario decide(Scenario said) {
         Map<EntryId, List<LogEntry>> events = new HashMap<>();
-        Map<EntryId, S> after = new HashMap<>();
+        Map<EntryId, Ahead<S>> after = new HashMap<>();
         Map<ReplicaId, EntryId> applied = new HashMap<>();
         for (Step step : said.steps()) {
             EntryId last = applied.put(step.replica(), step.at());
             if (!(step instanceof Apply) || after.containsKey(step.at())) continue;
-            S before = step.at().index().value() == 1 ? rules.empty() : after.get(last);
+            Ahead<S> before =
+                    step.at().index().value() == 1 ? start(rules.empty()) : after.get(last);
             List<LogEntry> commands = said.entries().getOrDefault(step.at(), List.of());
             List<LogEntry> log = new ArrayList<>();
             after.put(step.at(), decide(before, commands, log));
@@ -64,21 +91,81 @@ final class Leaders<S, C, E, R> {
      * @param log gets their events, an entry for each
      */
     S decide(S before, List<LogEntry> commands, List<LogEntry> log) {
+        return decide(start(before), commands, log).state();
+    }
+
+    private Ahead<S> decide(Ahead<S> before, List<LogEntry> commands, List<LogEntry> log) {
+        Ahead<S> ahead = before;
+        for (LogEntry command : commands)
+            ahead = decide(fire(jump(ahead, command), command, log), command, log);
+        return ahead;
+    }
+
+    private Ahead<S> jump(Ahead<S> ahead, LogEntry said) {
+        long until = ahead.timers().nextTimerMillis() - context(ahead, said).timeMillis();
+        if (said.number() % JUMP_EVERY != 0 || until <= 0 || until > JUMP_MILLIS_MAX) return ahead;
+        return new Ahead<>(ahead.state(), ahead.timers(), ahead.aheadMillis() + until);
+    }
+
+    private static Context context(Ahead<?> ahead, LogEntry said) {
+        Context given = said.context();
+        return new Context(
+                given.entryId(), given.timeMillis() + ahead.aheadMillis(), given.version());
+    }
+
+    /** Fires the timers that are due before that command. */
+    private Ahead<S> fire(Ahead<S> before, LogEntry said, List<LogEntry> log) {
+        Ahead<S> ahead = before;
+        Context context = context(ahead, said);
+        for (int i = 0;
+                i < FIRINGS_MAX && ahead.timers().nextTimerMillis() <= context.timeMillis();
+                i++) {
+            S state = ahead.state();
+            String key = ahead.timers().timers().first().key();
+            EntryCheck.Given<S> given = states.given(state, said);
+            Decision<E, R> decision =
+                    Call.onTimer(said, key, () -> rules.onTimer(state, context, key));
+            states.requireKept(given, Property.DECIDING_CHANGES_NOTHING);
+            List<LogEntry> entries = decision.events().stream().map(e -> entry(said, e)).toList();
+            S after = Call.onTimer(said, key, () -> fold(state, entries));
+            states.requireKept(given, Property.STATE_IS_KEPT);
+            log.addAll(entries);
+            ahead =
+                    after(
+                            ahead,
+                            after,
+                            DecisionEffects.of(decision).firing(key, context.timeMillis()));
+        }
+        return ahead;
+    }
+
+    private S fold(S before, List<LogEntry> entries) {
         S state = before;
-        for (LogEntry command : commands) state = decide(state, command, log);
+        for (LogEntry entry : entries)
+            state = requireNonNull(rules.apply(state, decided.get(entry)), "apply returned null");
         return state;
     }
 
-    private S decide(S state, LogEntry said, List<LogEntry> log) {
+    /** Without the events, no outbox fills. */
+    private Ahead<S> after(Ahead<S> before, S state, EntryEffects effects) {
+        return new Ahead<>(
+                state,
+                before.timers().after(EntryId.ZERO, 0, List.of(), effects),
+                before.aheadMillis());
+    }
+
+    private Ahead<S> decide(Ahead<S> ahead, LogEntry said, List<LogEntry> log) {
+        S state = ahead.state();
         C original = clients.command(said.seed(), said.number());
         C command = RoundTrip.ofCommands(codec).require(said, original);
         EntryCheck.Given<S> given = states.given(state, said);
         ask(given);
+
         Call call = new Call(codec, said, command);
         Optional<Decision<E, R>> decision =
-                call.decide(() -> rules.decide(state, said.context(), command));
+                call.decide(() -> rules.decide(state, context(ahead, said), command));
         states.requireKept(given, Property.DECIDING_CHANGES_NOTHING);
-        if (decision.isEmpty()) return state;
+        if (decision.isEmpty()) return ahead;
         R reply = decision.get().reply();
         if (reply != null) RoundTrip.ofReplies(codec).require(said, reply);
         List<LogEntry> entries = decision.get().events().stream().map(e -> entry(said, e)).toList();
@@ -86,8 +173,9 @@ final class Leaders<S, C, E, R> {
         states.requireKept(
                 given,
                 after.isPresent() ? Property.STATE_IS_KEPT : Property.EXCEPTIONS_CHANGE_NOTHING);
-        if (after.isPresent()) log.addAll(entries);
-        return after.orElse(state);
+        if (after.isEmpty()) return ahead;
+        log.addAll(entries);
+        return after(ahead, after.get(), DecisionEffects.of(decision.get()));
     }
 
     /** Nobody compares the answers to queries: they may rest on a clock, like decisions. */

@@ -32,7 +32,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>An {@link io.ringfence.api.EventSourced} state machine decides on each command once, as it
  * does on a leader, and may read a clock for that. All of the above is checked of what it makes of
- * the events.
+ * the events. Its timers fire too: the clock jumps to the next one now and then, and the check
+ * fails if {@code onTimer} throws.
  *
  * <p>The generator need not produce unusual values. The check first reports types that the JSON
  * codecs cannot handle. It then varies the generated commands and queries field by field: long,

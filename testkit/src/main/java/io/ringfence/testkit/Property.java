@@ -52,6 +52,10 @@ enum Property {
     DECIDING_CHANGES_NOTHING(
             "decide leaves the state that it was given as it was",
             "return events, and let apply make the new state"),
+    TIMERS_FIRE(
+            "every timer fires",
+            "a group would postpone this timer for ever: handle its key in onTimer, or cancel the"
+                    + " timer"),
     EVENTS_SURVIVE("an event survives its codec", Property.LOSSLESS),
     EVENTS_REPEATABLE(
             "the same event on the same state comes to the same",

@@ -52,6 +52,9 @@ final class CommandTree {
                     "member promote",
                     "member remove",
                     "member replace",
+                    "outbox",
+                    "outbox list",
+                    "outbox skip",
                     "bench",
                     "bench write",
                     "bench read",
@@ -124,6 +127,9 @@ final class CommandTree {
             case "member promote" -> MemberCommands.Promote.class;
             case "member remove" -> MemberCommands.Remove.class;
             case "member replace" -> MemberCommands.Replace.class;
+            case "outbox" -> OutboxCommands.class;
+            case "outbox list" -> OutboxCommands.ListAll.class;
+            case "outbox skip" -> OutboxCommands.Skip.class;
             case "bench" -> BenchCommands.class;
             case "bench write" -> BenchCommands.Write.class;
             case "bench read" -> BenchCommands.Read.class;

@@ -94,7 +94,18 @@ final class StatusCommand extends ClientCommand {
         String failure = r.path("snapshotFailure").path("reason").asText("");
         if (!failure.isEmpty()) remarks.add(Table.plain(failure));
         receives(r).ifPresent(remarks::add);
+        if (isLeader(r) && isReachable(r) && r.has("timers")) {
+            remarks.add(timers(r.path("timers")));
+            remarks.addAll(OutboxCommands.problems(r.path("outboxes")));
+        }
         return remarks;
+    }
+
+    private static String timers(JsonNode timers) {
+        long lateSeconds = timers.path("lateMillis").asLong() / 1000;
+        return "timers: "
+                + timers.path("count").asLong()
+                + (lateSeconds == 0 ? "" : ", the earliest is overdue by " + lateSeconds + " s");
     }
 
     /** How much a replica has of the snapshot that it receives; empty when it receives none. */

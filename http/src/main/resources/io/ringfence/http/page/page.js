@@ -2,6 +2,7 @@ import { byId, el, many, setText, span } from "./dom.js";
 import { showFailover, showHistory, showLeader } from "./leader.js";
 import { showReplicas } from "./replicas.js";
 import { showDetails } from "./details.js";
+import { showEffects } from "./effects.js";
 import { gauge, note, parse, showCharts } from "./charts.js";
 import * as token from "./token.js";
 
@@ -96,6 +97,7 @@ function show() {
   const { cluster, status, sample } = known;
   showHead(known, sinceMillis);
   showReplicas(cluster, status.replica, sinceMillis);
+  showEffects(cluster.replicas);
   showFailover(cluster.replicas, status.failoverBound);
   showHistory(status.history, knownAt);
   const keys = gauge(sample.metrics, "ringfence_keys");

@@ -30,10 +30,19 @@ public final class LeaderDecisions {
     private final int format;
     private final Optional<StateAhead> given;
     private final MachineErrors errors;
+    private final GroupEffects effects;
+    private final boolean hasTimers;
     private final AtomicReference<Computed> computed = new AtomicReference<>();
 
     private LeaderDecisions(
-            int version, int format, Optional<StateAhead> given, MachineErrors errors) {
+            int version,
+            int format,
+            Optional<StateAhead> given,
+            MachineErrors errors,
+            GroupEffects effects,
+            boolean hasTimers) {
+        this.effects = effects;
+        this.hasTimers = hasTimers;
         this.version = version;
         this.format = format;
         this.given = given;
@@ -42,17 +51,30 @@ public final class LeaderDecisions {
 
     /** Of a group whose commands nobody reads. */
     public static LeaderDecisions none() {
-        return new LeaderDecisions(0, 0, Optional.of(StateAhead.COMMANDS), new MachineErrors(""));
+        return new LeaderDecisions(
+                0,
+                0,
+                Optional.of(StateAhead.COMMANDS),
+                new MachineErrors(""),
+                GroupEffects.none(),
+                false);
     }
 
     public static LeaderDecisions of(String group, StateMachine<?, ?, ?> machine) {
+        return of(group, machine, GroupEffects.none());
+    }
+
+    public static LeaderDecisions of(
+            String group, StateMachine<?, ?, ?> machine, GroupEffects effects) {
         MachineErrors errors = new MachineErrors(group);
         boolean byState = machine instanceof EventSourcedMachine;
         return new LeaderDecisions(
                 machine.version(),
-                isBuiltIn(machine) ? DataFormat.FIRST : DataFormat.CURRENT,
+                isBuiltIn(machine) ? DataFormat.FIRST : DataFormat.known(machine),
                 byState ? Optional.empty() : Optional.of(ReadCommands.of(machine.codec(), errors)),
-                errors);
+                errors,
+                effects,
+                machine instanceof EventSourcedMachine<?, ?, ?, ?> m && m.hasTimers());
     }
 
     private static boolean isBuiltIn(StateMachine<?, ?, ?> machine) {
@@ -65,6 +87,25 @@ public final class LeaderDecisions {
      */
     public int format() {
         return format;
+    }
+
+    /**
+     * The data format that the status shows as the highest. That of timers and outboxes is not
+     * awaited by a group that uses neither.
+     *
+     * @param active the data format of the replica's log
+     */
+    public int shownFormat(int active) {
+        return usesEffects() || active >= format ? format : Math.min(format, DataFormat.CURRENT);
+    }
+
+    /** Whether the state machine overrides {@code onTimer}, or an outbox has a handler here. */
+    public boolean usesEffects() {
+        return hasTimers || effects.hasHandlers();
+    }
+
+    public GroupEffects effects() {
+        return effects;
     }
 
     /** The version of the state machine's rules that this release knows. */
@@ -137,7 +178,9 @@ public final class LeaderDecisions {
             if (version == 0) return new Decided(command, this);
             Content.Command c = (Content.Command) command.content();
             try {
-                Object read = codecs.get(format).decodeCommand(c.payload().toByteArray());
+                Object read =
+                        codecs.get(Math.min(format, DataFormat.CURRENT))
+                                .decodeCommand(c.payload().toByteArray());
                 return new Decided(command.readAs(read), this);
             } catch (Throwable e) {
                 errors.logIfUnexpected("decoding a command", e);

@@ -44,6 +44,15 @@ public final class MachineErrors {
                 new Abridged(thrown, CAUSES_MAX));
     }
 
+    /** Logs that a timer could not fire. */
+    public void logPostponed(String key, String why) {
+        if (!isDue(new Kind("postponing a timer", String.class))) return;
+        LOG.warn(
+                "a timer of group {} is postponed (logged at most once a minute): {}",
+                group,
+                (key + ": " + why).replaceAll("[\\p{Cc}\\v]", " "));
+    }
+
     private boolean isDue(Kind kind) {
         long now = System.nanoTime();
         Long last = loggedAtNanos.putIfAbsent(kind, now);

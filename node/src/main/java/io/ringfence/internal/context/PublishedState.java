@@ -12,7 +12,9 @@ import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * The state of one group on one node that other threads may read. Each field has one writer: the
@@ -32,6 +34,7 @@ public final class PublishedState {
     private volatile boolean allEndSessions;
     private volatile Runnable onHalt = () -> {};
     private final LaterCommands laterCommands;
+    private final List<Runnable> fenceListeners = new CopyOnWriteArrayList<>();
 
     public PublishedState() {
         this(LaterCommands.none());
@@ -123,6 +126,12 @@ public final class PublishedState {
 
     public void fence(Optional<EntryId> now) {
         fence = now;
+        fenceListeners.forEach(Runnable::run);
+    }
+
+    /** They are called when {@link #fence()} may have changed, and must not block. */
+    public List<Runnable> fenceListeners() {
+        return fenceListeners;
     }
 
     /** Whether every replica was seen on a node whose version can end sessions early. */

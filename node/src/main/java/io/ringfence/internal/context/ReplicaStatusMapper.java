@@ -1,5 +1,6 @@
 package io.ringfence.internal.context;
 
+import io.ringfence.EffectsStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.RulesStatus;
 import io.ringfence.internal.message.ReplicaView;
@@ -12,6 +13,7 @@ import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
@@ -76,7 +78,13 @@ public final class ReplicaStatusMapper {
                 s.founding().map(founding -> members(s, founding)),
                 Optional.of(process.status()),
                 Optional.of(rules(s, volatileState)),
-                shared.published().snapshotFailure());
+                shared.published().snapshotFailure(),
+                effects(s));
+    }
+
+    private Optional<EffectsStatus> effects(ReplicaState s) {
+        boolean used = shared.decisions().usesEffects() || s.log().format() >= EntryEffects.FORMAT;
+        return used ? Optional.of(shared.decisions().effects().status()) : Optional.empty();
     }
 
     private RulesStatus rules(ReplicaState s, VolatileState volatileState) {
@@ -85,7 +93,7 @@ public final class ReplicaStatusMapper {
                 s.log().version(),
                 s.log().origin().version(),
                 volatileState.halted(),
-                shared.decisions().format(),
+                shared.decisions().shownFormat(s.log().format()),
                 s.log().format());
     }
 
@@ -149,7 +157,8 @@ public final class ReplicaStatusMapper {
                 s.members(),
                 s.process(),
                 s.rules(),
-                s.snapshotFailure());
+                s.snapshotFailure(),
+                s.effects());
     }
 
     /** For a replica that this node never heard from. */

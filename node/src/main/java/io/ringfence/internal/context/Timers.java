@@ -16,6 +16,11 @@ public interface Timers {
     /** The monotonic clock alone, in milliseconds. */
     long nowMillis();
 
+    /** The wall clock alone, in milliseconds since the Unix epoch. */
+    default long wallMillis() {
+        return tick().wallMillis();
+    }
+
     /** A read by lease, to be looked at now. */
     default Message.LeaseRead leaseRead(long request) {
         Message.Tick now = tick();

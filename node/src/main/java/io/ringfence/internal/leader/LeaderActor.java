@@ -15,7 +15,6 @@ import io.ringfence.api.Outcome;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.RuleLog;
 import io.ringfence.internal.context.ServingText;
-import io.ringfence.internal.context.Ticks;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.membership.ReachabilityState;
 import io.ringfence.internal.message.GroupActorMessage;
@@ -60,7 +59,6 @@ import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -78,9 +76,6 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private static final long RETELL_MILLIS = 1_000;
 
     private static final long RETELL_AGAIN_MILLIS = 2_000;
-
-    /** How long replicas wait for a commit index when no entries bring it. */
-    private static final Duration MORE_TO_SAY = Duration.ofMillis(10);
 
     private static final String HANDS_OVER = "the leader hands over";
     private static final Failure LOCAL_REPLICA_LOST =
@@ -100,7 +95,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private final LeaderRules rules;
     private final Requests requests;
     private final AnswerBatches answers = new AnswerBatches();
-    private boolean saysMore;
+
     private LeaderState state;
     private final Successor successor;
     private boolean ends;
@@ -113,7 +108,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private long retellMillis = RETELL_MILLIS;
     private final FailoverTimeline timeline;
     private final Drain drain = new Drain();
-    private final Ticks<LeaderMessage> ticks;
+    private final LeaderTicks ticks;
     private final HeapLimit heapLimit = HeapLimit.ofThisJvm();
 
     /**
@@ -162,8 +157,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         this.membership =
                 context.messageAdapter(ClusterEvent.CurrentClusterState.class, Membership::new);
         this.timeline = timeline;
-        this.ticks = new Ticks<>(timers, new Wake(), shared);
-        ticks.begin();
+        this.ticks = new LeaderTicks(timers, shared);
         context.getSelf().tell(new Wake());
         context.watch(localReplica);
         GroupNodes.tellChanges(context, new MembershipChanged());
@@ -178,6 +172,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                 .onMessage(OpenSession.class, this::take)
                 .onMessage(TakeSnapshot.class, this::take)
                 .onMessage(ChangeMembers.class, this::take)
+                .onMessage(LeaderMessage.Acknowledge.class, this::take)
                 .onMessage(Promote.class, this::onPromote)
                 .onMessage(StepDown.class, this::onStepDown)
                 .onMessage(Query.class, this::take)
@@ -187,7 +182,8 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                 .onMessage(LocalReplicaFailed.class, m -> onLocalReplicaFailed(m.failure()))
                 .onMessage(StateTaken.class, m -> decide(m.state()))
                 .onMessage(Wake.class, m -> onWake())
-                .onMessage(FlushPending.class, m -> onSayMore())
+                .onMessage(FlushPending.class, m -> decide(ticks.flushed()))
+                .onMessage(LeaderMessage.TimerDue.class, m -> decide(ticks.timerDue()))
                 .onMessage(MembershipChanged.class, m -> onMembershipChanged())
                 .onMessage(Membership.class, this::onMembership)
                 .onMessage(Stop.class, m -> onStop())
@@ -210,7 +206,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         if (makesRoom) return drained();
         shared.published().candidates().end(state, told.get(0)).ifPresent(this::perform);
         if (ends) return drained();
-        List<Message> messages = inTime(told);
+        List<Message> messages = ticks.inTime(state, told);
         LeaderDecision decision = rules.on(state, messages);
         RuleLog.decided(logger(), state.id(), messages, decision);
         boolean another = decision.state().phase() != state.phase();
@@ -221,25 +217,8 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         shared.leads(state);
         decision.actions().forEach(this::perform);
         if (makesRoom && !drain.begun()) drain();
-        if (!saysMore && LeaderRules.hasMoreToSay(state)) {
-            saysMore = true;
-            timers.startSingleTimer(new FlushPending(), MORE_TO_SAY);
-        }
+        ticks.follow(state, drain.begun());
         return drained();
-    }
-
-    private List<Message> inTime(List<Message> told) {
-        boolean old = ticks.isOld(state.clock().nowMillis(), shared.timers().nowMillis());
-        if (!old || told.get(0) instanceof Message.Tick) return told;
-        List<Message> messages = new ArrayList<>(told.size() + 1);
-        messages.add(shared.timers().tick());
-        messages.addAll(told);
-        return messages;
-    }
-
-    private Behavior<LeaderMessage> onSayMore() {
-        saysMore = false;
-        return decide(shared.timers().tick());
     }
 
     private void perform(LeaderAction action) {

@@ -4,6 +4,7 @@ import io.ringfence.api.internal.SessionFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.MembersFormat;
+import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.message.Message;
 
@@ -19,6 +20,9 @@ final class Proposals {
             Payload command =
                     shared.published().laterCommands().marked(m.command(), shared.members());
             return new Message.Propose(number, command, m.session());
+        }
+        if (request instanceof LeaderMessage.Acknowledge m) {
+            return EffectsCodec.acknowledge(number, m.request());
         }
         if (request instanceof LeaderMessage.Confirm) return new Message.Read(number);
         if (request instanceof LeaderMessage.TakeSnapshot) return new Message.MarkSnapshot(number);

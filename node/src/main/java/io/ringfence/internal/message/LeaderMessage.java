@@ -40,6 +40,10 @@ public interface LeaderMessage {
     record ChangeMembers(long id, Payload change, ActorRef<RouterMessage> replyTo)
             implements LeaderMessage, Wire {}
 
+    /** Acknowledge events of an outbox; {@code EffectsCodec} encodes the request. */
+    record Acknowledge(long id, Payload request, ActorRef<RouterMessage> replyTo)
+            implements LeaderMessage, Wire {}
+
     /** Move the leader to another node. Answered when that begins. */
     record StepDown(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
 
@@ -97,6 +101,9 @@ public interface LeaderMessage {
 
     /** Time passed. */
     record Wake() implements LeaderMessage {}
+
+    /** A timer of the state machine is due. */
+    record TimerDue() implements LeaderMessage {}
 
     /** The time for small news, such as the commit index, is over. */
     record FlushPending() implements LeaderMessage {}

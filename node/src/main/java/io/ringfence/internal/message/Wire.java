@@ -2,7 +2,8 @@ package io.ringfence.internal.message;
 
 /** A message between nodes. {@link WireSerializer} has a format for each. */
 sealed interface Wire
-        permits LeaderMessage.Answered,
+        permits LeaderMessage.Acknowledge,
+                LeaderMessage.Answered,
                 LeaderMessage.Batch,
                 LeaderMessage.ChangeMembers,
                 LeaderMessage.Confirm,

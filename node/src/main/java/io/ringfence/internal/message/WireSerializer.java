@@ -18,6 +18,7 @@ import io.ringfence.api.internal.SessionFormat;
 import io.ringfence.internal.message.LeaderMessage.Answered;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.persistence.CorruptRecord;
+import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.persistence.codec.FormatVersion;
 import io.ringfence.persistence.codec.MessageCodec;
 import io.ringfence.protocol.InSession;
@@ -42,6 +43,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
     private static final Map<Class<? extends Wire>, String> MANIFESTS =
             Map.ofEntries(
                     entry(Answered.class, "W1:Answered"),
+                    entry(LeaderMessage.Acknowledge.class, "W1:Acknowledge"),
                     entry(LeaderMessage.Batch.class, "W1:Bundle"),
                     entry(LeaderMessage.ChangeMembers.class, "W1:ChangeMembers"),
                     entry(LeaderMessage.Confirm.class, "W1:Confirm"),
@@ -109,6 +111,9 @@ public final class WireSerializer extends SerializerWithStringManifest {
         }
         if (message instanceof LeaderMessage.ChangeMembers m) {
             return request(m.id(), m.change(), m.replyTo()).toByteArray();
+        }
+        if (message instanceof LeaderMessage.Acknowledge m) {
+            return request(m.id(), m.request(), m.replyTo()).toByteArray();
         }
         if (message instanceof LeaderMessage.OpenSession m) return order(m.id(), m.replyTo());
         if (message instanceof LeaderMessage.TakeSnapshot m) return order(m.id(), m.replyTo());
@@ -188,6 +193,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
             case "W1:Submit" -> submit(WireProto.Request.parseFrom(bytes));
             case IN_SESSION -> submit(WireProto.SessionRequest.parseFrom(bytes));
             case "W1:ChangeMembers" -> changeMembers(WireProto.Request.parseFrom(bytes));
+            case "W1:Acknowledge" -> acknowledge(WireProto.Request.parseFrom(bytes));
             case "W1:OpenSession" ->
                     order(WireProto.Order.parseFrom(bytes), LeaderMessage.OpenSession::new);
             case "W1:Mark" ->
@@ -269,6 +275,14 @@ public final class WireSerializer extends SerializerWithStringManifest {
         // Refused here, for the leader would fail at what it cannot read.
         if (change.size() > 0) MembersFormat.change(r.getId(), change);
         return new LeaderMessage.ChangeMembers(r.getId(), change, ref(r.getReplyTo()));
+    }
+
+    private LeaderMessage.Acknowledge acknowledge(WireProto.Request r) {
+        ProtoValues.present(r.hasId() && r.hasPayload() && r.hasReplyTo());
+        Payload request = ProtoValues.payload(r.getPayload());
+        // Rejected here, because the leader would fail at what it cannot read.
+        EffectsCodec.acknowledge(r.getId(), request);
+        return new LeaderMessage.Acknowledge(r.getId(), request, ref(r.getReplyTo()));
     }
 
     private byte[] record(LeaderMessage.Submit m, InSession session) {

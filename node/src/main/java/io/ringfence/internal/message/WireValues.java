@@ -3,6 +3,7 @@ package io.ringfence.internal.message;
 import akka.actor.AddressFromURIString;
 import akka.cluster.UniqueAddress;
 import com.google.protobuf.UnsafeByteOperations;
+import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
@@ -10,6 +11,7 @@ import io.ringfence.RulesStatus;
 import io.ringfence.SnapshotFailure;
 import io.ringfence.api.internal.ProtoValues;
 import io.ringfence.internal.proto.WireProto;
+import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.persistence.codec.MembersCodec;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.NamedMembers;
@@ -85,6 +87,7 @@ final class WireValues {
         s.process().ifPresent(process -> record.setProcess(record(process)));
         s.rules().ifPresent(rules -> record.setRules(record(rules)));
         s.snapshotFailure().ifPresent(failure -> record.setSnapshotFailure(record(failure)));
+        s.effects().ifPresent(effects -> record.setEffects(record(effects)));
         return record.build();
     }
 
@@ -118,7 +121,47 @@ final class WireValues {
                 r.hasRules() ? Optional.of(rules(r.getRules())) : Optional.empty(),
                 r.hasSnapshotFailure()
                         ? Optional.of(snapshotFailure(r.getSnapshotFailure()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                r.hasEffects() ? Optional.of(effects(r.getEffects())) : Optional.empty());
+    }
+
+    private static WireProto.Effects record(EffectsStatus s) {
+        WireProto.Effects.Builder record =
+                WireProto.Effects.newBuilder()
+                        .setTimers(s.timers())
+                        .setTimersLateMillis(s.timersLateMillis());
+        for (OutboxStatus each : s.outboxes()) {
+            WireProto.Outbox.Builder outbox =
+                    record.addOutboxesBuilder()
+                            .setName(each.name())
+                            .setEvents(each.events())
+                            .setBytes(each.bytes())
+                            .setAgeMillis(each.ageMillis())
+                            .setHandled(each.handled())
+                            .setFailures(each.failures());
+            each.oldest().ifPresent(id -> outbox.setOldest(ProtoValues.record(id)));
+            each.lastError().ifPresent(outbox::setLastError);
+        }
+        return record.build();
+    }
+
+    private static EffectsStatus effects(WireProto.Effects r) {
+        return new EffectsStatus(
+                r.getTimers(),
+                r.getTimersLateMillis(),
+                r.getOutboxesList().stream().map(WireValues::outbox).toList());
+    }
+
+    private static OutboxStatus outbox(WireProto.Outbox r) {
+        return new OutboxStatus(
+                r.getName(),
+                r.getEvents(),
+                r.getBytes(),
+                r.hasOldest() ? Optional.of(ProtoValues.entryId(r.getOldest())) : Optional.empty(),
+                r.getAgeMillis(),
+                r.getHandled(),
+                r.getFailures(),
+                optional(r.hasLastError(), r.getLastError()));
     }
 
     private static WireProto.SnapshotFailure record(SnapshotFailure failure) {

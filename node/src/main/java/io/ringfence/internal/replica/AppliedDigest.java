@@ -1,5 +1,6 @@
 package io.ringfence.internal.replica;
 
+import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
@@ -96,6 +97,7 @@ final class AppliedDigest {
         sha256.update((byte) (decided.refusal().isPresent() ? 1 : 0));
         add(decided.refusal().map(Payload::utf8).orElse(decided.reply()));
         decided.events().forEach(this::add);
+        if (!decided.effects().isEmpty()) add(Payload.wrap(EffectsCodec.encode(decided.effects())));
     }
 
     private void add(Payload part) {
@@ -132,7 +134,7 @@ final class AppliedDigest {
         if (content instanceof Content.Readmitted) return 2;
         if (content instanceof Content.SnapshotMarker) return 3;
         if (content instanceof Content.MembersChanged) return 7;
-        if (content instanceof Content.Decided) return 8;
+        if (content instanceof Content.Decided c) return (byte) (c.effects().isEmpty() ? 8 : 10);
         if (content instanceof Content.VersionRaised) return 9;
         throw new AssertionError("no kind of " + content);
     }

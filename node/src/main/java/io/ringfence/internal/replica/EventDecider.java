@@ -5,9 +5,12 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.internal.context.ExceptionText;
+import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.internal.context.ReplicaMetrics;
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.session.DecidingState;
@@ -25,7 +28,7 @@ record EventDecider<S, C>(
         EventSourcedMachine<S, C, ?, ?> machine,
         int bytesMax,
         ReplicaMetrics metrics,
-        MachineErrors errors)
+        LeaderDecisions decisions)
         implements DecidingState.Decider<S> {
     @Override
     public Decision<S> decide(S state, Entry command, int version, int format) {
@@ -35,7 +38,7 @@ record EventDecider<S, C>(
         try {
             decoded = inFormat.codec().decodeCommand(payload.toByteArray());
         } catch (Throwable e) {
-            errors.logIfUnexpected("decoding a command", e);
+            errors().logIfUnexpected("decoding a command", e);
             return Decision.refused(ExceptionText.unreadable(e), state);
         }
         Context context = new Context(command.id(), command.stampMillis(), version);
@@ -43,10 +46,10 @@ record EventDecider<S, C>(
         try {
             return decision(state, inFormat.decide(state, context, decoded));
         } catch (EventSourcedMachine.EncodingFailure e) {
-            errors.log("encoding a decision", e);
+            errors().log("encoding a decision", e);
             return Decision.refused(FailureText.of(e), state);
         } catch (Throwable e) {
-            errors.logIfUnexpected("deciding on a command", e);
+            errors().logIfUnexpected("deciding on a command", e);
             return Decision.refused(FailureText.of(e), state);
         } finally {
             metrics.decided(command.id(), begun);
@@ -54,12 +57,53 @@ record EventDecider<S, C>(
     }
 
     @Override
+    public Decision<S> onTimer(
+            S state, String key, EntryId id, long stampMillis, int version, int format) {
+        long begun = metrics.deciding();
+        try {
+            return decision(
+                    state,
+                    machine.in(format).onTimer(state, new Context(id, stampMillis, version), key));
+        } catch (Throwable e) {
+            errors().log("deciding on a timer", e);
+            return Decision.refused(FailureText.of(e), state);
+        } finally {
+            metrics.decided(id, begun);
+        }
+    }
+
+    @Override
+    public void fired(ScheduledTimer timer, long stampMillis, Optional<String> failure) {
+        if (failure.isEmpty()) {
+            decisions.effects().metrics().fired(stampMillis - timer.atMillis());
+            return;
+        }
+        decisions.effects().metrics().postponed();
+        errors().logPostponed(timer.key(), failure.get());
+    }
+
+    @Override
+    public long outboxBytesMax() {
+        return decisions.effects().outboxBytesMax();
+    }
+
+    @Override
+    public boolean usesEffects() {
+        return decisions.usesEffects();
+    }
+
+    private MachineErrors errors() {
+        return decisions.errors();
+    }
+
+    @Override
     public DecidingState<S> upgraded(DecidingState<S> ahead) {
         try {
             S upgraded = DataFormat.upgraded(machine, ahead.state());
-            return new DecidingState<>(this, upgraded, ahead.sessions(), ahead.format());
+            return new DecidingState<>(
+                    this, upgraded, ahead.sessions(), ahead.format(), ahead.effects());
         } catch (Throwable e) {
-            errors.log(Machine.UPGRADING, e);
+            errors().log(Machine.UPGRADING, e);
             // The replicas may succeed, and then have another state than this leader.
             String why =
                     "the leader failed while "
@@ -71,12 +115,13 @@ record EventDecider<S, C>(
                     (state, command, version, format) -> Decision.refused(why, state),
                     ahead.state(),
                     ahead.sessions(),
-                    ahead.format());
+                    ahead.format(),
+                    ahead.effects());
         }
     }
 
     private Decision<S> decision(S before, EventSourcedMachine.Decided<S> decided) {
-        long bytes = decided.reply().size();
+        long bytes = (long) decided.reply().size() + decided.effects().sizeBytes();
         for (Payload event : decided.events()) bytes += Math.max(1, event.size());
         if (bytes <= bytesMax) {
             return new Decision<>(
@@ -84,10 +129,13 @@ record EventDecider<S, C>(
                     decided.reply(),
                     Optional.empty(),
                     decided.after(),
-                    decided.decoded());
+                    decided.decoded(),
+                    decided.effects());
         }
         return Decision.refused(
-                "its events and its reply have "
+                (decided.effects().isEmpty()
+                                ? "its events and its reply have "
+                                : "its events, effects and reply have ")
                         + bytes
                         + " bytes, and may have "
                         + bytesMax

@@ -23,6 +23,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
@@ -53,6 +54,7 @@ public final class Machine<S, C, R> {
     private final AppliedDigest appliedDigest = new AppliedDigest();
     private S state;
     private Sessions sessions = Sessions.NONE;
+    private PendingEffects effects = PendingEffects.NONE;
     private EntryId applied = EntryId.ZERO;
 
     /** The replicated time of that entry. */
@@ -116,13 +118,15 @@ public final class Machine<S, C, R> {
     }
 
     /** The content of a snapshot. */
-    record Image<S>(S state, Sessions sessions) {}
+    record Image<S>(S state, Sessions sessions, PendingEffects effects) {}
 
     /** The same machine, with what that snapshot holds and after its entry. */
     Machine<S, C, R> at(Image<S> restored, Snapshot snapshot) {
         Machine<S, C, R> machine = anew();
         machine.state = restored.state();
         machine.sessions = restored.sessions();
+        machine.effects = restored.effects();
+        decisions.effects().applied(restored.effects());
         machine.applied = snapshot.at();
         machine.stampMillis = snapshot.position().stampMillis();
         machine.version = snapshot.position().version();
@@ -134,7 +138,7 @@ public final class Machine<S, C, R> {
 
     /** What a snapshot at the last applied entry contains. */
     SnapshotContent<S> content() {
-        return new SnapshotContent<>(state, sessions, snapshots(format), version);
+        return new SnapshotContent<>(state, sessions, effects, snapshots(format), version);
     }
 
     /**
@@ -144,8 +148,8 @@ public final class Machine<S, C, R> {
      */
     Optional<StateAhead> ahead(int bytesMax, ReplicaMetrics metrics) {
         if (!(rules instanceof EventSourcedMachine<S, C, ?, R> machine)) return Optional.empty();
-        EventDecider<S, C> decider = new EventDecider<>(machine, bytesMax, metrics, errors());
-        return Optional.of(new DecidingState<>(decider, state, sessions, format));
+        EventDecider<S, C> decider = new EventDecider<>(machine, bytesMax, metrics, decisions);
+        return Optional.of(new DecidingState<>(decider, state, sessions, format, effects));
     }
 
     /**
@@ -156,7 +160,8 @@ public final class Machine<S, C, R> {
     }
 
     private void checkKnown(int version, int format) {
-        if (format > DataFormat.CURRENT) throw CannotApply.ofFormat(format, DataFormat.CURRENT);
+        int known = DataFormat.known(rules);
+        if (format > known) throw CannotApply.ofFormat(format, known);
         if (version > rules.version()) throw CannotApply.ofVersion(version, rules.version());
     }
 
@@ -168,7 +173,7 @@ public final class Machine<S, C, R> {
     /** Reads the snapshot at that position. Thread-safe. */
     Image<S> decode(SnapshotReader records, LogPosition at) {
         Sessions open = records.sessions();
-        return new Image<>(snapshots(at.format()).decode(records), open);
+        return new Image<>(snapshots(at.format()).decode(records), open, records.effects());
     }
 
     /** The running digest over what was applied. */
@@ -194,9 +199,10 @@ public final class Machine<S, C, R> {
                 changes, requireNonNull(rules.watched(query), "watched returned null"), watch);
     }
 
-    /** Those who watch may see what was applied. */
+    /** Watches and outbox handlers may see what was applied. */
     void tellChanges() {
         changes.reach(applied);
+        decisions.effects().applied(effects);
     }
 
     /** The last entry applied. */
@@ -269,11 +275,20 @@ public final class Machine<S, C, R> {
     }
 
     private void change(Entry entry, Content.Decided decided, Optional<DecidingState<?>> computed) {
-        if (decided.events().isEmpty()) return;
+        if (decided.events().isEmpty() && decided.effects().isEmpty()) return;
         if (!(rules instanceof EventSourcedMachine<S, C, ?, R> machine)) {
             throw CannotApply.ofEvents();
         }
-        change(entry, decided.events(), machine.in(format), computed);
+        if (!decided.events().isEmpty())
+            change(entry, decided.events(), machine.in(format), computed);
+        effects =
+                computed.isPresent()
+                        ? computed.get().effects()
+                        : effects.after(
+                                entry.id(),
+                                entry.stampMillis(),
+                                decided.events(),
+                                decided.effects());
     }
 
     private <E> void change(

@@ -2,16 +2,23 @@ package io.ringfence.internal.replica;
 
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.persistence.snapshot.SnapshotRecords;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.session.Sessions;
 
 /**
- * The state and the sessions at one entry, with the codec that writes them. Both are values, so
+ * The replicated state at one entry, with the codec that writes it. Its parts are values, so
  * entries that are applied later do not change them.
  *
  * @param version the active state machine version at that entry
  */
-record SnapshotContent<S>(S state, Sessions sessions, SnapshotCodec<S> codec, int version) {
+record SnapshotContent<S>(
+        S state, Sessions sessions, PendingEffects effects, SnapshotCodec<S> codec, int version) {
     SnapshotRecords records() {
-        return new SnapshotRecords(sessions, codec.encode(state, version));
+        return new SnapshotRecords(sessions, effects, codec.encode(state, version));
+    }
+
+    /** Without timers, and with empty outboxes. */
+    SnapshotContent(S state, Sessions sessions, SnapshotCodec<S> codec, int version) {
+        this(state, sessions, PendingEffects.NONE, codec, version);
     }
 }

@@ -121,7 +121,7 @@ final class SnapshotVerifier {
     }
 
     private void read(SnapshotContent<?> content, Consumer<Iterator<byte[]>> state) {
-        read(reader -> reader.verifySessions(content.sessions()), state);
+        read(reader -> reader.verifyHead(content.sessions(), content.effects()), state);
     }
 
     private void read(Consumer<SnapshotReader> sessions, Consumer<Iterator<byte[]>> state) {

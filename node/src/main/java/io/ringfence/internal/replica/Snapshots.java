@@ -126,7 +126,7 @@ final class Snapshots {
      */
     private void check(ReplicaState state, Snapshot snapshot) {
         LogPosition at = snapshot.position();
-        boolean later = at.version() > machine.version() || at.format() > DataFormat.CURRENT;
+        boolean later = at.version() > machine.version() || at.format() > DataFormat.known(machine);
         if (later || state.snapshots().ids().contains(snapshot.id())) {
             chunks.check(snapshot);
             return;

@@ -238,6 +238,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
             case STEP_DOWN -> new LeaderMessage.StepDown(id, self);
             case MEMBERS, CHANGE_MEMBERS ->
                     new LeaderMessage.ChangeMembers(id, request.payload(), self);
+            case ACKNOWLEDGE -> new LeaderMessage.Acknowledge(id, request.payload(), self);
             case QUERY ->
                     new LeaderMessage.Query(
                             id, request.payload(), request.consistency().isByLease(), self);

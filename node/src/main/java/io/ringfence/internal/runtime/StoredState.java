@@ -93,6 +93,8 @@ public final class StoredState {
     private static long size(Content content) {
         if (content instanceof Content.Command command) return command.payload().size();
         if (!(content instanceof Content.Decided decided)) return 0;
-        return decided.reply().size() + decided.events().stream().mapToLong(Payload::size).sum();
+        return decided.reply().size()
+                + decided.effects().sizeBytes()
+                + decided.events().stream().mapToLong(Payload::size).sum();
     }
 }

@@ -18,6 +18,7 @@ import io.ringfence.internal.proto.WireProto;
 import io.ringfence.internal.replica.Messages;
 import io.ringfence.internal.replica.ReplicaFixture;
 import io.ringfence.persistence.CorruptRecord;
+import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Incarnation;
@@ -32,6 +33,8 @@ import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.message.Message;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -80,6 +83,11 @@ class WireSerializerTest {
         samples.add(new LeaderMessage.TakeSnapshot(3, router.getRef()));
         samples.add(new LeaderMessage.NothingFollows(ReplicaId.of("r2")));
         samples.add(new LeaderMessage.ChangeMembers(9, Payload.EMPTY, router.getRef()));
+        Payload acknowledged =
+                EffectsCodec.encode(
+                        new Acknowledgement("out", new EventId(EntryId.of(3, 9), 1)),
+                        Optional.of(Payload.utf8("paid")));
+        samples.add(new LeaderMessage.Acknowledge(9, acknowledged, router.getRef()));
         for (MemberChange change : changes()) {
             Payload encoded = MembersFormat.encode(change, Optional.of(EntryId.of(3, 4)));
             assertThat(MembersFormat.change(9, encoded).change()).isEqualTo(change);

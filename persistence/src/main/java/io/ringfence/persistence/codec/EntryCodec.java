@@ -17,6 +17,7 @@ import io.ringfence.api.internal.FieldWriter;
 import io.ringfence.persistence.proto.Proto;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.EntryFormat;
@@ -163,7 +164,13 @@ public final class EntryCodec {
         if (content instanceof Content.MembersChanged c) {
             return record.setMembersChanged(MembersCodec.record(c.members()));
         }
-        if (content instanceof Content.Decided c) return record.setDecided(decided(c));
+        if (content instanceof Content.Decided c) {
+            if (c.effects().isEmpty()) return record.setDecided(decided(c));
+            return record.setDecidedWithEffects(
+                    Proto.DecidedWithEffects.newBuilder()
+                            .setDecided(decided(c))
+                            .setEffects(EffectsCodec.record(c.effects())));
+        }
         if (content instanceof Content.VersionRaised c) {
             if (c.format() == 0) return record.setVersionRaised(rules(c.version()));
             return record.setFormatRaised(
@@ -187,14 +194,15 @@ public final class EntryCodec {
         return record.build();
     }
 
-    private static Content decided(Proto.Decided p) {
+    private static Content decided(Proto.Decided p, EntryEffects effects) {
         return new Content.Decided(
                 p.getEventsList().stream().map(ArraySlice::of).toList(),
                 ArraySlice.of(p.getReply()),
                 p.hasRefusal() ? Optional.of(p.getRefusal()) : Optional.empty(),
                 p.hasSession()
                         ? Optional.of(SessionCodec.session(p.getSession()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                effects);
     }
 
     private static Entry value(Proto.Entry p, byte[] bytes) {
@@ -241,7 +249,11 @@ public final class EntryCodec {
                 return new Content.SnapshotMarker();
             }
             case DECIDED -> {
-                return decided(p.getDecided());
+                return decided(p.getDecided(), EntryEffects.NONE);
+            }
+            case DECIDED_WITH_EFFECTS -> {
+                Proto.DecidedWithEffects d = p.getDecidedWithEffects();
+                return decided(d.getDecided(), EffectsCodec.effects(d.getEffects()));
             }
             case VERSION_RAISED -> {
                 return new Content.VersionRaised(rules(true, p.getVersionRaised()));

@@ -12,6 +12,9 @@ public final class RecordStream {
     /** Of the same length. The records of the sessions come before those of the state. */
     static final String WORD_WITH_SESSIONS = "ringfence snapshot 2\n";
 
+    /** Of the same length. The sessions come first, then the timers and the outboxes. */
+    static final String WORD_WITH_EFFECTS = "ringfence snapshot 3\n";
+
     /** Before each record: how many bytes it has, big-endian. */
     static final int LENGTH_BYTES = 4;
 

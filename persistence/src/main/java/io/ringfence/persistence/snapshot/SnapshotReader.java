@@ -3,8 +3,10 @@ package io.ringfence.persistence.snapshot;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.ChunkedSnapshot;
+import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.persistence.codec.SessionCodec;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.session.Sessions;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -38,6 +40,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
     private ChunkFailure failure;
     // Null until they were read.
     private Sessions sessions;
+    private PendingEffects effects = PendingEffects.NONE;
     private int asked;
     private int taken;
     private long left;
@@ -95,24 +98,36 @@ public final class SnapshotReader implements Iterator<byte[]> {
     public Sessions sessions() {
         if (failure != null) throw failure;
         if (sessions == null) {
-            boolean follow = readWord();
+            int version = readWord();
             // While they are read they are records like any.
             sessions = Sessions.NONE;
-            if (follow) sessions = SessionCodec.decode(this);
+            if (version >= 2) sessions = SessionCodec.decode(this);
+            if (version >= 3) effects = EffectsCodec.decode(this);
         }
         return sessions;
     }
 
+    /** The timers and the outboxes at the snapshot's entry. */
+    public PendingEffects effects() {
+        sessions();
+        return effects;
+    }
+
     /**
-     * Reads the sessions one at a time, in place of {@link #sessions()}.
+     * Reads the sessions, the timers and the outboxes one record at a time, in place of {@link
+     * #sessions()}.
      *
      * @throws IllegalArgumentException unless they are those that were written
      */
-    public void verifySessions(Sessions written) {
-        boolean follow = readWord();
+    public void verifyHead(Sessions written, PendingEffects pending) {
+        int version = readWord();
         sessions = written;
-        if (follow) SessionCodec.verify(written, this);
+        effects = pending;
+        if (version >= 2) SessionCodec.verify(written, this);
         else if (!written.isEmpty()) throw new IllegalArgumentException("the sessions are missing");
+        if (version >= 3) EffectsCodec.verify(pending, this);
+        else if (!pending.isEmpty())
+            throw new IllegalArgumentException("the timers and the outboxes are missing");
     }
 
     /** Throws the failure of the chunk store again, if there was one. */
@@ -133,15 +148,16 @@ public final class SnapshotReader implements Iterator<byte[]> {
         return take(size);
     }
 
-    /** True when sessions follow. */
-    private boolean readWord() {
+    /** Returns the version of the snapshot. */
+    private int readWord() {
         byte[] plain = RecordStream.bytes(RecordStream.WORD);
         byte[] found = take(plain.length);
-        if (Arrays.equals(RecordStream.bytes(RecordStream.WORD_WITH_SESSIONS), found)) return true;
-        if (Arrays.equals(plain, found)) return false;
+        if (Arrays.equals(RecordStream.bytes(RecordStream.WORD_WITH_SESSIONS), found)) return 2;
+        if (Arrays.equals(RecordStream.bytes(RecordStream.WORD_WITH_EFFECTS), found)) return 3;
+        if (Arrays.equals(plain, found)) return 1;
         failure =
                 new ChunkFailure.Corrupt(
-                        snapshot, "it begins with no word of a snapshot, of version 1 or 2");
+                        snapshot, "it begins with no word of a snapshot, of version 1 to 3");
         throw failure;
     }
 

@@ -42,6 +42,8 @@ public record ClientRequest(
         MEMBERS,
         /** Changes the members of the group, as the payload says. */
         CHANGE_MEMBERS,
+        /** Acknowledges events of an outbox, as the payload says. Can be repeated. */
+        ACKNOWLEDGE,
         /** A query, which changes nothing: it may be asked again. */
         QUERY,
         /** Asks how far the log is committed now. */
@@ -92,7 +94,8 @@ public record ClientRequest(
     public boolean changes() {
         return switch (kind) {
             case QUERY, WATCH, CONFIRM, CLOSE_SESSION, MEMBERS -> false;
-            case COMMAND, OPEN_SESSION, MARK, PROMOTE, STEP_DOWN, CHANGE_MEMBERS -> true;
+            case COMMAND, OPEN_SESSION, MARK, PROMOTE, STEP_DOWN, CHANGE_MEMBERS, ACKNOWLEDGE ->
+                    true;
         };
     }
 
@@ -106,6 +109,6 @@ public record ClientRequest(
 
     /** Whether a request that changes something can be repeated. */
     boolean repeatableWrite() {
-        return session.isPresent() || kind == Kind.OPEN_SESSION;
+        return session.isPresent() || kind == Kind.OPEN_SESSION || kind == Kind.ACKNOWLEDGE;
     }
 }

@@ -14,10 +14,12 @@ import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.api.internal.codec.Difference;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.EntryEffects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * An event-sourced state machine as one whose log has commands. Groups that had such a log go on
@@ -55,9 +57,19 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         this.formats = given.formats;
     }
 
+    /** That machine with its type of events, if it is made of those rules. */
+    @SuppressWarnings("unchecked") // equal rules have the same types
+    public static <C, E, R> Optional<EventSourcedMachine<?, C, E, R>> of(
+            StateMachine<?, ?, ?> machine, EventSourced<?, C, E, R> rules) {
+        return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
+                        && sourced.rules.equals(rules)
+                ? Optional.of((EventSourcedMachine<?, C, E, R>) sourced)
+                : Optional.empty();
+    }
+
     /** The same state machine, with codecs that write and read that data format. */
     public EventSourcedMachine<S, C, E, R> in(int format) {
-        return formats.get(format);
+        return formats.get(Math.min(format, DataFormat.CURRENT));
     }
 
     public EventSourced<S, C, E, R> rules() {
@@ -69,7 +81,8 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     }
 
     /** What a command comes to: its events as bytes, its reply, and the state after them. */
-    public record Decided<S>(List<Payload> events, Payload reply, S after, List<?> decoded) {}
+    public record Decided<S>(
+            List<Payload> events, Payload reply, S after, List<?> decoded, EntryEffects effects) {}
 
     /** An event or a reply of a decision cannot be written, or does not come back as it was. */
     public static final class EncodingFailure extends IllegalArgumentException {
@@ -87,6 +100,29 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     public Decided<S> decide(S state, Context context, C command) {
         Decision<E, R> decision =
                 requireNonNull(rules.decide(state, context, command), "decide returned null");
+        return decided(state, decision, () -> encodeReply(decision.reply(), context));
+    }
+
+    /** Like {@link #decide}, for a timer. Whatever this method throws postpones the timer. */
+    public Decided<S> onTimer(S state, Context context, String key) {
+        Decision<E, R> decision =
+                requireNonNull(rules.onTimer(state, context, key), "onTimer returned null");
+        return decided(state, decision, () -> Payload.EMPTY);
+    }
+
+    /** Whether the state machine overrides {@link EventSourced#onTimer}. */
+    public boolean hasTimers() {
+        try {
+            return !rules.getClass()
+                    .getMethod("onTimer", Object.class, Context.class, String.class)
+                    .getDeclaringClass()
+                    .equals(EventSourced.class);
+        } catch (NoSuchMethodException e) {
+            throw new LinkageError("every event-sourced state machine has the method onTimer", e);
+        }
+    }
+
+    private Decided<S> decided(S state, Decision<E, R> decision, Supplier<Payload> reply) {
         List<Payload> encoded = new ArrayList<>(decision.events().size());
         List<E> decoded = new ArrayList<>(decision.events().size());
         S after = state;
@@ -97,7 +133,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
             encoded.add(bytes);
             decoded.add(read);
         }
-        return new Decided<>(encoded, encodeReply(decision.reply(), context), after, decoded);
+        return new Decided<>(encoded, reply.get(), after, decoded, DecisionEffects.of(decision));
     }
 
     private Payload encode(E event) {

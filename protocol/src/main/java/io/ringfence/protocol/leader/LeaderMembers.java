@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -312,5 +313,15 @@ final class LeaderMembers {
         Membership m = r.membership();
         boolean over = !m.members().areChanging() && !m.named().index().isAfter(r.commitIndex());
         return over && !m.members().voters().containsKey(step.localReplica());
+    }
+
+    /** A removed replica receives the log until it is gone. */
+    static void forgetRemoved(LeaderStep step) {
+        SortedSet<ReplicaId> all = step.members().all();
+        for (Progress p : step.replication().progress().values()) {
+            boolean member = all.contains(p.replica()) || p.replica().equals(step.localReplica());
+            if (member || LeaderQuorum.isRecent(step, p)) continue;
+            step.become(step.replication().without(p.replica()));
+        }
     }
 }

@@ -16,17 +16,16 @@ import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.log.StateAhead;
 import io.ringfence.protocol.message.MembershipMessage.ChangeMembers;
 import io.ringfence.protocol.message.Message.Appended;
 import io.ringfence.protocol.message.Message.CloseSession;
 import io.ringfence.protocol.message.Message.MarkSnapshot;
 import io.ringfence.protocol.message.Message.Mismatch;
 import io.ringfence.protocol.message.Message.OpenSession;
-import io.ringfence.protocol.message.Message.Propose;
 import io.ringfence.protocol.message.Message.Refused;
 import io.ringfence.protocol.message.Message.SnapshotProgress;
 import io.ringfence.protocol.message.Message.StreamOpened;
@@ -35,7 +34,6 @@ import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
@@ -92,7 +90,8 @@ final class LeaderReplication {
                         history,
                         step.now(),
                         Membership.of(members, named(adopted, group), step.now()),
-                        readiness.given());
+                        readiness.given(),
+                        DeferredRequests.NONE);
         step.become(s.in(LeaderPhase.FENCING).with(r).with(Reads.NONE));
         step.publish(new ServingState.NotServing("fencing epoch " + s.term()), s.retryState());
         appendEntry(step, new Content.NoOp());
@@ -103,7 +102,18 @@ final class LeaderReplication {
 
     /** Activates the version and the data format that all members know by now. */
     private void raiseVersion(LeaderStep step) {
-        Optional<Content.VersionRaised> raised = LeaderVersions.next(step, snapshots);
+        raiseVersion(step, LeaderVersions.wantedFormat(step.replication()));
+    }
+
+    /** False while some member has not reported the data format of timers and outboxes. */
+    boolean activateEffects(LeaderStep step) {
+        if (!LeaderVersions.allKnow(step, EntryEffects.FORMAT)) return false;
+        raiseVersion(step, EntryEffects.FORMAT);
+        return step.replication().log().format() >= EntryEffects.FORMAT;
+    }
+
+    private void raiseVersion(LeaderStep step, int formatMax) {
+        Optional<Content.VersionRaised> raised = LeaderVersions.next(step, snapshots, formatMax);
         if (raised.isEmpty()) return;
         Log before = step.replication().log();
         boolean first = before.version() == 0 && before.lastId().index().isAfter(Index.of(1));
@@ -126,16 +136,6 @@ final class LeaderReplication {
     private static Entry following(LeaderStep step, Content content) {
         Index index = step.replication().log().lastId().index().next();
         return Entry.of(new EntryId(step.state().term(), index), timeMillis(step.state()), content);
-    }
-
-    /** The entry's id and time are certain only here, and so is what it follows. */
-    private static EntryId decide(LeaderStep step, Content.Command command) {
-        Replication r = step.replication();
-        Entry entry = following(step, command);
-        StateAhead.Decided decided =
-                r.ahead().orElseThrow().decide(entry, r.log().version(), r.log().format());
-        step.become(r.append(decided, step.now()));
-        return decided.entry().id();
     }
 
     /** An entry that says who votes counts from now on. */
@@ -185,16 +185,6 @@ final class LeaderReplication {
         }
     }
 
-    /** Who was removed receives the log until it is gone. */
-    private static void forgetRemoved(LeaderStep step) {
-        SortedSet<ReplicaId> all = step.members().all();
-        for (Progress p : step.replication().progress().values()) {
-            boolean member = all.contains(p.replica()) || p.replica().equals(step.localReplica());
-            if (member || LeaderQuorum.isRecent(step, p)) continue;
-            step.become(step.replication().without(p.replica()));
-        }
-    }
-
     /**
      * The replicated clock never falls. It goes at the speed of time, also where it is ahead of the
      * leader's wall clock; where that is ahead, one entry moves it only so far.
@@ -207,10 +197,6 @@ final class LeaderReplication {
         long passed = Math.max(0, s.clock().nowMillis() - r.stampedAtMillis());
         long jump = last + s.seat().settings().clockJumpMaxMillis();
         return Math.max(last + passed, Math.min(wall, jump));
-    }
-
-    void onPropose(LeaderStep step, Propose m) {
-        propose(step, m.request(), new Content.Command(m.payload(), m.session()));
     }
 
     void onOpenSession(LeaderStep step, OpenSession m) {
@@ -227,16 +213,20 @@ final class LeaderReplication {
     }
 
     private void propose(LeaderStep step, long request, Content content) {
-        int bytes = content instanceof Content.Command c ? c.payload().size() : 0;
+        if (!admits(step, request, 0)) return;
+        step.act(new LeaderAction.Accept(request, appendEntry(step, content)));
+        step.appended();
+    }
+
+    /** Rejects the request, and returns false, if nothing of that size can be appended now. */
+    boolean admits(LeaderStep step, long request, int bytes) {
         Optional<Rejection> why = rejection(step, bytes);
         why.ifPresent(rejection -> step.act(new LeaderAction.Reject(request, rejection)));
-        if (why.isPresent()) return;
-        EntryId id =
-                content instanceof Content.Command command
-                        ? decide(step, command)
-                        : appendEntry(step, content);
-        step.act(new LeaderAction.Accept(request, id));
-        step.appended();
+        return why.isEmpty();
+    }
+
+    boolean isLeaving(LeaderStep step) {
+        return members.isLeaving(step);
     }
 
     /** Entries of messages that arrived together are sent together. */
@@ -471,7 +461,7 @@ final class LeaderReplication {
             remind(step, p);
             snapshots.onTick(step, p.replica());
         }
-        forgetRemoved(step);
+        LeaderMembers.forgetRemoved(step);
         raiseVersion(step);
         readiness.serveIfMay(step);
         tendMembers(step);

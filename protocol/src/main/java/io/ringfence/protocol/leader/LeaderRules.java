@@ -7,6 +7,7 @@ import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.message.MachineMessage.Acknowledge;
 import io.ringfence.protocol.message.MachineMessage.StateTaken;
 import io.ringfence.protocol.message.MembershipMessage.ChangeMembers;
 import io.ringfence.protocol.message.MembershipMessage.LeaderResigned;
@@ -40,6 +41,7 @@ import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The rules of a leader, as a function of its state and a message. {@code LeaderActor} keeps the
@@ -49,6 +51,7 @@ public final class LeaderRules {
     private final LeaderElection election;
     private final LeaderRecovery recovery;
     private final LeaderReplication replication;
+    private final LeaderCommands commands;
     private final LeaderReads reads;
     private final LeaderLease lease;
     private final LeaderFailures failures;
@@ -73,6 +76,7 @@ public final class LeaderRules {
         LeaderSnapshots snapshots = new LeaderSnapshots(rules, settings, skipping);
         this.readiness = new LeaderReadiness(rules, ahead);
         this.replication = new LeaderReplication(rules, reads, snapshots, readiness);
+        this.commands = new LeaderCommands(replication);
         this.recovery = new LeaderRecovery(rules, replication);
         this.election = new LeaderElection(rules, recovery);
         this.failures = new LeaderFailures(election, recovery, replication);
@@ -115,7 +119,12 @@ public final class LeaderRules {
     /** Decides on several messages in order. The entries that they append are sent together. */
     public LeaderDecision on(LeaderState state, List<? extends Message> messages) {
         LeaderStep step = new LeaderStep(state);
-        for (Message message : messages) take(step, message);
+        boolean ticked = false;
+        for (Message message : messages) {
+            take(step, message);
+            ticked |= message instanceof Tick;
+        }
+        commands.proceed(step, ticked);
         if (step.hasAppended()) replication.onAppendedAll(step);
         return step.decision();
     }
@@ -123,6 +132,14 @@ public final class LeaderRules {
     /** The replicated clock, which stamps the next entry. */
     public static long timeMillis(LeaderState state) {
         return LeaderReplication.timeMillis(state);
+    }
+
+    /**
+     * The replicated time at which the leader needs a tick, to fire a timer or to decide on
+     * deferred requests. Empty when it has neither, or when it has to wait for the replicas first.
+     */
+    public static OptionalLong wakeAtMillis(LeaderState state) {
+        return LeaderCommands.wakeAtMillis(state);
     }
 
     /** Whether time should pass for that leader soon: it has something to say that can wait. */
@@ -142,7 +159,8 @@ public final class LeaderRules {
 
     private void take(LeaderStep step, Message message) {
         if (message instanceof Tick m) onTick(step, m);
-        else if (message instanceof Propose m) replication.onPropose(step, m);
+        else if (message instanceof Propose m) commands.onPropose(step, m);
+        else if (message instanceof Acknowledge m) commands.onAcknowledge(step, m);
         else if (message instanceof OpenSession m) replication.onOpenSession(step, m);
         else if (message instanceof CloseSession m) replication.onCloseSession(step, m);
         else if (message instanceof MarkSnapshot m) replication.onMark(step, m);

@@ -145,7 +145,15 @@ final class LeaderStep {
         state = state.waiting(now() + pauseMillis(retryState.failures()), retryState);
     }
 
+    /** Deferred requests have no entry, so they are certainly not applied. */
+    void rejectDeferred(Rejection why) {
+        for (long request : replication().deferred().numbers())
+            act(new LeaderAction.Reject(request, why));
+        become(replication().with(DeferredRequests.NONE));
+    }
+
     private void abandon(Replication r, String reason) {
+        rejectDeferred(new Rejection.NotServing(reason));
         act(new LeaderAction.Abandon(r.unsent(), reason));
         for (Membership.Waiting each : r.membership().waiting()) {
             act(new LeaderAction.Doubt(each.request(), reason));

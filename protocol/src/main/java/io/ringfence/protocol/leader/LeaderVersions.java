@@ -3,6 +3,7 @@ package io.ringfence.protocol.leader;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.replica.SafetyRules;
@@ -21,15 +22,46 @@ final class LeaderVersions {
     private LeaderVersions() {}
 
     /** The entry to append; empty unless all members reported a higher version or data format. */
-    static Optional<Content.VersionRaised> next(LeaderStep step, LeaderSnapshots snapshots) {
+    static Optional<Content.VersionRaised> next(
+            LeaderStep step, LeaderSnapshots snapshots, int formatMax) {
         Log log = step.replication().log();
         int version = Math.max(log.version(), common(step, p -> p.program().version()));
-        int format = Math.max(log.format(), common(step, LeaderVersions::knownFormat));
+        int format =
+                Math.max(
+                        log.format(),
+                        Math.min(formatMax, common(step, LeaderVersions::knownFormat)));
         boolean higher = version > log.version() || format > log.format();
         if (!higher || version == 0) return Optional.empty();
         // Without a snapshot all replicas have replayed the whole log, and have the original order.
         boolean reorders = log.format() == 0 && format > 0 && snapshots.mayExist(step);
         return Optional.of(new Content.VersionRaised(version, format, reorders));
+    }
+
+    /** A group that uses neither timers nor outboxes stays in the data format before theirs. */
+    static int wantedFormat(Replication r) {
+        boolean effects =
+                LeaderCommands.deciding(r)
+                        .filter(state -> state.machine().usesEffects())
+                        .isPresent();
+        return effects ? EntryEffects.FORMAT : EntryEffects.FORMAT - 1;
+    }
+
+    static boolean allKnow(LeaderStep step, int format) {
+        return common(step, LeaderVersions::knownFormat) >= format;
+    }
+
+    /** Why a decision cannot have timers or outboxes yet. */
+    static String withoutEffects(LeaderStep step) {
+        List<String> missing = new ArrayList<>();
+        for (ReplicaId member : step.members().all()) {
+            Progress p = step.replication().progress().get(member);
+            if (p == null || knownFormat(p) < EntryEffects.FORMAT) missing.add(member.name());
+        }
+        return "timers and outboxes need data format "
+                + EntryEffects.FORMAT
+                + ", which is activated once all members are connected and run a Ringfence that"
+                + " supports it; waiting for "
+                + String.join(", ", missing);
     }
 
     /** A member whose stream was closed may be on its way back to the earlier build. */

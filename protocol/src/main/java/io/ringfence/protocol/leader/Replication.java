@@ -29,6 +29,7 @@ import java.util.TreeMap;
  * @param membership who the members are, as the log says
  * @param ahead what commands are decided by; empty until the local replica's machine handed over
  *     its state
+ * @param deferred the requests that wait for timers
  */
 @RecordBuilder
 @RecordBuilder.Options(
@@ -46,7 +47,8 @@ public record Replication(
         History history,
         long stampedAtMillis,
         Membership membership,
-        Optional<StateAhead> ahead) {
+        Optional<StateAhead> ahead,
+        DeferredRequests deferred) {
     /** Nothing that the log holds no more is ever sent. */
     Replication with(Progress one) {
         SortedMap<ReplicaId, Progress> copy = new TreeMap<>(progress);
@@ -109,6 +111,10 @@ public record Replication(
     /** Without the entries up to {@code last}, all of which are in a snapshot. */
     Replication cutBefore(Index last) {
         return with(log.cutBefore(last), history);
+    }
+
+    Replication with(DeferredRequests deferred) {
+        return ReplicationBuilder.builder(this).deferred(deferred).build();
     }
 
     Replication with(Membership membership) {

@@ -7,6 +7,7 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SessionLimits;
+import io.ringfence.protocol.effects.EntryEffects;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,18 +49,35 @@ public sealed interface Content {
      * @param refusal why it was refused, for its client; empty when it was not
      * @param session as in {@link Command}. The command may have been applied before: then its
      *     first reply counts, and this one has neither events nor a reply
+     * @param effects on the timers and the outboxes
      */
     record Decided(
             List<Payload> events,
             Payload reply,
             Optional<String> refusal,
-            Optional<InSession> session)
+            Optional<InSession> session,
+            EntryEffects effects)
             implements Content {
         public Decided {
             events = List.copyOf(events);
-            if (refusal.isPresent() && !(events.isEmpty() && reply.size() == 0)) {
+            if (refusal.isPresent()
+                    && !(events.isEmpty() && reply.size() == 0 && effects.isEmpty())) {
                 throw new IllegalArgumentException("what is refused changes nothing");
             }
+        }
+
+        /** Without effects. */
+        public Decided(
+                List<Payload> events,
+                Payload reply,
+                Optional<String> refusal,
+                Optional<InSession> session) {
+            this(events, reply, refusal, session, EntryEffects.NONE);
+        }
+
+        /** An entry that no client sent: a timer, or an acknowledgement. */
+        public static Decided of(List<Payload> events, EntryEffects effects) {
+            return new Decided(events, Payload.EMPTY, Optional.empty(), Optional.empty(), effects);
         }
 
         /** Of a command that was refused. */

@@ -3,6 +3,8 @@ package io.ringfence.protocol.log;
 import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.ScheduledTimer;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,7 +40,27 @@ public final class LogLines {
         String session = c.session().map(s -> s + ":").orElse("");
         if (c.refusal().isPresent()) return session + "refused";
         List<String> events = c.events().stream().map(LogLines::command).toList();
-        return session + "decided:" + String.join("+", events);
+        return session + "decided:" + String.join("+", events) + effects(c.effects());
+    }
+
+    private static String effects(EntryEffects effects) {
+        StringBuilder text = new StringBuilder();
+        effects.fired().ifPresent(key -> text.append(":fired:").append(key(key)));
+        effects.acknowledged()
+                .ifPresent(a -> text.append(":acknowledged:" + a.outbox() + ":" + a.upTo()));
+        for (String key : effects.cancelled()) text.append(":cancelled:").append(key(key));
+        for (ScheduledTimer timer : effects.scheduled()) {
+            text.append(":scheduled:")
+                    .append(key(timer.key()))
+                    .append('@')
+                    .append(timer.atMillis());
+        }
+        for (String outbox : effects.outboxes()) text.append(":published:").append(outbox);
+        return text.toString();
+    }
+
+    private static String key(String key) {
+        return command(Payload.utf8(key));
     }
 
     public static String command(Payload payload, Optional<InSession> session) {

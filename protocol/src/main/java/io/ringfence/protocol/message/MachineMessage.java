@@ -1,7 +1,10 @@
 package io.ringfence.protocol.message;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.log.StateAhead;
+import java.util.Optional;
 
 /** What the state machine of a replica tells the rules on the same node. */
 public sealed interface MachineMessage extends Message {
@@ -13,4 +16,13 @@ public sealed interface MachineMessage extends Message {
      * know the entry, or the version by which it counts. A sentence for people says so.
      */
     record Halted(EntryId at, String reason) implements MachineMessage {}
+
+    /**
+     * To a leader: events of an outbox were delivered, or an operator skips them.
+     *
+     * @param command is decided in the same entry, unless the last event has left the outbox
+     *     already
+     */
+    record Acknowledge(long request, Acknowledgement acknowledgement, Optional<Payload> command)
+            implements MachineMessage {}
 }

@@ -5,6 +5,7 @@ import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Members;
+import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.log.LogLines;
 import io.ringfence.protocol.log.LogPosition;
 import java.util.Locale;
@@ -27,6 +28,10 @@ public final class MessageLines {
         if (message instanceof MachineMessage.StateTaken m) return "StateTaken at " + m.at();
         if (message instanceof MachineMessage.Halted m)
             return "Halted at " + m.at() + ": " + m.reason();
+        if (message instanceof MachineMessage.Acknowledge m) {
+            Acknowledgement a = m.acknowledgement();
+            return "Acknowledge #" + m.request() + " " + a.outbox() + " " + a.upTo();
+        }
         if (message instanceof Message.MarkSnapshot m) return "MarkSnapshot #" + m.request();
         if (message instanceof Message.Propose m) {
             return "Propose #" + m.request() + " " + LogLines.command(m.payload(), m.session());

@@ -1,12 +1,19 @@
 package io.ringfence.protocol.session;
 
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.OutboxQueue;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.StateAhead;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The state ahead of a machine whose log has events, and the sessions of clients, which run ahead
@@ -15,9 +22,16 @@ import java.util.Optional;
  * @param machine decides on the commands
  * @param sessions after the entries up to here
  * @param format the data format that is active here
+ * @param effects the timers and the outboxes after the entries up to here
  */
-public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions, int format)
+public record DecidingState<S>(
+        Decider<S> machine, S state, Sessions sessions, int format, PendingEffects effects)
         implements StateAhead {
+    /** Without timers, and with empty outboxes. */
+    public DecidingState(Decider<S> machine, S state, Sessions sessions, int format) {
+        this(machine, state, sessions, format, PendingEffects.NONE);
+    }
+
     /** In the first data format. */
     public DecidingState(Decider<S> machine, S state, Sessions sessions) {
         this(machine, state, sessions, 0);
@@ -37,6 +51,27 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions, i
         default DecidingState<S> upgraded(DecidingState<S> ahead) {
             return ahead;
         }
+
+        /** Decides on a timer that is due. A refusal postpones the timer. The reply is dropped. */
+        default Decision<S> onTimer(
+                S state, String key, EntryId id, long stampMillis, int version, int format) {
+            return Decision.refused("the state machine has no timers", state);
+        }
+
+        /** For logs and metrics: a timer has fired, or was postponed for that reason. */
+        default void fired(ScheduledTimer timer, long stampMillis, Optional<String> failure) {}
+
+        /** An outbox of this size or more takes no further events. */
+        default long outboxBytesMax() {
+            return Long.MAX_VALUE;
+        }
+
+        /**
+         * Whether the application is known to use timers or outboxes before a decision shows it.
+         */
+        default boolean usesEffects() {
+            return false;
+        }
     }
 
     /**
@@ -50,20 +85,48 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions, i
             Payload reply,
             Optional<String> refusal,
             S after,
-            List<?> decoded) {
+            List<?> decoded,
+            EntryEffects effects) {
+        /** Without effects. */
+        public Decision(
+                List<Payload> events,
+                Payload reply,
+                Optional<String> refusal,
+                S after,
+                List<?> decoded) {
+            this(events, reply, refusal, after, decoded, EntryEffects.NONE);
+        }
+
         /** The state stays as it was. */
         public static <S> Decision<S> refused(String why, S state) {
             return new Decision<>(List.of(), Payload.EMPTY, Optional.of(why), state, List.of());
         }
     }
 
+    /** An acknowledgement is either an entry or a rejection. */
+    public sealed interface Acknowledged {
+        record Accepted(Decided decided) implements Acknowledged {}
+
+        /** The command was rejected, so the event stays in its outbox. */
+        record Rejected(String why) implements Acknowledged {}
+    }
+
     @Override
     public Decided decide(Entry command, int version, int format) {
+        return once(command, () -> checked(machine.decide(state, command, version, format), ""));
+    }
+
+    /** Rejects the command, as if the state machine had done so. */
+    public Decided refuse(Entry command, String why) {
+        return once(command, () -> Decision.refused(why, state));
+    }
+
+    private Decided once(Entry command, Supplier<Decision<S>> deciding) {
         InSession session = ((Content.Command) command.content()).session().orElse(null);
-        if (session == null) return decided(command, version, format, sessions, Optional.empty());
+        if (session == null) return decided(command, deciding.get(), sessions, Optional.empty());
         Sessions.Verdict verdict = sessions.admit(session, command.stampMillis());
         if (verdict instanceof Sessions.Verdict.Execute) {
-            return decided(command, version, format, verdict.after(), Optional.of(session));
+            return decided(command, deciding.get(), verdict.after(), Optional.of(session));
         }
         // Every replica finds the first outcome in the session, or why there is none.
         Content none =
@@ -73,19 +136,96 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions, i
     }
 
     private Decided decided(
-            Entry command,
-            int version,
-            int format,
-            Sessions admitted,
-            Optional<InSession> session) {
-        Decision<S> decision = machine.decide(state, command, version, format);
+            Entry command, Decision<S> decision, Sessions admitted, Optional<InSession> session) {
         Content.Decided content =
                 new Content.Decided(
-                        decision.events(), decision.reply(), decision.refusal(), session);
+                        decision.events(),
+                        decision.reply(),
+                        decision.refusal(),
+                        session,
+                        effects.effective(decision.effects()));
         Remembered what = Remembered.of(command.id(), content);
         Sessions after = session.map(s -> admitted.remember(s, what)).orElse(admitted);
-        Entry entry = with(command, content).readAs(decision.decoded());
-        return new Decided(entry, with(decision.after(), after));
+        return appended(command.id(), command.stampMillis(), content, decision, after);
+    }
+
+    private Decided appended(
+            EntryId id,
+            long stampMillis,
+            Content.Decided content,
+            Decision<S> decision,
+            Sessions after) {
+        Entry entry = Entry.of(id, stampMillis, content).readAs(decision.decoded());
+        PendingEffects pending =
+                effects.after(id, stampMillis, content.events(), content.effects());
+        return new Decided(
+                entry, new DecidingState<>(machine, decision.after(), after, format, pending));
+    }
+
+    /**
+     * Turns a decision that publishes to a full outbox into a refusal.
+     *
+     * @param exempt the outbox that the same entry acknowledges, which could otherwise never drain
+     */
+    private Decision<S> checked(Decision<S> decision, String exempt) {
+        for (String name : decision.effects().outboxes()) {
+            OutboxQueue outbox = effects.outbox(name);
+            if (name.equals(exempt) || outbox.sizeBytes() < machine.outboxBytesMax()) continue;
+            return Decision.refused(
+                    "the outbox "
+                            + name
+                            + " is full: "
+                            + outbox.size()
+                            + " undelivered events take "
+                            + outbox.sizeBytes()
+                            + " bytes, and the limit is "
+                            + machine.outboxBytesMax()
+                            + " bytes (ringfence.outbox.size)",
+                    state);
+        }
+        return decision;
+    }
+
+    /** Fires the next timer, which must be due, or postpones it if its decision is refused. */
+    public Decided fire(EntryId id, long stampMillis, int version) {
+        ScheduledTimer timer = effects.nextTimer().orElseThrow();
+        Decision<S> decision =
+                checked(machine.onTimer(state, timer.key(), id, stampMillis, version, format), "");
+        machine.fired(timer, stampMillis, decision.refusal());
+        EntryEffects result =
+                decision.refusal().isPresent()
+                        ? EntryEffects.of(
+                                List.of(), List.of(timer.postponed(stampMillis)), List.of())
+                        : effects.effective(decision.effects()).firing(timer.key(), stampMillis);
+        return appended(
+                id, stampMillis, Content.Decided.of(decision.events(), result), decision, sessions);
+    }
+
+    /** A command is decided only by the first acknowledgement of its event. */
+    public Acknowledged acknowledge(
+            EntryId id,
+            long stampMillis,
+            Acknowledgement acknowledgement,
+            Optional<Payload> command,
+            int version) {
+        String outbox = acknowledgement.outbox();
+        Decision<S> decision =
+                new Decision<>(List.of(), Payload.EMPTY, Optional.empty(), state, List.of());
+        if (command.isPresent() && effects.outbox(outbox).contains(acknowledgement.upTo())) {
+            Entry entry = Entry.of(id, stampMillis, new Content.Command(command.get()));
+            decision = checked(machine.decide(state, entry, version, format), outbox);
+        }
+        if (decision.refusal().isPresent())
+            return new Acknowledged.Rejected(decision.refusal().get());
+        EntryEffects result = effects.effective(decision.effects()).acknowledging(acknowledgement);
+        Content.Decided content = Content.Decided.of(decision.events(), result);
+        return new Acknowledged.Accepted(appended(id, stampMillis, content, decision, sessions));
+    }
+
+    /** An entry that changes nothing but the replicated time. */
+    public Decided passTime(EntryId id, long stampMillis) {
+        return new Decided(
+                Entry.of(id, stampMillis, Content.Decided.of(List.of(), EntryEffects.NONE)), this);
     }
 
     private static Entry with(Entry command, Content content) {
@@ -93,7 +233,7 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions, i
     }
 
     private DecidingState<S> with(S state, Sessions sessions) {
-        return new DecidingState<>(machine, state, sessions, format);
+        return new DecidingState<>(machine, state, sessions, format, effects);
     }
 
     @Override
@@ -108,7 +248,8 @@ public record DecidingState<S>(Decider<S> machine, S state, Sessions sessions, i
             return with(state, sessions.close(c.session()));
         }
         if (entry.content() instanceof Content.VersionRaised c && c.format() > format) {
-            DecidingState<S> raised = new DecidingState<>(machine, state, sessions, c.format());
+            DecidingState<S> raised =
+                    new DecidingState<>(machine, state, sessions, c.format(), effects);
             return c.reorders() ? machine.upgraded(raised) : raised;
         }
         boolean decided = entry.content() instanceof Content.Decided;

@@ -93,9 +93,11 @@ class LeaderDataFormatTest {
     @Test
     void aReplicaThatDoesNotKnowTheFormatCannotServe() {
         Program newest = new Program(false, 1, 2);
-        LeaderScene scene = fencing(newest, newest, newest);
-        restart(scene, R1, LATER);
-        scene.acknowledged(R2, 3).acknowledged(R1, 3);
+        LeaderScene scene = opened(LeaderScene.fencingWithEvents("1/1"), newest, newest, newest);
+        scene.acknowledged(R1, 4).acknowledged(R2, 4);
+        scene.on(new MachineMessage.StateTaken(id("5/4"), EffectsScene.state(true))).after(1);
+        scene.streamUnknown(R1).opened(asVoter(R1), "5/4", LATER);
+        scene.acknowledged(R2, 5);
         assertThat(scene.actions(LeaderAction.HandOver.class))
                 .singleElement()
                 .asString()

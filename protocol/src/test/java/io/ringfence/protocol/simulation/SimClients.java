@@ -74,6 +74,9 @@ final class SimClients {
         List<Long> changes =
                 n.leader.replication().map(r -> r.membership().requests()).orElse(List.of());
         for (long change : changes) outcome(change, "unknown: " + why);
+        for (long request :
+                n.leader.replication().map(r -> r.deferred().numbers()).orElse(List.of()))
+            outcome(request, "unknown: " + why);
         n.pending.clear();
         n.reads.clear();
     }

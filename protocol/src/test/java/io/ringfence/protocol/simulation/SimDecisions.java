@@ -40,6 +40,8 @@ final class SimDecisions {
     private final SimSessions sessions;
     private final Map<SimNode, EntryId> wanted = new HashMap<>();
     private final Map<SimNode, Offered> offered = new HashMap<>();
+    private final SimEffects effects = new SimEffects();
+    private DecidingState.Decider<EntryId> decider = SimDecisions::decide;
     private long made;
     private long refused;
     private long takenOver;
@@ -48,7 +50,16 @@ final class SimDecisions {
         this.sessions = sessions;
     }
 
-    private static Decision<EntryId> decide(EntryId state, Entry command, int version, int format) {
+    /** From now on decisions have timers and outboxes. */
+    void useEffects() {
+        decider = new SimEffects.Rules();
+    }
+
+    SimEffects effects() {
+        return effects;
+    }
+
+    static Decision<EntryId> decide(EntryId state, Entry command, int version, int format) {
         Content.Command c = (Content.Command) command.content();
         String found = state.toString();
         // A session's client takes a refusal for a lost answer.
@@ -63,11 +74,13 @@ final class SimDecisions {
     void cutAfter(int index) {
         states.subList(index, states.size()).clear();
         formats.subList(index, formats.size()).clear();
+        effects.cutAfter(index);
     }
 
     void commit(Entry entry) {
         EntryId before = states.isEmpty() ? EntryId.ZERO : states.get(states.size() - 1);
         states.add(after(before, entry));
+        effects.commit(entry);
         formats.add(
                 entry.content() instanceof Content.VersionRaised c
                         ? c.format()
@@ -80,8 +93,15 @@ final class SimDecisions {
 
     private EntryId after(EntryId before, Entry entry) {
         if (!(entry.content() instanceof Content.Decided c)) return before;
-        boolean repeated = c.session().isPresent() && c.events().isEmpty();
-        if (repeated) return before;
+        // A repeated command, an acknowledgement, a postponed timer, or a refusal of the leader's
+        // own.
+        boolean undecided =
+                c.events().isEmpty()
+                        && (c.session().isPresent()
+                                || c.refusal()
+                                        .filter(why -> Character.isDigit(why.charAt(0)))
+                                        .isEmpty());
+        if (undecided) return before;
         String found = c.refusal().orElseGet(() -> c.events().get(0).utf8());
         Ledger.check(found.equals(before.toString()), MADE, entry + " was decided on " + found);
         if (c.refusal().isPresent()) refused++;
@@ -92,7 +112,7 @@ final class SimDecisions {
     private StateAhead at(long applied) {
         EntryId state = applied == 0 ? EntryId.ZERO : states.get((int) applied - 1);
         Sessions open = sessions.after(applied);
-        return new DecidingState<>(SimDecisions::decide, state, open, format(applied));
+        return new DecidingState<>(decider, state, open, format(applied), effects.after(applied));
     }
 
     // What a node does.

@@ -4,6 +4,7 @@ import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.log.StateAhead;
@@ -21,6 +22,7 @@ import java.util.function.IntFunction;
  * @param joiners how many replicas there are beside those that found the group
  * @param decides whether leaders decide on commands, and logs have events
  * @param tuned whether replicas skip snapshots, and leaders have a window like the default one
+ * @param effects whether decisions have timers and outboxes
  */
 record SimSettings(
         Pace pace,
@@ -28,7 +30,8 @@ record SimSettings(
         long leaseMillis,
         int joiners,
         boolean decides,
-        boolean tuned) {
+        boolean tuned,
+        boolean effects) {
     private static final int EVERY_BYTE = 1_000_000;
 
     /** Times of leaders and replicas, in the word of a script. */
@@ -79,27 +82,32 @@ record SimSettings(
     }
 
     static SimSettings plain(Pace pace) {
-        return new SimSettings(pace, SnapshotSettings.OFF, 0, 0, false, false);
+        return new SimSettings(pace, SnapshotSettings.OFF, 0, 0, false, false, false);
     }
 
     /** The same with snapshots. */
     SimSettings with(SnapshotSettings snapshots) {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned, effects);
     }
 
     /** The same with so many more replicas. */
     SimSettings withJoiners(int joiners) {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned, effects);
     }
 
     /** The same with leaders that decide. */
     SimSettings deciding() {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, effects);
+    }
+
+    /** The same with leaders that decide, on timers and outboxes too. */
+    SimSettings withEffects() {
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, true);
     }
 
     /** The same with what only serves throughput. */
     SimSettings forThroughput() {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, true);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, true, effects);
     }
 
     /** The same with snapshots at random distances. */
@@ -121,7 +129,7 @@ record SimSettings(
 
     /** The same with reads by a lease of that length. */
     SimSettings withLease(long leaseMillis) {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned, effects);
     }
 
     /**
@@ -140,7 +148,7 @@ record SimSettings(
 
     /** As which each process tells its leader that it was started. */
     Program program() {
-        return decides ? new Program(false, 1, 1) : Program.VOTER;
+        return decides ? new Program(false, 1, effects ? EntryEffects.FORMAT : 1) : Program.VOTER;
     }
 
     /** What leaders decide by from their first entry on. */
@@ -179,7 +187,8 @@ record SimSettings(
                                 parsed.leaseMillis,
                                 parsed.joiners,
                                 parsed.decides,
-                                parsed.tuned);
+                                parsed.tuned,
+                                parsed.effects);
             } else if (words[i].startsWith("snapshots=")) {
                 String[] numbers = words[i].substring("snapshots=".length()).split("/");
                 parsed = parsed.with(snapshots(ints(numbers)));
@@ -191,6 +200,8 @@ record SimSettings(
                                 Integer.parseInt(words[i].substring("joiners=".length())));
             } else if (words[i].equals("decides")) {
                 parsed = parsed.deciding();
+            } else if (words[i].equals("effects")) {
+                parsed = parsed.withEffects();
             } else if (words[i].equals("tuned")) {
                 parsed = parsed.forThroughput();
             } else throw new IllegalArgumentException("no setting of a world: " + words[i]);
@@ -209,6 +220,7 @@ record SimSettings(
                         + (leaseMillis > 0 ? " lease=" + leaseMillis : "");
         if (joiners > 0) words += " joiners=" + joiners;
         if (decides) words += " decides";
+        if (effects) words += " effects";
         if (tuned) words += " tuned";
         if (!takesSnapshots()) return words;
         return words

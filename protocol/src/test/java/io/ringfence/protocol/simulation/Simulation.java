@@ -11,24 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 
 /**
  * A seed's run: first faults of every kind at any moment, and safety; then everything heals, and
  * the group must make progress.
  */
 final class Simulation extends SimOperations {
-    /** What a run did. */
-    record Result(
-            long ruleSteps,
-            long committed,
-            long done,
-            long[] snapshots,
-            long anew,
-            long byLease,
-            long timestamps,
-            long[] sessions,
-            long changes,
-            long[] decisions) {}
 
     private static final int FAULTY_STEPS = 2_500;
     private static final int DISASTERS_MAX = 2;
@@ -73,17 +62,23 @@ final class Simulation extends SimOperations {
     }
 
     Simulation(SafetyRules rules, long seed, boolean leases, boolean changes) {
-        this(rules, seed, leases, changes, false, false);
+        this(rules, seed, leases, changes, UnaryOperator.identity(), false);
     }
 
     /** Of a group whose leaders decide on commands, and whose log has events. */
     static Simulation deciding(SafetyRules rules, long seed) {
-        return new Simulation(rules, seed, false, false, true, false);
+        return new Simulation(rules, seed, false, false, SimSettings::deciding, false);
+    }
+
+    /** The same with timers and outboxes. */
+    static Simulation withEffects(SafetyRules rules, long seed) {
+        return new Simulation(rules, seed, false, seed % 11 > 7, SimSettings::withEffects, false);
     }
 
     /** With the settings that only serve throughput, and each of the other kinds in turn. */
     static Simulation tuned(SafetyRules rules, long seed) {
-        return new Simulation(rules, seed, seed % 11 < 3, seed % 11 > 7, seed % 11 == 5, true);
+        UnaryOperator<SimSettings> kind = seed % 11 == 5 ? SimSettings::deciding : s -> s;
+        return new Simulation(rules, seed, seed % 11 < 3, seed % 11 > 7, kind, true);
     }
 
     /**
@@ -94,7 +89,7 @@ final class Simulation extends SimOperations {
             long seed,
             boolean leases,
             boolean changes,
-            boolean decides,
+            UnaryOperator<SimSettings> kind,
             boolean tuned) {
         this.chance = new SplittableRandom(seed);
         this.late = new SplittableRandom(31 * seed + 7);
@@ -111,7 +106,7 @@ final class Simulation extends SimOperations {
         SimSettings basis = seed % 2 == 0 || tuned ? plain.withSnapshots(chance) : plain;
         SimSettings timed = leases ? basis.withLease(300 + chance.nextInt(1_000)) : basis;
         SimSettings joined = changes ? timed.withJoiners(2 + chance.nextInt(2)) : timed;
-        this.settings = decides ? joined.deciding() : joined;
+        this.settings = kind.apply(joined);
         this.world = new World(rules, replicas, settings);
         this.nodes = new ArrayList<>(world.nodes().values());
         this.disks = new SimDisks(world, nodes);
@@ -148,7 +143,7 @@ final class Simulation extends SimOperations {
         return step;
     }
 
-    Result run() {
+    SimResult run() {
         for (SimNode n : nodes) start(n);
         lead(any());
         faultySteps();
@@ -178,19 +173,8 @@ final class Simulation extends SimOperations {
         return result();
     }
 
-    private Result result() {
-        Ledger ledger = world.ledger();
-        return new Result(
-                world.ruleSteps(),
-                ledger.committedEntries(),
-                ledger.done(),
-                ledger.snapshots().counts(),
-                ledger.anew(),
-                byLease,
-                ledger.timestamps().byLeaders(),
-                ledger.sessions().counts(),
-                ledger.changes(),
-                ledger.decisions().counts());
+    private SimResult result() {
+        return SimResult.of(world, byLease);
     }
 
     private void faultySteps() {

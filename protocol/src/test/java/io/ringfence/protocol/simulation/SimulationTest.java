@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -49,7 +50,7 @@ class SimulationTest {
         long[] sessions = new long[4];
         long began = System.nanoTime();
         for (long seed = first; seed <= last; seed++) {
-            Simulation.Result result = run(SafetyRules.ALL, seed, false);
+            SimResult result = run(SafetyRules.ALL, seed, false);
             steps += result.ruleSteps();
             committed += result.committed();
             done += result.done();
@@ -102,7 +103,7 @@ class SimulationTest {
         long byLease = 0;
         long done = 0;
         for (long seed = first; seed <= last; seed++) {
-            Simulation.Result result = run(SafetyRules.ALL, seed, true);
+            SimResult result = run(SafetyRules.ALL, seed, true);
             byLease += result.byLease();
             done += result.done();
         }
@@ -128,8 +129,7 @@ class SimulationTest {
         long done = 0;
         for (long seed = first; seed <= last; seed++) {
             long one = seed;
-            Simulation.Result result =
-                    run(() -> new Simulation(SafetyRules.ALL, one, leases, true), seed);
+            SimResult result = run(() -> new Simulation(SafetyRules.ALL, one, leases, true), seed);
             done += result.done();
             changes += result.changes();
         }
@@ -151,7 +151,7 @@ class SimulationTest {
         long installed = 0;
         for (long seed = first; seed <= last; seed++) {
             long one = seed;
-            Simulation.Result result = run(() -> Simulation.tuned(SafetyRules.ALL, one), seed);
+            SimResult result = run(() -> Simulation.tuned(SafetyRules.ALL, one), seed);
             taken += result.snapshots()[0];
             installed += result.snapshots()[1];
         }
@@ -186,7 +186,7 @@ class SimulationTest {
         long[] counts = new long[3];
         for (long seed = first; seed <= last; seed++) {
             long one = seed;
-            Simulation.Result result = run(() -> Simulation.deciding(SafetyRules.ALL, one), seed);
+            SimResult result = run(() -> Simulation.deciding(SafetyRules.ALL, one), seed);
             for (int i = 0; i < counts.length; i++) counts[i] += result.decisions()[i];
         }
         System.out.printf(
@@ -198,6 +198,45 @@ class SimulationTest {
                 counts[2]);
         if (only > 0) return;
         for (long each : counts) assertThat(each).isGreaterThan((last - first + 1) * 5);
+    }
+
+    @Test
+    @DisplayName("timers T6, outbox O3: every property holds with timers and outboxes")
+    void everyPropertyHoldsWithTimersAndOutboxes() throws IOException {
+        long only = Long.getLong("seed", 0);
+        long seeds = only > 0 ? 1 : SEEDS;
+        long[] counts = new long[4];
+        for (long seed = Math.max(1, only); seed < Math.max(1, only) + seeds; seed++) {
+            long one = seed;
+            SimResult result = run(() -> Simulation.withEffects(SafetyRules.ALL, one), seed);
+            Arrays.setAll(counts, i -> counts[i] + result.effects()[i]);
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "%d seeds with effects: %d timers fired, %d postponed, %d events acknowledged, %d"
+                        + " of them again%n",
+                seeds,
+                counts[0],
+                counts[1],
+                counts[2],
+                counts[3]);
+        if (only == 0) assertThat(Arrays.stream(counts)).allMatch(count -> count > seeds / 2);
+    }
+
+    @Test
+    @DisplayName("outbox O3: a delivery before the commit is found")
+    void anEarlyDeliveryIsFound() {
+        assertThatThrownBy(
+                        () -> {
+                            for (long seed = 1; seed <= 10; seed++) {
+                                Simulation simulation =
+                                        Simulation.withEffects(SafetyRules.ALL, seed);
+                                simulation.world().ledger().decisions().effects().deliverAtOnce();
+                                simulation.run();
+                            }
+                        })
+                .isInstanceOf(PropertyViolation.class)
+                .hasMessageContaining(SimEffects.COMMITTED);
     }
 
     @Test
@@ -283,12 +322,11 @@ class SimulationTest {
         assertThat(Script.run(text)).isEqualTo(text);
     }
 
-    private static Simulation.Result run(SafetyRules rules, long seed, boolean leases)
-            throws IOException {
+    private static SimResult run(SafetyRules rules, long seed, boolean leases) throws IOException {
         return run(() -> new Simulation(rules, seed, leases), seed);
     }
 
-    private static Simulation.Result run(Supplier<Simulation> world, long seed) throws IOException {
+    private static SimResult run(Supplier<Simulation> world, long seed) throws IOException {
         Simulation simulation = world.get();
         try {
             return simulation.run();

@@ -78,6 +78,7 @@ final class World {
         this.founder = new ReplicaRules(safety, roster, times, snapshots, configured.program());
         this.joiner = new ReplicaRules(safety, JOINING, times, snapshots, configured.program());
         this.ledger = new Ledger(snapshots);
+        if (configured.effects()) ledger.decisions().useEffects();
         this.clients = new SimClients(ledger, this::say);
         this.shell = new SimShell(ledger, configured.tuned(), this::tell, this::send, this::crash);
         this.rules = configured.leaderRules(safety);
@@ -266,7 +267,7 @@ final class World {
             Decision decision = rules(n).on(n.state, n.volatileState, tick);
             for (Action action : decision.actions()) perform(n, n.id, null, action);
         }
-        if (n.up && n.leading) atLeader(n, tick);
+        if (n.up && n.leading) atLeader(n, ledger.decisions().effects().after(tick, n, ledger));
     }
 
     // The network.

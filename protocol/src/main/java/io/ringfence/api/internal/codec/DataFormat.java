@@ -5,6 +5,8 @@ import io.ringfence.api.EventCodec;
 import io.ringfence.api.JsonCodec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.protocol.effects.EntryEffects;
 
 /**
  * The data formats of the default JSON. The log says which one is active, so that all replicas
@@ -14,7 +16,7 @@ public final class DataFormat {
     /** The format of groups in which no other has been activated. */
     public static final int FIRST = 0;
 
-    /** The newest format that this build knows. */
+    /** The newest format of the JSON. Format 2 adds timers and outboxes, and has the same JSON. */
     public static final int CURRENT = 1;
 
     private DataFormat() {}
@@ -22,6 +24,11 @@ public final class DataFormat {
     public static <C, R> Codec<C, R> in(int format, Codec<C, R> codec) {
         JsonCommands<C, R> json = json(codec);
         return json == null ? codec : json.in(format);
+    }
+
+    /** False for a user's own codec. */
+    public static boolean isJson(Codec<?, ?> codec) {
+        return json(codec) != null;
     }
 
     /** Null for a user's own codec. */
@@ -35,6 +42,7 @@ public final class DataFormat {
     }
 
     public static <S> SnapshotCodec<S> in(int format, SnapshotCodec<S> codec) {
+        if (codec instanceof MappedSnapshots<S, ?> mapped) return mapped.in(format);
         return codec instanceof JsonSnapshots<S> json ? json.in(format) : codec;
     }
 
@@ -45,8 +53,17 @@ public final class DataFormat {
      * that it would have after a restart from such a snapshot.
      */
     public static <S> S upgraded(StateMachine<S, ?, ?> machine, S state) {
-        if (!(machine.snapshots() instanceof JsonSnapshots<S> json)) return state;
-        S empty = machine.empty();
+        return upgraded(machine.snapshots(), machine.empty(), state);
+    }
+
+    static <S> S upgraded(SnapshotCodec<S> codec, S empty, S state) {
+        if (codec instanceof MappedSnapshots<S, ?> mapped) return mapped.upgraded(empty, state);
+        if (!(codec instanceof JsonSnapshots<S> json)) return state;
         return Difference.ignoringOrder(empty, state).isEmpty() ? empty : json.upgraded(state);
+    }
+
+    /** The newest data format that this build knows for that state machine. */
+    public static int known(StateMachine<?, ?, ?> machine) {
+        return machine instanceof EventSourcedMachine ? EntryEffects.FORMAT : CURRENT;
     }
 }

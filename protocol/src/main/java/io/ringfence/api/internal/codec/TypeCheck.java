@@ -14,7 +14,9 @@ public final class TypeCheck {
     /** One sentence for each problem, with its path and what to do; empty when there is none. */
     public static List<String> problems(StateMachine<?, ?, ?> machine) {
         Set<String> problems = new LinkedHashSet<>();
-        if (machine.snapshots() instanceof JsonSnapshots<?> json) {
+        SnapshotCodec<?> snapshots = machine.snapshots();
+        if (snapshots instanceof MappedSnapshots<?, ?> mapped) snapshots = mapped.codec();
+        if (snapshots instanceof JsonSnapshots<?> json) {
             problems.addAll(TypeWalk.problems(json.state(), "the state"));
         }
         if (problems.isEmpty()) problems.addAll(ofEmptyState(machine));

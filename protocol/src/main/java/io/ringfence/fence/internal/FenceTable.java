@@ -1,4 +1,4 @@
-package io.ringfence.fence;
+package io.ringfence.fence.internal;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -13,13 +13,14 @@ import javax.sql.DataSource;
  * @param columns beside the name, with their types
  * @param first their values in the row of a new fence
  */
-record FenceTable(DataSource database, String table, String columns, String first) {
+public record FenceTable(DataSource database, String table, String columns, String first) {
     /** "termfenc" as a number. Only one process at a time creates a table. */
     private static final long LOCK = 0x7465726d66656e63L;
 
     private static final int NAME_MAX = 255;
 
-    interface Work<T> {
+    /** Statements in one transaction. */
+    public interface Work<T> {
         T on(Connection connection) throws SQLException;
     }
 
@@ -28,7 +29,7 @@ record FenceTable(DataSource database, String table, String columns, String firs
      *
      * @throws SQLException when the database does not answer, or the user lacks permissions
      */
-    void prepare(String name) throws SQLException {
+    public void prepare(String name) throws SQLException {
         if (name.isEmpty() || name.length() > NAME_MAX) {
             throw new IllegalArgumentException(
                     "a fence's name has 1 to 255 characters, but had " + name.length());
@@ -65,7 +66,7 @@ record FenceTable(DataSource database, String table, String columns, String firs
     }
 
     /** Committed to the disk when it returns, however the connections are set otherwise. */
-    <T> T durably(Work<T> work) throws SQLException {
+    public <T> T durably(Work<T> work) throws SQLException {
         try (Connection connection = database.getConnection()) {
             boolean before = connection.getAutoCommit();
             connection.setAutoCommit(false);
@@ -82,13 +83,13 @@ record FenceTable(DataSource database, String table, String columns, String firs
             T result = work.on(connection);
             connection.commit();
             return result;
-        } catch (SQLException | RuntimeException e) {
+        } catch (SQLException | RuntimeException | Error e) {
             undo(connection, e);
             throw e;
         }
     }
 
-    private static void undo(Connection connection, Exception cause) {
+    private static void undo(Connection connection, Throwable cause) {
         try {
             connection.rollback();
         } catch (SQLException e) {

@@ -1,0 +1,86 @@
+package io.ringfence.internal.leader;
+
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.Ticks;
+import io.ringfence.internal.context.Timers;
+import io.ringfence.internal.message.LeaderMessage;
+import io.ringfence.internal.message.LeaderMessage.FlushPending;
+import io.ringfence.internal.message.LeaderMessage.TimerDue;
+import io.ringfence.internal.message.LeaderMessage.Wake;
+import io.ringfence.protocol.leader.LeaderRules;
+import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.message.Message;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Decides when a leader's rules get a tick: regularly, to send a commit index, and for timers. */
+final class LeaderTicks {
+    /** How long replicas wait for a commit index when no entries bring it. */
+    private static final Duration FLUSH = Duration.ofMillis(10);
+
+    /** Akka's scheduler rejects delays of some months. */
+    private static final long DELAY_MILLIS_MAX = 60_000;
+
+    private final TimerScheduler<LeaderMessage> timers;
+    private final Timers clock;
+    private final Ticks<LeaderMessage> regular;
+    private boolean flushes;
+    private OptionalLong wakeAtMillis = OptionalLong.empty();
+
+    LeaderTicks(TimerScheduler<LeaderMessage> timers, GroupContext shared) {
+        this.timers = timers;
+        this.clock = shared.timers();
+        this.regular = new Ticks<>(timers, new Wake(), shared);
+        regular.begin();
+    }
+
+    /** Those messages, after a tick if the time of the rules is out of date. */
+    List<Message> inTime(LeaderState state, List<Message> told) {
+        boolean old = regular.isOld(state.clock().nowMillis(), clock.nowMillis());
+        if (!old || told.get(0) instanceof Message.Tick) return told;
+        List<Message> messages = new ArrayList<>(told.size() + 1);
+        messages.add(clock.tick());
+        messages.addAll(told);
+        return messages;
+    }
+
+    /**
+     * After each step of the rules.
+     *
+     * @param draining whether the leader hands over: its successor must be able to catch up
+     */
+    void follow(LeaderState state, boolean draining) {
+        if (!flushes && LeaderRules.hasMoreToSay(state)) {
+            flushes = true;
+            timers.startSingleTimer(new FlushPending(), FLUSH);
+        }
+        OptionalLong next = draining ? OptionalLong.empty() : LeaderRules.wakeAtMillis(state);
+        if (next.isEmpty()
+                || (wakeAtMillis.isPresent() && wakeAtMillis.getAsLong() <= next.getAsLong()))
+            return;
+        wakeAtMillis = next;
+        long now = LeaderRules.timeMillis(state) + clock.nowMillis() - state.clock().nowMillis();
+        long delay = Math.max(0, Math.min(next.getAsLong() - now, DELAY_MILLIS_MAX));
+        timers.startSingleTimer(new TimerDue(), Duration.ofMillis(delay));
+    }
+
+    /** The tick for {@link FlushPending}. */
+    Message flushed() {
+        flushes = false;
+        return clock.tick();
+    }
+
+    /** The tick for {@link TimerDue}. */
+    Message timerDue() {
+        wakeAtMillis = OptionalLong.empty();
+        return clock.tick();
+    }
+
+    /** See {@link Ticks#passed}. */
+    void passed(boolean nothingUnderWay) {
+        regular.passed(nothingUnderWay);
+    }
+}

@@ -1,0 +1,2 @@
+/** Delivers the events that decisions publish: see {@link io.ringfence.outbox.Outbox}. */
+package io.ringfence.outbox;

@@ -1,0 +1,99 @@
+package io.ringfence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.Alarms.Schedule;
+import io.ringfence.protocol.EntryId;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Timers in a group of actors. */
+class GroupTimersTest {
+    private static final long HOUR_MILLIS = 3_600_000;
+
+    @Test
+    @DisplayName("timers T1: an idle leader wakes up for a timer, long before its next heartbeat")
+    void anIdleLeaderWakesUpForATimer() {
+        String sleepy =
+                "ringfence.leader { heartbeat = 10 m, election-timeout = 1 h, check-quorum = 2 h }";
+        try (AlarmNode node = AlarmNode.alone(AlarmNode.disk(), sleepy)) {
+            long due = System.currentTimeMillis() + 700;
+            node.write(new Schedule("t", 1, due));
+
+            // No request may wake the leader.
+            node.await(() -> assertThat(node.machine.firedAtMillis).hasSize(1));
+            assertThat(node.machine.firedAtMillis.element()).isGreaterThanOrEqualTo(due);
+            assertThat(node.counts().of("t")).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @DisplayName(
+            "timers T4, T6: a failing timer is postponed, and status and metrics count the timers")
+    void aFailingTimerIsPostponedAndCounted() {
+        try (AlarmNode node = AlarmNode.alone(AlarmNode.disk(), "")) {
+            node.machine.broken = true;
+            node.write(new Schedule("later", 2, System.currentTimeMillis() + HOUR_MILLIS));
+            node.write(new Schedule("x", 1, 0));
+            node.write(new Schedule("y", 1, System.currentTimeMillis() - HOUR_MILLIS));
+
+            node.await(() -> assertThat(node.counts().of("y")).isEqualTo(1));
+            assertThat(node.status().effects().orElseThrow().timers()).isEqualTo(3);
+            assertThat(node.meters.get("ringfence.timers").gauge().value()).isEqualTo(3);
+            assertThat(node.meters.get("ringfence.timer.failures").counter().count()).isPositive();
+            assertThat(node.meters.get("ringfence.timer.lateness").timer().count()).isEqualTo(1);
+
+            node.machine.broken = false;
+            node.await(() -> assertThat(node.counts().of("x")).isEqualTo(1));
+        }
+    }
+
+    @Test
+    void timersAndOutboxesAreRestoredFromASnapshot() {
+        Disk disk = AlarmNode.disk();
+        try (AlarmNode node = AlarmNode.alone(disk, "")) {
+            node.write(new Schedule("ü€😀", 3, System.currentTimeMillis() + HOUR_MILLIS / 2));
+            node.write(Alarms.publish("out", "a", "b"));
+            long at = AlarmNode.done(node.group.snapshot(TestNode.PATIENCE)).index().value();
+            node.await(
+                    () ->
+                            assertThat(node.status().snapshot().index().value())
+                                    .isGreaterThanOrEqualTo(at));
+        }
+        try (AlarmNode node = AlarmNode.alone(disk, "ringfence.clock-offset = 40 m")) {
+            node.await(() -> assertThat(node.counts().of("ü")).isEqualTo(3));
+            assertThat(node.outbox("out").events()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    @DisplayName("timers T5: 100,000 timers that are due together cause no leader change")
+    void manyTimersCauseNoLeaderChange() {
+        List<AlarmNode> nodes =
+                AlarmNode.three(
+                        replica ->
+                                "ringfence.snapshots { every-entries = 50000,"
+                                        + " fingerprint-every-entries = 10000 }\n"
+                                        + (replica.equals("r2")
+                                                ? "ringfence.clock-offset = 40 m"
+                                                : ""));
+        try {
+            // The clock of r2 is ahead, so all timers are due at once when it takes over.
+            long due = System.currentTimeMillis() + HOUR_MILLIS / 2;
+            for (int i = 0; i < 50; i++)
+                nodes.get(0).write(new Schedule("t" + i + "-", 2_000, due));
+            EntryId epoch = nodes.get(1).lead();
+
+            Alarms.Counts seen = nodes.get(2).submit(new Alarms.Note("after")).orElseThrow();
+
+            assertThat(seen.of("t")).isEqualTo(100_000);
+            assertThat(nodes.get(1).status().term()).isEqualTo(epoch.epoch().value());
+            assertThat(nodes.get(1).machine.firedAtMillis).hasSize(100_000);
+        } finally {
+            AlarmNode.closeAll(nodes);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.ringfence;
+
+import io.ringfence.outbox.Published;
+import io.ringfence.persistence.DataDirectory;
+import io.ringfence.persistence.EmbeddedPostgres;
+import io.ringfence.protocol.ReplicaId;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** A PostgreSQL with a table of events. The table has no constraint that would hide a duplicate. */
+final class ReadModel implements AutoCloseable {
+    private final DataDirectory directory;
+    private final EmbeddedPostgres postgres;
+    private final PGSimpleDataSource source = new PGSimpleDataSource();
+
+    ReadModel(Path data) throws InterruptedException {
+        directory = DataDirectory.open(data, "model", ReplicaId.of("model"));
+        postgres = EmbeddedPostgres.start(directory);
+        source.setUrl(postgres.database().jdbcUrl());
+        source.setUser(postgres.database().user());
+        source.setPassword(postgres.database().password());
+        execute("CREATE TABLE events (n BIGSERIAL, event TEXT)");
+    }
+
+    DataSource source() {
+        return source;
+    }
+
+    static void insert(Connection sql, List<Published<String>> events) throws SQLException {
+        try (PreparedStatement insert =
+                sql.prepareStatement("INSERT INTO events (event) VALUES (?)")) {
+            for (Published<String> each : events) {
+                insert.setString(1, each.event());
+                insert.addBatch();
+            }
+            insert.executeBatch();
+        }
+    }
+
+    void execute(String command) {
+        try (Connection sql = source.getConnection();
+                Statement statement = sql.createStatement()) {
+            statement.execute(command);
+        } catch (SQLException e) {
+            throw new AssertionError(command, e);
+        }
+    }
+
+    List<String> events() {
+        try (Connection sql = source.getConnection();
+                Statement statement = sql.createStatement();
+                ResultSet rows = statement.executeQuery("SELECT event FROM events ORDER BY n")) {
+            List<String> events = new ArrayList<>();
+            while (rows.next()) events.add(rows.getString(1));
+            return events;
+        } catch (SQLException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        postgres.stop();
+        directory.close();
+    }
+}

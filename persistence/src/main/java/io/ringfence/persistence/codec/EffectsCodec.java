@@ -1,0 +1,202 @@
+package io.ringfence.persistence.codec;
+
+import static io.ringfence.persistence.codec.ValueCodec.entryId;
+import static io.ringfence.persistence.codec.ValueCodec.number;
+import static io.ringfence.persistence.codec.ValueCodec.proto;
+import static io.ringfence.persistence.codec.ValueCodec.require;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.ringfence.persistence.proto.Proto;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.OutboxEvent;
+import io.ringfence.protocol.effects.OutboxQueue;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.message.MachineMessage.Acknowledge;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/** Timers and outboxes as parts of an entry, as records of a snapshot, and in requests. */
+public final class EffectsCodec {
+    private EffectsCodec() {}
+
+    /** The same bytes for equal effects. */
+    public static byte[] encode(EntryEffects effects) {
+        return record(effects).toByteArray();
+    }
+
+    static Proto.Effects record(EntryEffects effects) {
+        Proto.Effects.Builder record =
+                Proto.Effects.newBuilder()
+                        .addAllCancelled(effects.cancelled())
+                        .addAllOutboxes(effects.outboxes());
+        effects.fired().ifPresent(record::setFired);
+        effects.acknowledged().ifPresent(a -> record.setAcknowledged(record(a)));
+        effects.scheduled().forEach(timer -> record.addScheduled(record(timer)));
+        return record.build();
+    }
+
+    static EntryEffects effects(Proto.Effects p) {
+        return new EntryEffects(
+                p.hasFired() ? Optional.of(p.getFired()) : Optional.empty(),
+                p.hasAcknowledged()
+                        ? Optional.of(acknowledgement(p.getAcknowledged()))
+                        : Optional.empty(),
+                p.getCancelledList(),
+                p.getScheduledList().stream().map(EffectsCodec::timer).toList(),
+                p.getOutboxesList());
+    }
+
+    private static Proto.ScheduledTimer record(ScheduledTimer timer) {
+        return Proto.ScheduledTimer.newBuilder()
+                .setKey(timer.key())
+                .setAtMillis(timer.atMillis())
+                .setFailures(timer.failures())
+                .build();
+    }
+
+    private static ScheduledTimer timer(Proto.ScheduledTimer p) {
+        require(p.hasKey(), "timer's key");
+        return new ScheduledTimer(
+                p.getKey(),
+                number(p.hasAtMillis(), p.getAtMillis(), "timer's time"),
+                number(p.hasFailures(), p.getFailures(), "timer's failures"));
+    }
+
+    private static Proto.Acknowledgement record(Acknowledgement a) {
+        return Proto.Acknowledgement.newBuilder()
+                .setOutbox(a.outbox())
+                .setEntry(proto(a.upTo().entry()))
+                .setPosition(a.upTo().position())
+                .build();
+    }
+
+    private static Acknowledgement acknowledgement(Proto.Acknowledgement p) {
+        require(p.hasOutbox() && p.hasPosition(), "acknowledgement");
+        EntryId entry = entryId(p.hasEntry(), p.getEntry(), "acknowledged entry");
+        return new Acknowledgement(p.getOutbox(), new EventId(entry, p.getPosition()));
+    }
+
+    /** The payload of a request to the leader. */
+    public static Payload encode(Acknowledgement acknowledgement, Optional<Payload> command) {
+        Proto.Acknowledge.Builder record =
+                Proto.Acknowledge.newBuilder().setAcknowledgement(record(acknowledgement));
+        command.ifPresent(c -> record.setCommand(UnsafeByteOperations.unsafeWrap(c.buffer())));
+        return Payload.wrap(record.build().toByteArray());
+    }
+
+    /** That request for the rules, which know it by that number. */
+    public static Acknowledge acknowledge(long request, Payload payload) {
+        return RecordDecoder.decode(
+                "Acknowledge",
+                Proto.Acknowledge.parser(),
+                payload.toByteArray(),
+                0,
+                p ->
+                        new Acknowledge(
+                                request,
+                                acknowledgement(p.getAcknowledgement()),
+                                p.hasCommand()
+                                        ? Optional.of(Payload.wrap(p.getCommand().toByteArray()))
+                                        : Optional.empty()));
+    }
+
+    /**
+     * The records of a snapshot, in parts that follow one another. Each record is encoded on
+     * demand.
+     */
+    public static List<Iterator<byte[]>> encode(PendingEffects pending) {
+        long events = pending.outboxes().values().stream().mapToLong(OutboxQueue::size).sum();
+        Proto.EffectsTable table =
+                Proto.EffectsTable.newBuilder()
+                        .setTimers(pending.timers().size())
+                        .setEvents(events)
+                        .build();
+        List<Iterator<byte[]>> parts = new ArrayList<>();
+        parts.add(List.of(table.toByteArray()).iterator());
+        parts.add(pending.timers().stream().map(timer -> record(timer).toByteArray()).iterator());
+        pending.outboxes()
+                .forEach(
+                        (name, queue) ->
+                                parts.add(
+                                        queue.events().stream()
+                                                .map(e -> record(name, e).toByteArray())
+                                                .iterator()));
+        return parts;
+    }
+
+    private static Proto.OutboxEvent record(String outbox, OutboxEvent e) {
+        return Proto.OutboxEvent.newBuilder()
+                .setOutbox(outbox)
+                .setEntry(proto(e.id().entry()))
+                .setPosition(e.id().position())
+                .setStampMillis(e.stampMillis())
+                .setEvent(UnsafeByteOperations.unsafeWrap(e.event().buffer()))
+                .build();
+    }
+
+    /** Takes the records that {@link #encode(PendingEffects)} gave, and no more. */
+    public static PendingEffects decode(Iterator<byte[]> records) {
+        Proto.EffectsTable table =
+                RecordDecoder.decode(
+                        "EffectsTable",
+                        Proto.EffectsTable.parser(),
+                        records.next(),
+                        0,
+                        p -> {
+                            require(p.hasTimers() && p.hasEvents(), "number of timers and events");
+                            return p;
+                        });
+        PendingEffects pending = PendingEffects.NONE;
+        for (long i = 0; i < table.getTimers(); i++) {
+            pending =
+                    pending.with(
+                            RecordDecoder.decode(
+                                    "ScheduledTimer",
+                                    Proto.ScheduledTimer.parser(),
+                                    records.next(),
+                                    0,
+                                    EffectsCodec::timer));
+        }
+        for (long i = 0; i < table.getEvents(); i++) {
+            PendingEffects before = pending;
+            pending =
+                    RecordDecoder.decode(
+                            "OutboxEvent",
+                            Proto.OutboxEvent.parser(),
+                            records.next(),
+                            0,
+                            p -> before.with(p.getOutbox(), event(p)));
+        }
+        return pending;
+    }
+
+    private static OutboxEvent event(Proto.OutboxEvent p) {
+        require(p.hasOutbox() && p.hasPosition() && p.hasEvent(), "event of an outbox");
+        return new OutboxEvent(
+                new EventId(entryId(p.hasEntry(), p.getEntry(), "event's entry"), p.getPosition()),
+                number(p.hasStampMillis(), p.getStampMillis(), "event's time"),
+                Payload.wrap(p.getEvent().toByteArray()));
+    }
+
+    /**
+     * Like {@link #decode}, but holds one record at a time.
+     *
+     * @throws IllegalArgumentException unless the records are those of {@code written}
+     */
+    public static void verify(PendingEffects written, Iterator<byte[]> records) {
+        for (Iterator<byte[]> part : encode(written)) {
+            while (part.hasNext()) {
+                if (!Arrays.equals(part.next(), records.next()))
+                    throw new IllegalArgumentException("the timers or the outboxes differ");
+            }
+        }
+    }
+}

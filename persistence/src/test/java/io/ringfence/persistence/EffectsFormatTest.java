@@ -1,0 +1,92 @@
+package io.ringfence.persistence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringfence.persistence.codec.EffectsCodec;
+import io.ringfence.persistence.codec.EntryCodec;
+import io.ringfence.persistence.proto.Proto;
+import io.ringfence.persistence.snapshot.RecordCutter;
+import io.ringfence.persistence.snapshot.SnapshotRecords;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.session.Sessions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Timers and outboxes in entries and in snapshots. */
+class EffectsFormatTest {
+    private static final EntryId ID = EntryId.of(7, 42);
+    private static final List<Payload> EVENTS = List.of(Payload.utf8("a"), Payload.EMPTY);
+    private static final EntryEffects EFFECTS =
+            new EntryEffects(
+                    Optional.of(""),
+                    Optional.of(new Acknowledgement("in", EventId.endOf(EntryId.of(7, 1)))),
+                    List.of("b"),
+                    List.of(new ScheduledTimer("ü😀", 9, 2)),
+                    List.of("out"));
+
+    private static byte[] entry(EntryEffects effects) {
+        return EntryCodec.encode(Entry.of(ID, 5, Content.Decided.of(EVENTS, effects)));
+    }
+
+    private static byte[] snapshot(PendingEffects effects) {
+        return new RecordCutter(
+                        new SnapshotRecords(
+                                Sessions.NONE, effects, List.of(new byte[] {1}).iterator()),
+                        4_096)
+                .next()
+                .toByteArray();
+    }
+
+    @Test
+    void anEntryWithEffectsIsAKindThatEarlierBuildsReject() throws IOException {
+        assertThat(Proto.Entry.parseFrom(entry(EFFECTS)).getContentCase().getNumber())
+                .isEqualTo(15);
+        assertThat(EntryCodec.decode(entry(EFFECTS)).content())
+                .isEqualTo(Content.Decided.of(EVENTS, EFFECTS));
+    }
+
+    @Test
+    void aGroupWithoutEffectsWritesTheBytesOfEarlierBuilds() {
+        assertThat(entry(EntryEffects.NONE))
+                .asHexString()
+                .isEqualTo(
+                        "090700000000000000"
+                                + "112A00000000000000"
+                                + "190500000000000000"
+                                + "62050A01610A00");
+        assertThat(snapshot(PendingEffects.NONE))
+                .asString(StandardCharsets.ISO_8859_1)
+                .isEqualTo("ringfence snapshot 1\n\0\0\0\1\1");
+    }
+
+    @Test
+    void theRecordsOfASnapshotRestoreTheTimersAndTheOutboxes() {
+        PendingEffects pending = PendingEffects.NONE.after(ID, 5, EVENTS, EFFECTS);
+        List<byte[]> records = new ArrayList<>();
+        EffectsCodec.encode(pending).forEach(part -> part.forEachRemaining(records::add));
+
+        assertThat(EffectsCodec.decode(records.iterator())).isEqualTo(pending);
+        assertThat(snapshot(pending))
+                .asString(StandardCharsets.ISO_8859_1)
+                .startsWith("ringfence snapshot 3\n");
+        assertThatThrownBy(
+                        () ->
+                                EffectsCodec.verify(
+                                        pending.with(new ScheduledTimer("c", 1)),
+                                        records.iterator()))
+                .hasMessageContaining("differ");
+    }
+}

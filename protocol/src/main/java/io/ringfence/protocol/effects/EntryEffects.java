@@ -1,0 +1,77 @@
+package io.ringfence.protocol.effects;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What one entry does to the timers and the outboxes, in the order of these fields.
+ *
+ * @param fired the key of the timer that the entry fires
+ * @param cancelled keys of timers
+ * @param scheduled each replaces the timer with its key
+ * @param outboxes each gets all events of the entry
+ */
+public record EntryEffects(
+        Optional<String> fired,
+        Optional<Acknowledgement> acknowledged,
+        List<String> cancelled,
+        List<ScheduledTimer> scheduled,
+        List<String> outboxes) {
+    /** The data format that must be active before an entry has effects (ADR 0056). */
+    public static final int FORMAT = 2;
+
+    public static final EntryEffects NONE = of(List.of(), List.of(), List.of());
+
+    private static final int PART_BYTES = 64;
+
+    public EntryEffects {
+        cancelled = List.copyOf(cancelled);
+        scheduled = List.copyOf(scheduled);
+        outboxes = List.copyOf(outboxes);
+    }
+
+    /** The effects that a state machine can decide on. */
+    public static EntryEffects of(
+            List<String> cancelled, List<ScheduledTimer> scheduled, List<String> outboxes) {
+        return new EntryEffects(Optional.empty(), Optional.empty(), cancelled, scheduled, outboxes);
+    }
+
+    /**
+     * These effects as the result of a timer. What a timer schedules is due a millisecond later at
+     * the earliest, so the timers that are due at one time always come to an end.
+     */
+    public EntryEffects firing(String key, long nowMillis) {
+        List<ScheduledTimer> later =
+                scheduled.stream().map(timer -> timer.notBefore(nowMillis + 1)).toList();
+        return new EntryEffects(Optional.of(key), acknowledged, cancelled, later, outboxes);
+    }
+
+    public EntryEffects acknowledging(Acknowledgement acknowledgement) {
+        return new EntryEffects(
+                fired, Optional.of(acknowledgement), cancelled, scheduled, outboxes);
+    }
+
+    public boolean isEmpty() {
+        return fired.isEmpty()
+                && acknowledged.isEmpty()
+                && cancelled.isEmpty()
+                && scheduled.isEmpty()
+                && outboxes.isEmpty();
+    }
+
+    /** A bound on the bytes in an entry; 0 without effects. Snapshot positions depend on it. */
+    public int sizeBytes() {
+        if (isEmpty()) return 0;
+        int bytes = fired.map(EntryEffects::sizeBytes).orElse(0);
+        bytes += acknowledged.map(a -> sizeBytes(a.outbox())).orElse(0);
+        for (String key : cancelled) bytes += sizeBytes(key);
+        for (ScheduledTimer timer : scheduled) bytes += sizeBytes(timer.key());
+        for (String outbox : outboxes) bytes += sizeBytes(outbox);
+        return bytes;
+    }
+
+    /** At most three bytes of UTF-8 for a char. */
+    private static int sizeBytes(String name) {
+        return PART_BYTES + 3 * name.length();
+    }
+}

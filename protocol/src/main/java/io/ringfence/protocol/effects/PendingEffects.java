@@ -1,0 +1,133 @@
+package io.ringfence.protocol.effects;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/**
+ * The timers and the outboxes of a group after one entry. They depend on the log alone. Immutable.
+ */
+public final class PendingEffects {
+    public static final PendingEffects NONE =
+            new PendingEffects(TreePMap.empty(), TreePSet.empty(), TreePMap.empty());
+
+    private final TreePMap<String, ScheduledTimer> byKey;
+    private final TreePSet<ScheduledTimer> byTime;
+
+    /** Only those that contain events. */
+    private final TreePMap<String, OutboxQueue> outboxes;
+
+    private PendingEffects(
+            TreePMap<String, ScheduledTimer> byKey,
+            TreePSet<ScheduledTimer> byTime,
+            TreePMap<String, OutboxQueue> outboxes) {
+        this.byKey = byKey;
+        this.byTime = byTime;
+        this.outboxes = outboxes;
+    }
+
+    /** The state after an entry with those events and effects. */
+    public PendingEffects after(
+            EntryId entry, long stampMillis, List<Payload> events, EntryEffects effects) {
+        if (effects.isEmpty()) return this;
+        PendingEffects next = effects.fired().map(this::withoutTimer).orElse(this);
+        if (effects.acknowledged().isPresent()) next = next.after(effects.acknowledged().get());
+        for (String key : effects.cancelled()) next = next.withoutTimer(key);
+        for (ScheduledTimer timer : effects.scheduled()) next = next.with(timer);
+        if (effects.outboxes().isEmpty()) return next;
+        for (int i = 0; i < events.size(); i++) {
+            // A slice would keep the bytes of other entries in the heap.
+            Payload copy = Payload.wrap(events.get(i).toByteArray());
+            OutboxEvent event = new OutboxEvent(new EventId(entry, i), stampMillis, copy);
+            for (String outbox : effects.outboxes()) next = next.with(outbox, event);
+        }
+        return next;
+    }
+
+    private PendingEffects after(Acknowledgement acknowledged) {
+        String name = acknowledged.outbox();
+        OutboxQueue left = outbox(name).after(acknowledged.upTo());
+        return new PendingEffects(
+                byKey, byTime, left.size() == 0 ? outboxes.minus(name) : outboxes.plus(name, left));
+    }
+
+    private PendingEffects withoutTimer(String key) {
+        ScheduledTimer timer = byKey.get(key);
+        return timer == null
+                ? this
+                : new PendingEffects(byKey.minus(key), byTime.minus(timer), outboxes);
+    }
+
+    /** Replaces the timer with the same key. */
+    public PendingEffects with(ScheduledTimer timer) {
+        ScheduledTimer before = byKey.get(timer.key());
+        TreePSet<ScheduledTimer> others = before == null ? byTime : byTime.minus(before);
+        return new PendingEffects(byKey.plus(timer.key(), timer), others.plus(timer), outboxes);
+    }
+
+    public PendingEffects with(String outbox, OutboxEvent event) {
+        return new PendingEffects(byKey, byTime, outboxes.plus(outbox, outbox(outbox).plus(event)));
+    }
+
+    /** Those effects without the cancellations of timers that do not exist. */
+    public EntryEffects effective(EntryEffects effects) {
+        if (effects.cancelled().isEmpty()) return effects;
+        List<String> existing = effects.cancelled().stream().filter(byKey::containsKey).toList();
+        return new EntryEffects(
+                effects.fired(),
+                effects.acknowledged(),
+                existing,
+                effects.scheduled(),
+                effects.outboxes());
+    }
+
+    /** In the order in which they fire. */
+    public SortedSet<ScheduledTimer> timers() {
+        return byTime;
+    }
+
+    public Optional<ScheduledTimer> nextTimer() {
+        return byTime.isEmpty() ? Optional.empty() : Optional.of(byTime.first());
+    }
+
+    /** {@link Long#MAX_VALUE} without timers. */
+    public long nextTimerMillis() {
+        return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().atMillis();
+    }
+
+    /** The outboxes that contain events, by name. */
+    public SortedMap<String, OutboxQueue> outboxes() {
+        return outboxes;
+    }
+
+    public OutboxQueue outbox(String name) {
+        return outboxes.getOrDefault(name, OutboxQueue.EMPTY);
+    }
+
+    public boolean isEmpty() {
+        return byTime.isEmpty() && outboxes.isEmpty();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof PendingEffects that
+                && byKey.equals(that.byKey)
+                && outboxes.equals(that.outboxes);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(byKey, outboxes);
+    }
+
+    @Override
+    public String toString() {
+        return "timers " + byTime + ", outboxes " + outboxes;
+    }
+}

@@ -1,0 +1,2 @@
+/** Timers and outboxes: replicated state beside the state of a state machine. */
+package io.ringfence.protocol.effects;

@@ -1,0 +1,218 @@
+package io.ringfence.protocol.leader;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.LeaderPhase;
+import io.ringfence.protocol.LeaderSettings;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.message.MachineMessage.Acknowledge;
+import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Message.Propose;
+import io.ringfence.protocol.session.DecidingState;
+import io.ringfence.protocol.session.DecidingState.Acknowledged;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The rules of deciding: on commands, on timers that are due, and on acknowledgements (ADR 0056).
+ */
+final class LeaderCommands {
+    /** Timers and deferred requests in one step, so that the leader keeps responding. */
+    private static final int STEP_ENTRIES_MAX = 256;
+
+    private final LeaderReplication replication;
+
+    LeaderCommands(LeaderReplication replication) {
+        this.replication = replication;
+    }
+
+    void onPropose(LeaderStep step, Propose m) {
+        take(step, m.request(), m, m.payload().size());
+    }
+
+    void onAcknowledge(LeaderStep step, Acknowledge m) {
+        if (m.command().isPresent()) take(step, m.request(), m, m.command().get().size());
+        else if (replication.admits(step, m.request(), 0)) acknowledge(step, m, now(step));
+    }
+
+    private void take(LeaderStep step, long request, Message message, int bytes) {
+        if (!replication.admits(step, request, bytes)) return;
+        DeferredRequests deferred = step.replication().deferred();
+        long now = now(step);
+        if (deferred.isEmpty() && nextTimerMillis(step.replication()) > now) {
+            decide(step, message, now);
+        } else if (deferred.all().size() >= step.settings().pendingEntriesMax()
+                || deferred.bytes() + bytes > step.settings().pendingBytesMax()) {
+            Rejection full = new Rejection.Overloaded(step.settings().heartbeatMillis());
+            step.act(new LeaderAction.Reject(request, full));
+        } else {
+            step.become(
+                    step.replication()
+                            .with(
+                                    deferred.plus(
+                                            new DeferredRequests.Request(
+                                                    request, message, bytes))));
+        }
+    }
+
+    /** At the end of each step. Timers fire after a tick, and while requests wait for them. */
+    void proceed(LeaderStep step, boolean ticked) {
+        if (step.state().phase() != LeaderPhase.SERVING) return;
+        if (!ticked && step.replication().deferred().isEmpty()) return;
+        if (replication.isLeaving(step)) {
+            step.rejectDeferred(LeaderReplication.leaving(step));
+            return;
+        }
+        for (int i = 0; i < STEP_ENTRIES_MAX && hasRoom(step.state()); i++) {
+            if (!appendNext(step)) break;
+        }
+        if (ticked) catchUpWithWallClock(step);
+    }
+
+    /** False when nothing is due. */
+    private boolean appendNext(LeaderStep step) {
+        Replication r = step.replication();
+        DeferredRequests deferred = r.deferred();
+        long stamp = now(step);
+        if (!deferred.isEmpty()) {
+            deferred = deferred.inRound(stamp);
+            stamp = Math.max(r.log().stampMillis(), deferred.roundMillis());
+            step.become(r.with(deferred));
+        }
+        if (nextTimerMillis(r) <= stamp) {
+            append(step, deciding(r).orElseThrow().fire(nextId(step), stamp, r.log().version()));
+            return true;
+        }
+        if (deferred.isEmpty()) return false;
+        step.become(r.with(deferred.withoutFirst()));
+        decide(step, deferred.first().message(), stamp);
+        return true;
+    }
+
+    /**
+     * One entry moves the replicated clock by a limited time. After a longer outage, an idle group
+     * needs entries to reach a timer that is due by the wall clock.
+     */
+    private static void catchUpWithWallClock(LeaderStep step) {
+        Replication r = step.replication();
+        long next = nextTimerMillis(r);
+        if (next > step.state().clock().wallMillis() || next <= now(step)) return;
+        if (r.commitIndex().equals(r.log().lastId().index())) {
+            append(step, deciding(r).orElseThrow().passTime(nextId(step), now(step)));
+        }
+    }
+
+    private void decide(LeaderStep step, Message message, long stamp) {
+        if (message instanceof Propose m) propose(step, m, stamp);
+        else acknowledge(step, (Acknowledge) message, stamp);
+    }
+
+    private void propose(LeaderStep step, Propose m, long stamp) {
+        Replication r = step.replication();
+        Entry command =
+                Entry.of(nextId(step), stamp, new Content.Command(m.payload(), m.session()));
+        StateAhead.Decided decided =
+                r.ahead().orElseThrow().decide(command, r.log().version(), r.log().format());
+        if (r.log().format() < EntryEffects.FORMAT && hasEffects(decided.entry())) {
+            if (replication.activateEffects(step)) {
+                // The command has another entry id now.
+                propose(step, m, now(step));
+                return;
+            }
+            decided =
+                    deciding(r).orElseThrow().refuse(command, LeaderVersions.withoutEffects(step));
+        }
+        append(step, decided);
+        step.act(new LeaderAction.Accept(m.request(), command.id()));
+    }
+
+    private static boolean hasEffects(Entry entry) {
+        return entry.content() instanceof Content.Decided c && !c.effects().isEmpty();
+    }
+
+    private static void acknowledge(LeaderStep step, Acknowledge m, long stamp) {
+        Replication r = step.replication();
+        EntryId upTo = m.acknowledgement().upTo().entry();
+        if (deciding(r).isEmpty() || r.log().format() < EntryEffects.FORMAT) {
+            reject(step, m, new Rejection.BadRequest("this group has no outboxes"));
+        } else if (upTo.compareTo(r.log().lastId()) > 0) {
+            reject(
+                    step,
+                    m,
+                    new Rejection.BadRequest(
+                            "the entry "
+                                    + upTo
+                                    + " does not exist: the log ends at "
+                                    + r.log().lastId()));
+        } else {
+            EntryId id = nextId(step);
+            Acknowledged result =
+                    deciding(r)
+                            .get()
+                            .acknowledge(
+                                    id, stamp, m.acknowledgement(), m.command(), r.log().version());
+            if (result instanceof Acknowledged.Accepted accepted) {
+                append(step, accepted.decided());
+                step.act(new LeaderAction.Accept(m.request(), id));
+            } else {
+                reject(step, m, new Rejection.Failed(((Acknowledged.Rejected) result).why()));
+            }
+        }
+    }
+
+    private static void reject(LeaderStep step, Acknowledge m, Rejection why) {
+        step.act(new LeaderAction.Reject(m.request(), why));
+    }
+
+    /** The replicated clock keeps running while a round stamps entries with an earlier time. */
+    private static void append(LeaderStep step, StateAhead.Decided decided) {
+        long behindMillis = now(step) - decided.entry().stampMillis();
+        step.become(step.replication().append(decided, step.now() - behindMillis));
+        step.appended();
+    }
+
+    /** See {@link LeaderRules#wakeAtMillis}. */
+    static OptionalLong wakeAtMillis(LeaderState s) {
+        if (s.phase() != LeaderPhase.SERVING) return OptionalLong.empty();
+        Replication r = s.replication().orElseThrow();
+        long next = r.deferred().isEmpty() ? nextTimerMillis(r) : 0;
+        boolean member = r.membership().members().voter(s.seat().localReplica()).isPresent();
+        return next == Long.MAX_VALUE || !member || !hasRoom(s)
+                ? OptionalLong.empty()
+                : OptionalLong.of(next);
+    }
+
+    /** Half of the room for uncommitted entries stays free, so that requests are still admitted. */
+    private static boolean hasRoom(LeaderState s) {
+        Replication r = s.replication().orElseThrow();
+        LeaderSettings settings = s.seat().settings();
+        long pending = r.log().lastId().index().minus(r.commitIndex());
+        return pending == 0
+                || (pending < settings.pendingEntriesMax() / 2
+                        && r.pendingBytes() < settings.pendingBytesMax() / 2);
+    }
+
+    private static long nextTimerMillis(Replication r) {
+        return r.ahead().orElse(null) instanceof DecidingState<?> state
+                ? state.effects().nextTimerMillis()
+                : Long.MAX_VALUE;
+    }
+
+    /** Empty unless the state machine is event-sourced, and has handed over its state. */
+    static Optional<DecidingState<?>> deciding(Replication r) {
+        return r.ahead().orElse(null) instanceof DecidingState<?> state
+                ? Optional.of(state)
+                : Optional.empty();
+    }
+
+    private static EntryId nextId(LeaderStep step) {
+        return new EntryId(step.state().term(), step.replication().log().lastId().index().next());
+    }
+
+    private static long now(LeaderStep step) {
+        return LeaderReplication.timeMillis(step.state());
+    }
+}

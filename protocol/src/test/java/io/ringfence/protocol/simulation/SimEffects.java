@@ -1,0 +1,228 @@
+package io.ringfence.protocol.simulation;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.OutboxEvent;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.message.MachineMessage;
+import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.session.DecidingState;
+import io.ringfence.protocol.session.DecidingState.Decision;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/** The timers and the outboxes of a simulation run: a plain model of them, and their consumer. */
+final class SimEffects {
+    static final String COMMITTED = "what is delivered is committed";
+    private static final String IN_ORDER = "a timer fires once, in order, and never early";
+    private static final String OVERDUE = "no decision sees an overdue timer";
+    private static final String DELIVERED = "first deliveries are in order, and nothing is dropped";
+    private static final String ONCE = "the command of an acknowledgement is decided once";
+    private static final String OUTBOX = "out";
+
+    /** Each decision depends on its entry alone. */
+    record Rules() implements DecidingState.Decider<EntryId> {
+        @Override
+        public Decision<EntryId> decide(EntryId state, Entry command, int version, int format) {
+            Decision<EntryId> plain = SimDecisions.decide(state, command, version, format);
+            // A session's client takes a refusal for a lost answer.
+            boolean inSession = ((Content.Command) command.content()).session().isPresent();
+            if (plain.refusal().isPresent() || (inSession && format < EntryEffects.FORMAT))
+                return plain;
+            EntryEffects effects = effects(command.id(), command.stampMillis(), !inSession);
+            return new Decision<>(
+                    plain.events(), plain.reply(), Optional.empty(), plain.after(), null, effects);
+        }
+
+        @Override
+        public Decision<EntryId> onTimer(
+                EntryId state, String key, EntryId id, long stampMillis, int version, int format) {
+            int dice = dice(id, 8);
+            if (dice == 0) return Decision.refused("the timer fails", state);
+            EntryEffects effects = dice < 4 ? effects(id, stampMillis, true) : EntryEffects.NONE;
+            return new Decision<>(
+                    List.of(Payload.utf8(state.toString())),
+                    Payload.EMPTY,
+                    Optional.empty(),
+                    id,
+                    null,
+                    effects);
+        }
+
+        @Override
+        public long outboxBytesMax() {
+            return 1_500;
+        }
+
+        private static EntryEffects effects(EntryId id, long stampMillis, boolean mayPublish) {
+            List<String> key = List.of("t" + dice(id, 7));
+            long atMillis = Math.max(0, stampMillis + 100L * dice(id, 11) - 200);
+            return EntryEffects.of(
+                    dice(id, 5) == 0 ? key : List.of(),
+                    dice(id, 5) > 2 ? List.of(new ScheduledTimer(key.get(0), atMillis)) : List.of(),
+                    mayPublish && dice(id, 3) == 0 ? List.of(OUTBOX) : List.of());
+        }
+
+        private static int dice(EntryId id, int sides) {
+            return new SplittableRandom(
+                            1_000 * id.index().value() + 31 * id.epoch().value() + sides)
+                    .nextInt(sides);
+        }
+    }
+
+    /** After one committed entry: the product's state, and the model's. */
+    private record Step(
+            EntryId id,
+            PendingEffects pending,
+            SortedMap<String, Long> timers,
+            List<EventId> outbox) {}
+
+    private static final Step START =
+            new Step(EntryId.ZERO, PendingEffects.NONE, new TreeMap<>(), List.of());
+
+    private final List<Step> steps = new ArrayList<>();
+    private final Set<EventId> delivered = new HashSet<>();
+    private boolean hasty;
+    private long fired;
+    private long postponed;
+    private long acknowledged;
+    private long repeated;
+
+    /** From now on the consumer reads the leader's speculative state. */
+    void deliverAtOnce() {
+        hasty = true;
+    }
+
+    void cutAfter(int index) {
+        steps.subList(index, steps.size()).clear();
+    }
+
+    private Step step(long applied) {
+        return applied == 0 ? START : steps.get((int) applied - 1);
+    }
+
+    PendingEffects after(long applied) {
+        return step(applied).pending();
+    }
+
+    void commit(Entry entry) {
+        Step before = step(steps.size());
+        if (!(entry.content() instanceof Content.Decided c)
+                || (c.effects().isEmpty() && before.timers().isEmpty())) {
+            steps.add(new Step(entry.id(), before.pending(), before.timers(), before.outbox()));
+            return;
+        }
+        Step next =
+                new Step(
+                        entry.id(),
+                        before.pending()
+                                .after(entry.id(), entry.stampMillis(), c.events(), c.effects()),
+                        timers(before.timers(), entry, c),
+                        outbox(before.outbox(), entry, c));
+        SortedMap<String, Long> timers = new TreeMap<>();
+        next.pending().timers().forEach(timer -> timers.put(timer.key(), timer.atMillis()));
+        List<EventId> events =
+                next.pending().outbox(OUTBOX).events().stream().map(OutboxEvent::id).toList();
+        Ledger.check(
+                timers.equals(next.timers()) && events.equals(next.outbox()),
+                "timers and outboxes follow the log",
+                entry.id().toString(),
+                next);
+        steps.add(next);
+    }
+
+    private SortedMap<String, Long> timers(
+            SortedMap<String, Long> before, Entry entry, Content.Decided c) {
+        Optional<String> due =
+                before.entrySet().stream()
+                        .filter(timer -> timer.getValue() <= entry.stampMillis())
+                        .min(
+                                Map.Entry.<String, Long>comparingByValue()
+                                        .thenComparing(Map.Entry.comparingByKey()))
+                        .map(Map.Entry::getKey);
+        SortedMap<String, Long> after = new TreeMap<>(before);
+        if (c.effects().fired().isPresent()) {
+            Ledger.check(c.effects().fired().equals(due), IN_ORDER, entry.toString(), before);
+            after.remove(due.get());
+            fired++;
+        } else if (!c.events().isEmpty() || c.refusal().isPresent()) {
+            Ledger.check(due.isEmpty(), OVERDUE, entry.toString(), before);
+        }
+        c.effects().cancelled().forEach(after::remove);
+        for (ScheduledTimer timer : c.effects().scheduled()) {
+            after.put(timer.key(), timer.atMillis());
+            if (timer.failures() > 0) postponed++;
+        }
+        return after;
+    }
+
+    private List<EventId> outbox(List<EventId> before, Entry entry, Content.Decided c) {
+        List<EventId> after = new ArrayList<>(before);
+        if (c.effects().acknowledged().isPresent()) {
+            EventId upTo = c.effects().acknowledged().get().upTo();
+            Ledger.check(before.contains(upTo) || c.events().isEmpty(), ONCE, entry.toString());
+            while (!after.isEmpty() && !after.get(0).isAfter(upTo)) {
+                Ledger.check(delivered.contains(after.remove(0)), DELIVERED, entry.toString());
+            }
+            if (before.contains(upTo)) acknowledged++;
+            else repeated++;
+        }
+        if (!c.effects().outboxes().isEmpty()) after.add(new EventId(entry.id(), 0));
+        return after;
+    }
+
+    /**
+     * The tick of a leader. Now and then its node has also delivered an event, and acknowledges it.
+     */
+    List<Message> after(Message.Tick tick, SimNode n, Ledger ledger) {
+        if (!n.serves()
+                || n.lost
+                || n.applied > steps.size()
+                || Math.floorMod(tick.chance(), 4) != 0) return List.of(tick);
+        PendingEffects read =
+                hasty
+                        ? ((DecidingState<?>)
+                                        n.leader.replication().orElseThrow().ahead().orElseThrow())
+                                .effects()
+                        : after(n.applied);
+        Optional<EventId> next = read.outbox(OUTBOX).oldest().map(OutboxEvent::id);
+        if (next.isEmpty()) return List.of(tick);
+        EventId event = next.get();
+        long index = event.entry().index().value();
+        Ledger.check(
+                index <= steps.size() && step(index).id().equals(event.entry()),
+                COMMITTED,
+                event.toString());
+        for (EventId earlier : step(index).outbox()) {
+            Ledger.check(
+                    earlier.equals(event) || delivered.contains(earlier),
+                    DELIVERED,
+                    event + " overtakes " + earlier);
+        }
+        delivered.add(event);
+        Optional<Payload> command =
+                Optional.of(Payload.utf8("a" + tick.chance())).filter(any -> index % 2 == 0);
+        return List.of(
+                tick,
+                new MachineMessage.Acknowledge(
+                        ledger.onInvoked(), new Acknowledgement(OUTBOX, event), command));
+    }
+
+    /** Timers fired and postponed; acknowledgements that removed an event, and that came again. */
+    long[] counts() {
+        return new long[] {fired, postponed, acknowledged, repeated};
+    }
+}

@@ -1,0 +1,31 @@
+package io.ringfence.protocol.simulation;
+
+/** What a simulation run did. */
+record SimResult(
+        long ruleSteps,
+        long committed,
+        long done,
+        long[] snapshots,
+        long anew,
+        long byLease,
+        long timestamps,
+        long[] sessions,
+        long changes,
+        long[] decisions,
+        long[] effects) {
+    static SimResult of(World world, long byLease) {
+        Ledger ledger = world.ledger();
+        return new SimResult(
+                world.ruleSteps(),
+                ledger.committedEntries(),
+                ledger.done(),
+                ledger.snapshots().counts(),
+                ledger.anew(),
+                byLease,
+                ledger.timestamps().byLeaders(),
+                ledger.sessions().counts(),
+                ledger.changes(),
+                ledger.decisions().counts(),
+                ledger.decisions().effects().counts());
+    }
+}

@@ -1,0 +1,200 @@
+package io.ringfence.testkit;
+
+import io.ringfence.api.Context;
+import io.ringfence.api.EventSourced;
+import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.outbox.Outbox;
+import io.ringfence.outbox.Published;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.OutboxEvent;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.effects.ScheduledTimer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Runs an event-sourced state machine in a unit test, without a cluster or a database:
+ *
+ * <pre>{@code
+ * var seats = MachineRun.of(new Seats());
+ * seats.submit(new Hold("A1", "ann", Duration.ofSeconds(5)));
+ * assertEquals(List.of(new Expired("A1")), seats.advance(Duration.ofSeconds(5)));
+ * }</pre>
+ *
+ * <p>Commands, events and replies pass through their codecs, and timers fire in the same order as
+ * in a group. The clock stands still until {@link #advance}. What the state machine throws is
+ * thrown here, also from {@code onTimer}, and changes nothing. For one thread.
+ */
+public final class MachineRun<S, C, E, R> {
+    /** The time at which a run starts, unless it is given another. */
+    public static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+
+    private final EventSourcedMachine<S, C, E, R> machine;
+    private final List<E> events = new ArrayList<>();
+    private final Map<String, List<E>> published = new HashMap<>();
+    private S state;
+    private PendingEffects effects = PendingEffects.NONE;
+    private long nowMillis;
+    private long index;
+    private int version;
+
+    private MachineRun(EventSourced<S, C, E, R> rules, Instant start) {
+        this.machine = new EventSourcedMachine<>(rules);
+        this.state = rules.empty();
+        this.nowMillis = start.toEpochMilli();
+        this.version = rules.version();
+    }
+
+    public static <S, C, E, R> MachineRun<S, C, E, R> of(EventSourced<S, C, E, R> machine) {
+        return of(machine, START);
+    }
+
+    public static <S, C, E, R> MachineRun<S, C, E, R> of(
+            EventSourced<S, C, E, R> machine, Instant start) {
+        return new MachineRun<>(machine, start);
+    }
+
+    /**
+     * Sets {@link Context#version} from now on, as during an upgrade. It starts as the machine's
+     * own.
+     */
+    public MachineRun<S, C, E, R> atVersion(int active) {
+        if (active < 1 || active > machine.version()) {
+            throw new IllegalArgumentException(
+                    "the version must be from 1 to " + machine.version() + ", but is " + active);
+        }
+        version = active;
+        return this;
+    }
+
+    /** Fires the timers that are due, decides on the command, and returns its reply. */
+    public R submit(C command) {
+        Payload reply = decide(command, UnaryOperator.identity());
+        return machine.codec().decodeReply(reply.toByteArray());
+    }
+
+    private Payload decide(C command, UnaryOperator<EntryEffects> more) {
+        fireUntil(nowMillis);
+        EventSourcedMachine.Decided<S> decided = machine.decide(state, next(), readBack(command));
+        append(decided, more.apply(decided.effects()));
+        return decided.reply();
+    }
+
+    private C readBack(C command) {
+        return machine.codec().decodeCommand(machine.codec().encodeCommand(command));
+    }
+
+    public R query(C query) {
+        EntryId last = index == 0 ? EntryId.ZERO : EntryId.of(1, index);
+        return machine.rules().query(state, new Context(last, nowMillis, version), readBack(query));
+    }
+
+    /**
+     * Lets that time pass. Each timer fires at its own time. Returns the events of these timers.
+     */
+    public List<E> advance(Duration time) {
+        if (time.isNegative())
+            throw new IllegalArgumentException("the clock never goes back: " + time);
+        int before = events.size();
+        long end = Math.addExact(nowMillis, time.toMillis());
+        fireUntil(end);
+        nowMillis = end;
+        return List.copyOf(events.subList(before, events.size()));
+    }
+
+    private void fireUntil(long endMillis) {
+        while (!effects.timers().isEmpty() && effects.nextTimerMillis() <= endMillis) {
+            ScheduledTimer timer = effects.timers().first();
+            nowMillis = Math.max(nowMillis, timer.atMillis());
+            EventSourcedMachine.Decided<S> decided = machine.onTimer(state, next(), timer.key());
+            append(decided, decided.effects().firing(timer.key(), nowMillis));
+        }
+    }
+
+    private Context next() {
+        return new Context(EntryId.of(1, index + 1), nowMillis, version);
+    }
+
+    private void append(EventSourcedMachine.Decided<S> decided, EntryEffects result) {
+        List<E> fresh = machine.decode(decided.events());
+        index++;
+        state = decided.after();
+        effects = effects.after(EntryId.of(1, index), nowMillis, decided.events(), result);
+        events.addAll(fresh);
+        for (String outbox : result.outboxes())
+            published.computeIfAbsent(outbox, name -> new ArrayList<>()).addAll(fresh);
+    }
+
+    /**
+     * Hands the events that wait in an outbox to its handler, and decides on the commands that the
+     * handler returns. If either throws, that event and the later ones stay in the outbox.
+     *
+     * @throws Exception what the handler throws
+     */
+    public void deliver(Outbox<E, C> outbox) throws Exception {
+        for (OutboxEvent each : effects.outbox(outbox.name()).events()) {
+            E event = machine.events().decode(each.event().toByteArray());
+            Published<E> next =
+                    new Published<>(
+                            each.id().entry(),
+                            each.id().position(),
+                            Instant.ofEpochMilli(each.stampMillis()),
+                            event);
+            Acknowledgement done = new Acknowledgement(outbox.name(), each.id());
+            Optional<C> command = Optional.empty();
+            if (outbox instanceof Outbox.Each<E, C> target) command = target.handler().handle(next);
+            else ((Outbox.Batches<E, C>) outbox).handler().handle("test", List.of(next));
+            if (command.isPresent()) decide(command.get(), result -> result.acknowledging(done));
+            else
+                effects =
+                        effects.after(
+                                each.id().entry(),
+                                nowMillis,
+                                List.of(),
+                                EntryEffects.NONE.acknowledging(done));
+        }
+    }
+
+    /** Replaces the state by what a snapshot of it restores, as after a restart. */
+    public MachineRun<S, C, E, R> restart() {
+        state = machine.snapshots().decode(machine.snapshots().encode(state, version));
+        return this;
+    }
+
+    public S state() {
+        return state;
+    }
+
+    public Instant now() {
+        return Instant.ofEpochMilli(nowMillis);
+    }
+
+    /** All events so far, in order. */
+    public List<E> events() {
+        return List.copyOf(events);
+    }
+
+    /** The time of each timer by its key, in the order in which they fire. */
+    public Map<String, Instant> timers() {
+        Map<String, Instant> timers = new LinkedHashMap<>();
+        effects.timers()
+                .forEach(timer -> timers.put(timer.key(), Instant.ofEpochMilli(timer.atMillis())));
+        return Collections.unmodifiableMap(timers);
+    }
+
+    /** All events that were published to that outbox so far, delivered or not. */
+    public List<E> published(String outbox) {
+        return List.copyOf(published.getOrDefault(outbox, List.of()));
+    }
+}
