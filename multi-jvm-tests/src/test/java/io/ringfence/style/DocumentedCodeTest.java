@@ -60,6 +60,10 @@ class DocumentedCodeTest {
             import io.ringfence.*;
             import io.ringfence.api.*;
             import io.ringfence.fence.*;
+            import io.ringfence.http.OperatorHttp;
+            import io.ringfence.outbox.*;
+            import io.ringfence.testkit.MachineRun;
+            import java.time.Instant;
             import io.ringfence.machines.*;
             import io.ringfence.machines.CounterCommand.Add;
             import io.ringfence.machines.CounterCommand.CompareAndSet;
@@ -104,6 +108,7 @@ class DocumentedCodeTest {
                 abstract void write(java.sql.Connection connection);
                 abstract void learn(RegistryReply change, EntryId at);
                 abstract void stopWorking();
+                abstract void charge(String key, String seat);
                 abstract Exception refused();
 
                 void run() throws Exception {

@@ -66,7 +66,8 @@ public record ShopRelease(String name, String classPath) {
         }
     }
 
-    private static void compile(List<Path> sources, Path jar, Path classes) throws IOException {
+    /** Fails with what the compiler says. */
+    public static void compile(List<Path> sources, Path jar, Path classes) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         List<String> options =
                 List.of("--release", "17", "-proc:none", "-cp", jar + "", "-d", classes + "");

@@ -19,7 +19,7 @@ import java.util.List;
  *
  * @param root of the checkout
  */
-record ReleasedBuild(Path root) {
+public record ReleasedBuild(Path root) {
     /** What today's build has to go on with. A release puts its own here. */
     private static final String COMMIT = "c9f8fa4d";
 
@@ -36,7 +36,7 @@ record ReleasedBuild(Path root) {
     }
 
     /** The same of another commit, which knows less than today's build. */
-    static synchronized ReleasedBuild of(String commit) throws IOException {
+    public static synchronized ReleasedBuild of(String commit) throws IOException {
         Path built = BUILDS.resolve(commit);
         if (!Files.exists(built)) {
             Files.createDirectories(BUILDS);
@@ -103,7 +103,7 @@ record ReleasedBuild(Path root) {
     }
 
     /** What its nodes are started from. */
-    Path jar() {
+    public Path jar() {
         return root.resolve("node/target/ringfence.jar");
     }
 

@@ -1,0 +1,67 @@
+package io.ringfence.multijvm.effects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.machines.ShopRelease;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A release of {@code examples/seats}, compiled against a build of Ringfence. */
+record SeatsRelease(String classPath) {
+    static final Path EXAMPLE = Path.of("..", "examples", "seats").toAbsolutePath().normalize();
+    private static final Path SOURCES = EXAMPLE.resolve("src/main/java/seats");
+    private static final Path FIRST = Path.of("src", "test", "releases", "seats", "seats");
+
+    /** Without timers and outboxes. */
+    static SeatsRelease first(Path jar) throws IOException {
+        return compile(
+                "first",
+                jar,
+                List.of(
+                        FIRST.resolve("Seats.java"),
+                        FIRST.resolve("Main.java"),
+                        SOURCES.resolve("Web.java")));
+    }
+
+    /** The example as it is. */
+    static SeatsRelease second() throws IOException {
+        return example("second", SOURCES.resolve("Seats.java"));
+    }
+
+    /** The example with a higher version. */
+    static SeatsRelease third() throws IOException {
+        String second = Files.readString(SOURCES.resolve("Seats.java"));
+        assertThat(second).containsOnlyOnce("return 2;");
+        Path source =
+                Files.createDirectories(Path.of("target", "releases", "seats-sources"))
+                        .resolve("Seats.java");
+        return example(
+                "third", Files.writeString(source, second.replace("return 2;", "return 3;")));
+    }
+
+    private static SeatsRelease example(String name, Path machine) throws IOException {
+        Stream<Path> others =
+                Stream.of("Main", "Web", "Payments", "History")
+                        .map(type -> SOURCES.resolve(type + ".java"));
+        return compile(name, NodeProcess.jar(), Stream.concat(Stream.of(machine), others).toList());
+    }
+
+    private static SeatsRelease compile(String name, Path jar, List<Path> sources)
+            throws IOException {
+        Path classes = Path.of("target", "releases", "seats-" + name).toAbsolutePath();
+        TestCluster.delete(classes);
+        ShopRelease.compile(sources, jar, Files.createDirectories(classes));
+        return new SeatsRelease(
+                String.join(
+                        File.pathSeparator,
+                        jar.toString(),
+                        classes.toString(),
+                        EXAMPLE.resolve("src/main/resources").toString()));
+    }
+}
