@@ -18,9 +18,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -87,7 +87,7 @@ final class SimEffects {
     private record Step(
             EntryId id,
             PendingEffects pending,
-            SortedMap<String, Long> timers,
+            NavigableMap<String, Long> timers,
             List<EventId> outbox) {}
 
     private static final Step START =
@@ -132,7 +132,7 @@ final class SimEffects {
                                 .after(entry.id(), entry.stampMillis(), c.events(), c.effects()),
                         timers(before.timers(), entry, c),
                         outbox(before.outbox(), entry, c));
-        SortedMap<String, Long> timers = new TreeMap<>();
+        NavigableMap<String, Long> timers = new TreeMap<>();
         next.pending().timers().forEach(timer -> timers.put(timer.key(), timer.atMillis()));
         List<EventId> events =
                 next.pending().outbox(OUTBOX).events().stream().map(OutboxEvent::id).toList();
@@ -144,8 +144,8 @@ final class SimEffects {
         steps.add(next);
     }
 
-    private SortedMap<String, Long> timers(
-            SortedMap<String, Long> before, Entry entry, Content.Decided c) {
+    private NavigableMap<String, Long> timers(
+            NavigableMap<String, Long> before, Entry entry, Content.Decided c) {
         Optional<String> due =
                 before.entrySet().stream()
                         .filter(timer -> timer.getValue() <= entry.stampMillis())
@@ -153,7 +153,7 @@ final class SimEffects {
                                 Map.Entry.<String, Long>comparingByValue()
                                         .thenComparing(Map.Entry.comparingByKey()))
                         .map(Map.Entry::getKey);
-        SortedMap<String, Long> after = new TreeMap<>(before);
+        NavigableMap<String, Long> after = new TreeMap<>(before);
         if (c.effects().fired().isPresent()) {
             Ledger.check(c.effects().fired().equals(due), IN_ORDER, entry.toString(), before);
             after.remove(due.get());
