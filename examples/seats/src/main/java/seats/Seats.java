@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
-import org.pcollections.TreePMap;
 
 /**
  * Seat reservations. A hold expires unless it is confirmed; a confirmed seat is sold once it is
@@ -60,7 +60,7 @@ public final class Seats
      */
     public record State(Plan plan, PMap<String, Integer> holds) {
         static State of(Plan plan) {
-            PMap<String, Integer> holds = TreePMap.empty();
+            PMap<String, Integer> holds = HashTreePMap.empty();
             for (Seat seat : plan.seats().values()) holds = count(holds, seat, 1);
             return new State(plan, holds);
         }
@@ -78,7 +78,7 @@ public final class Seats
 
     @Override
     public State empty() {
-        return State.of(new Plan(TreePMap.empty()));
+        return State.of(new Plan(HashTreePMap.empty()));
     }
 
     /** The first release had neither timers nor outboxes. */
@@ -138,7 +138,7 @@ public final class Seats
     private static Decision<Changed, Plan> change(
             Context context, Effects effects, String id, Seat seat) {
         Effects all = context.version() < 2 ? Effects.NONE : effects.publish(HISTORY);
-        return all.persist(new Changed(id, seat), new Plan(TreePMap.singleton(id, seat)));
+        return all.persist(new Changed(id, seat), new Plan(HashTreePMap.singleton(id, seat)));
     }
 
     private Decision<Changed, Plan> scheduleHolds(State state, Context context) {
@@ -177,7 +177,8 @@ public final class Seats
 
     @Override
     public Optional<Plan> change(State before, Context context, List<Changed> events, State after) {
-        return Optional.of(new Plan(TreePMap.singleton(events.get(0).id(), events.get(0).seat())));
+        return Optional.of(
+                new Plan(HashTreePMap.singleton(events.get(0).id(), events.get(0).seat())));
     }
 
     @Override

@@ -3,8 +3,8 @@ package seats;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
+import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
-import org.pcollections.TreePMap;
 
 /** The first release of {@code examples/seats}: no timers, no outboxes, and no index of holds. */
 public final class Seats
@@ -33,7 +33,7 @@ public final class Seats
 
     @Override
     public Plan empty() {
-        return new Plan(TreePMap.empty());
+        return new Plan(HashTreePMap.empty());
     }
 
     @Override
@@ -54,7 +54,7 @@ public final class Seats
     }
 
     private static Decision<Changed, Plan> change(String id, Seat seat) {
-        return Decision.persist(new Changed(id, seat), new Plan(TreePMap.singleton(id, seat)));
+        return Decision.persist(new Changed(id, seat), new Plan(HashTreePMap.singleton(id, seat)));
     }
 
     @Override
