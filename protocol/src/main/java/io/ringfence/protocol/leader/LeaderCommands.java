@@ -1,6 +1,7 @@
 package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Rejection;
@@ -185,11 +186,16 @@ final class LeaderCommands {
                 : OptionalLong.of(next);
     }
 
-    /** Half of the room for uncommitted entries stays free, so that requests are still admitted. */
+    /**
+     * Half of the room for uncommitted entries stays free, so that requests are still admitted.
+     * Entries that the local replica lacks count too: it shares the leader's threads, and would not
+     * get to run while the other replicas keep the leader busy.
+     */
     private static boolean hasRoom(LeaderState s) {
         Replication r = s.replication().orElseThrow();
         LeaderSettings settings = s.seat().settings();
-        long pending = r.log().lastId().index().minus(r.commitIndex());
+        Index local = r.progress().get(s.seat().localReplica()).match();
+        long pending = r.log().lastId().index().minus(r.commitIndex().min(local));
         return pending == 0
                 || (pending < settings.pendingEntriesMax() / 2
                         && r.pendingBytes() < settings.pendingBytesMax() / 2);

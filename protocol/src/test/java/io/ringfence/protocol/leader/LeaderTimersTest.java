@@ -1,6 +1,8 @@
 package io.ringfence.protocol.leader;
 
+import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
+import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -96,6 +98,25 @@ class LeaderTimersTest {
 
         assertThat(group.events()).containsSubsequence("first", "second");
         assertThat(group.fired()).hasSizeGreaterThan(60);
+    }
+
+    @Test
+    @DisplayName("timers T5: timers wait for the local replica, which shares the leader's threads")
+    void timersDoNotRunAheadOfTheLocalReplica() {
+        for (int i = 0; i < 30; i++) group.submit("schedule t" + i + " 100").commit();
+        LeaderScene leader = group.leader.after(100);
+        long last = leader.lastIndex();
+
+        leader.acknowledged(R2, last).acknowledged(R3, last).after(1);
+
+        assertThat(leader.commitIndex()).isEqualTo(last);
+        assertThat(leader.lastIndex()).isEqualTo(last);
+        assertThat(LeaderRules.wakeAtMillis(leader.state())).isEmpty();
+
+        leader.acknowledged(R1, last);
+
+        assertThat(LeaderRules.wakeAtMillis(leader.state())).isPresent();
+        assertThat(leader.after(1).lastIndex()).isGreaterThan(last);
     }
 
     @Test
