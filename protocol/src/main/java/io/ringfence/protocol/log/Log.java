@@ -219,6 +219,17 @@ public final class Log {
         return offset > 0 && offset <= size && at((int) offset - 1).id().equals(id);
     }
 
+    /** How many of those consecutive entries, from the first on, the log has. */
+    public int countHeld(List<Entry> run) {
+        if (run.isEmpty() || !holds(run.get(0).id())) return 0;
+        // Epochs never fall, so the entries between two of the same epoch need not be decoded.
+        Entry last = run.get(run.size() - 1);
+        if (last.epoch().equals(run.get(0).epoch()) && holds(last.id())) return run.size();
+        int held = 1;
+        while (held < run.size() && holds(run.get(held).id())) held++;
+        return held;
+    }
+
     /** The entry at an index that is held. */
     public Entry entry(Index index) {
         long offset = index.minus(base.index());

@@ -17,6 +17,9 @@ import java.util.Optional;
  * commit index (Raft §5.3).
  */
 final class ReplicaAppend {
+    private static final int AHEAD_APPENDS_MAX = 32;
+    private static final int AHEAD_ENTRIES_MAX = 1_024;
+
     private final SafetyRules rules;
     private final ReplicaSnapshots snapshots;
 
@@ -65,6 +68,18 @@ final class ReplicaAppend {
         Index commit = m.commitIndex().min(log.lastId().index());
         boolean news = commit.isAfter(known) && !snapshots.takes(ahead, known, commit);
         return news ? Optional.of(new Committed(log, commit)) : Optional.empty();
+    }
+
+    /**
+     * Whether too much waits to decide on it ahead of its write. That is done again for each append
+     * that arrives, and a leader repeats its appends while a write is slow. Without a limit, the
+     * work would delay the replica's response further, until the leader loses its quorum.
+     */
+    static boolean isBacklog(List<Append> waiting) {
+        if (waiting.size() > AHEAD_APPENDS_MAX) return true;
+        int entries = 0;
+        for (Append each : waiting) entries += each.entries().size();
+        return entries > AHEAD_ENTRIES_MAX;
     }
 
     private static String succeeded(ReplicaState s) {
@@ -134,7 +149,8 @@ final class ReplicaAppend {
 
     private Decision append(
             ReplicaState s, VolatileState volatileState, Append m, Append beyond, Index commit) {
-        int held = heldOf(s.log(), beyond.entries());
+        // Duplicates need no write.
+        int held = s.log().countHeld(beyond.entries());
         List<Entry> fresh = beyond.entries().subList(held, beyond.entries().size());
         EntryId previous = held == 0 ? beyond.previous() : beyond.entries().get(held - 1).id();
         boolean cuts = !fresh.isEmpty() && previous.index().isBefore(s.log().lastId().index());
@@ -161,15 +177,6 @@ final class ReplicaAppend {
             after = after.apply(rebuilt.get());
         }
         return new Decision(events, actions(after, volatileState, m, commit, known));
-    }
-
-    /**
-     * How many of the entries, from the first on, the log already has. Duplicates need no write.
-     */
-    private static int heldOf(Log log, List<Entry> entries) {
-        int held = 0;
-        while (held < entries.size() && log.holds(entries.get(held).id())) held++;
-        return held;
     }
 
     private Optional<Event> recovery(ReplicaState s, Index commit) {

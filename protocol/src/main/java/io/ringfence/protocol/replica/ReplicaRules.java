@@ -157,7 +157,7 @@ public final class ReplicaRules {
         if (!newest.commitIndex().isAfter(volatileState.commitIndex())) return Optional.empty();
         boolean behind = newest.commitIndex().isAfter(written.log().lastId().index());
         ReplicaState ahead = written;
-        if (behind)
+        if (behind && !ReplicaAppend.isBacklog(waiting))
             ahead = fold(written, on(written, volatileState, List.copyOf(waiting)).events());
         return append.meanwhile(ahead, volatileState, newest);
     }

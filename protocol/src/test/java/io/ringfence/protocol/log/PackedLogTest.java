@@ -81,6 +81,19 @@ class PackedLogTest {
     }
 
     @Test
+    void entriesThatAreSentAgainAreRecognizedWithoutDecodingEach() {
+        List<Entry> entries = following(Log.EMPTY, 1, 5_000, 10);
+        Log log = Log.EMPTY.append(entries);
+        assertThat(log.countHeld(entries.subList(0, 1_000))).isEqualTo(1_000);
+        assertThat(format.decoded()).isEqualTo(2);
+
+        Log shorter = log.cutAfter(Index.of(600));
+        Log other = shorter.append(following(shorter, 2, 1_000, 10));
+        assertThat(shorter.countHeld(entries.subList(0, 1_000))).isEqualTo(600);
+        assertThat(other.countHeld(entries.subList(0, 1_000))).isEqualTo(600);
+    }
+
+    @Test
     void aLeaderAdoptsItsReplicasLogWithoutDecodingIt() {
         Log replica = Log.EMPTY.append(following(Log.EMPTY, 1, 5_000, 10));
         Log leader = Log.EMPTY.append(LogSlice.copyOf(replica.localSlice(Index.of(1), 10, 1_000)));

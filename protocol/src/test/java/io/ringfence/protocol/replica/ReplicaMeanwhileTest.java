@@ -9,7 +9,10 @@ import static io.ringfence.protocol.replica.ReplicaScene.takingAndFollowing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.message.Message;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +42,23 @@ class ReplicaMeanwhileTest {
         assertThat(r2.writing(write, next, news)).isEqualTo(4);
         assertThat(r2.writing(write, news, next)).isZero();
         assertThat(r2.writing(write, append(5, L1, "5/9", "5/10", 1), news)).isEqualTo(3);
+    }
+
+    @Test
+    @DisplayName("timers T5: a backlog is not decided on again for each message that joins it")
+    void aBacklogWaitsForItsOwnWrite() {
+        ReplicaScene r2 = following(5, "1/1 5/2", 1);
+        Message write = append(5, L1, "5/2", "5/3", 1);
+        String many =
+                IntStream.rangeClosed(4, 2_000)
+                        .mapToObj(index -> "5/" + index)
+                        .collect(Collectors.joining(" "));
+        Message.Append news = append(5, L1, "5/2000", "", 2_000);
+        assertThat(r2.writing(write, append(5, L1, "5/3", many, 1), news)).isEqualTo(3);
+
+        Message.Append[] repeated = new Message.Append[100];
+        Arrays.fill(repeated, append(5, L1, "5/3", "5/4", 4));
+        assertThat(r2.writing(write, repeated)).isEqualTo(3);
     }
 
     @Test
