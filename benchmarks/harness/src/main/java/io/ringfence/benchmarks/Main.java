@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
             "Let nothing else run. Absolute figures differ between machines and days: compare"
                     + " ratios.",
             "'benchmarks/run targets [TEST...]' instead prints the times that multi-JVM tests"
-                    + " measure, each beside its target."
+                    + " measure, each beside its target.",
+            "'benchmarks/run tables BASELINE [TABLE...]' measures the manual's tables on writes."
         })
 final class Main implements Callable<Integer> {
     @Spec private CommandSpec spec;
