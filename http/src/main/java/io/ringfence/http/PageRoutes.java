@@ -29,27 +29,17 @@ final class PageRoutes {
     private static final String DIRECTORY = "/page/";
     private static final String SCRIPT = "text/javascript; charset=UTF-8";
     private static final Map<String, String> FILES =
-            Map.of(
-                    "page.css",
-                    "text/css; charset=UTF-8",
-                    "page.js",
-                    SCRIPT,
-                    "dom.js",
-                    SCRIPT,
-                    "replicas.js",
-                    SCRIPT,
-                    "details.js",
-                    SCRIPT,
-                    "digests.js",
-                    SCRIPT,
-                    "effects.js",
-                    SCRIPT,
-                    "leader.js",
-                    SCRIPT,
-                    "charts.js",
-                    SCRIPT,
-                    "token.js",
-                    SCRIPT);
+            Map.ofEntries(
+                    Map.entry("page.css", "text/css; charset=UTF-8"),
+                    Map.entry("page.js", SCRIPT),
+                    Map.entry("dom.js", SCRIPT),
+                    Map.entry("replicas.js", SCRIPT),
+                    Map.entry("details.js", SCRIPT),
+                    Map.entry("digests.js", SCRIPT),
+                    Map.entry("effects.js", SCRIPT),
+                    Map.entry("leader.js", SCRIPT),
+                    Map.entry("charts.js", SCRIPT),
+                    Map.entry("token.js", SCRIPT));
 
     private PageRoutes() {}
 

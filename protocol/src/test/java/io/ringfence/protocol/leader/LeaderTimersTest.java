@@ -3,7 +3,6 @@ package io.ringfence.protocol.leader;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
-import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static org.assertj.core.api.Assertions.assertThat;
 
