@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** One page in a headless Chromium, over its DevTools protocol. */
-final class Chromium implements AutoCloseable {
+public final class Chromium implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern LISTENS = Pattern.compile("listening on ws://([^/]+)/");
     private static final int PATIENCE_SECONDS = 90;
@@ -46,7 +46,7 @@ final class Chromium implements AutoCloseable {
     private final List<String> complaints = Collections.synchronizedList(new ArrayList<>());
 
     /** The program, if this machine has one. */
-    static Optional<Path> program() {
+    public static Optional<Path> program() {
         return Stream.of("chromium", "chromium-browser", "google-chrome")
                 .flatMap(
                         name ->
@@ -76,7 +76,7 @@ final class Chromium implements AutoCloseable {
         ask("Log.enable", Map.of());
     }
 
-    static Chromium start(Path program) throws Exception {
+    public static Chromium start(Path program) throws Exception {
         Path profile = Files.createTempDirectory("ringfence-chromium");
         Process process =
                 new ProcessBuilder(
@@ -114,7 +114,7 @@ final class Chromium implements AutoCloseable {
     }
 
     /** As wide as that, in one of the colour schemes. */
-    void look(int width, int height, String scheme) {
+    public void look(int width, int height, String scheme) {
         ask(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
@@ -122,7 +122,7 @@ final class Chromium implements AutoCloseable {
         ask("Emulation.setEmulatedMedia", Map.of("features", List.of(feature)));
     }
 
-    void open(String url) {
+    public void open(String url) {
         complaints.clear();
         ask("Page.navigate", Map.of("url", url));
     }
@@ -138,7 +138,7 @@ final class Chromium implements AutoCloseable {
     }
 
     /** Waits, in the page, until an expression of JavaScript holds. */
-    void await(String condition) {
+    public void await(String condition) {
         String polled =
                 "new Promise(done => { const look = () => (%s) ? done(true)"
                         + " : setTimeout(look, 50); look(); })";
@@ -174,7 +174,7 @@ final class Chromium implements AutoCloseable {
     }
 
     /** A picture of the whole page. */
-    byte[] picture() {
+    public byte[] picture() {
         JsonNode shot =
                 ask(
                         "Page.captureScreenshot",

@@ -2,6 +2,7 @@ package io.ringfence.multijvm.guides;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.http.Chromium;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClientAccess;
 import io.ringfence.multijvm.harness.ClusterPlan;
@@ -12,6 +13,7 @@ import io.ringfence.multijvm.harness.ProcessesOf;
 import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.Terminal;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -113,18 +115,21 @@ class OwnProjectIT {
     }
 
     /** Looks at the page of a group, and leaves a picture. */
-    private void look(String replica, String group, String shown, String picture)
-            throws IOException {
-        Optional<Browser> browser = Browser.in(root);
-        if (browser.isEmpty()) return;
-        String page = "http://127.0.0.1:" + operators.get(replica) + "/groups/" + group + "/";
-        browser.get().paint(page, PICTURES.resolve(picture + ".png"));
-        assertThat(browser.get().elements(page)).contains(shown);
+    private void look(String replica, String group, String shown, String picture) throws Exception {
+        Optional<Path> program = Chromium.program();
+        if (program.isEmpty()) return;
+        try (Chromium browser = Chromium.start(program.get())) {
+            browser.look(1_100, 1_400, "light");
+            browser.open("http://127.0.0.1:" + operators.get(replica) + "/groups/" + group + "/");
+            browser.await("document.body?.innerText.includes('" + shown + "')");
+            Files.createDirectories(PICTURES);
+            Files.write(PICTURES.resolve(picture + ".png"), browser.picture());
+        }
     }
 
     @Test
     @DisplayName("a project of its own has pages, commands, backups and metrics for two groups")
-    void operatorsHaveForItWhatTheyHaveForOurs() throws IOException {
+    void operatorsHaveForItWhatTheyHaveForOurs() throws Exception {
         build();
         for (String replica : List.of("r1", "r2", "r3")) {
             ports.put(replica, Ports.free());
