@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
  * time, and an operator may replace it.
  */
 final class SimLoss {
-    private static final int REPLACED_ROUNDS = 1_500;
+    private static final int REPLACED_ROUNDS = 3_000;
 
     private enum Kind {
         DEAD,
