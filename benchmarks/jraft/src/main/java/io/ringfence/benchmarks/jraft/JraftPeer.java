@@ -32,6 +32,8 @@ public final class JraftPeer implements Peer {
 
     @Override
     public Client connect(Site site) {
+        // By default the client rejects requests while more than 512 KiB wait to be sent.
+        System.setProperty("bolt.channel_write_buf_high_water_mark", String.valueOf(64 << 20));
         CliClientServiceImpl service = new CliClientServiceImpl();
         service.init(new CliOptions());
         return new JraftClient(service, site);
