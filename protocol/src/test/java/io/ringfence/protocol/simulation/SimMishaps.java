@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 
 /** What befalls one replica of a group that has healed: the others go on, and it is rebuilt. */
 final class SimMishaps {
-    private static final int ROUNDS = 3_000;
+    private static final int ROUNDS = 6_000;
 
     private final Simulation simulation;
     private final SplittableRandom chance;
