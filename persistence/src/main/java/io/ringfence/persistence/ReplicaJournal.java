@@ -1,5 +1,6 @@
 package io.ringfence.persistence;
 
+import akka.dispatch.Futures;
 import akka.persistence.AtomicWrite;
 import akka.persistence.JournalProtocol.WriteMessages;
 import akka.persistence.PersistentEnvelope;
@@ -11,8 +12,10 @@ import akka.serialization.SerializationExtension;
 import akka.serialization.Serializer;
 import akka.serialization.Serializers;
 import com.typesafe.config.Config;
+import io.ringfence.persistence.journal.JournalDelete;
 import io.ringfence.persistence.journal.JournalInsert;
 import io.ringfence.persistence.journal.KeptConnection;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,6 +25,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.PartialFunction;
+import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.runtime.BoxedUnit;
 import scala.util.Try;
@@ -30,8 +34,9 @@ import slick.jdbc.JdbcDataSource;
 /**
  * The plugin's journal, but that it writes the events of replicas itself: in one round trip to the
  * database, over a connection that does nothing else, and answers at once ({@code docs/adr/0032}).
- * What several replicas have to write at a time is written together. Whatever else it is asked for,
- * and events such as no replica has, it leaves to the plugin.
+ * What several replicas have to write at a time is written together. It also deletes events with a
+ * statement of its own. It leaves all other requests, and events with tags or metadata, to the
+ * plugin.
  *
  * <p>Its thread waits for the database, so it needs one of its own.
  */
@@ -46,6 +51,7 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
 
     private final KeptConnection connection;
     private final JournalInsert insert;
+    private final JournalDelete delete;
     private final Serialization serialization;
     private final Deque<JournalWrite> waiting = new ArrayDeque<>();
 
@@ -64,6 +70,7 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
                 new KeptConnection(
                         JdbcDataSource.forConfig(pool, null, "", getClass().getClassLoader()));
         this.insert = new JournalInsert(journalConfig().eventJournalTableConfiguration());
+        this.delete = new JournalDelete(journalConfig().eventJournalTableConfiguration());
         this.serialization = SerializationExtension.get(system());
     }
 
@@ -95,6 +102,19 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
         // Who reads or deletes finds what was written before.
         flush();
         super.aroundReceive(receive, message);
+    }
+
+    /** Runs on a thread and a connection of the plugin, so that writes continue meanwhile. */
+    @Override
+    public Future<BoxedUnit> asyncDeleteMessagesTo(String persistenceId, long upTo) {
+        return Futures.future(
+                () -> {
+                    try (Connection borrowed = db().source().createConnection()) {
+                        delete.run(borrowed, persistenceId, upTo);
+                    }
+                    return BoxedUnit.UNIT;
+                },
+                db().ioExecutionContext());
     }
 
     /** Empty when the plugin has to write them, or to refuse them. */

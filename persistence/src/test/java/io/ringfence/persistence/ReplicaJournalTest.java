@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.ActorRef;
 import akka.actor.ActorSystem;
 import akka.persistence.AtomicWrite;
+import akka.persistence.DeleteMessagesSuccess;
+import akka.persistence.JournalProtocol.DeleteMessagesTo;
 import akka.persistence.JournalProtocol.WriteMessageFailure;
 import akka.persistence.JournalProtocol.WriteMessageRejected;
 import akka.persistence.JournalProtocol.WriteMessageSuccess;
@@ -37,6 +39,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -134,6 +138,33 @@ class ReplicaJournalTest {
                         List.of(event(1, new Tagged("tagged", Set.of("b", "a"))), event(2, "not")),
                         List.of(event(3, "replicated").withMetadata("by whom")),
                         events(4, 4 + JournalInsert.ROWS_MAX)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1, 3, 4, 7, 9, Long.MAX_VALUE})
+    void aDeletionLeavesTheRowsThatThePluginWouldLeave(long upTo) throws Exception {
+        List<List<String>> both = new ArrayList<>();
+        for (String journal : List.of(PLUGIN, OURS)) {
+            empty();
+            written(events(1, 3));
+            written(events(6, 9));
+            written(List.of(event(R3, 2, "of another replica"), event(R3, 3, "likewise")));
+            delete(journal, Math.min(upTo, 2));
+            delete(journal, upTo);
+            both.add(rows());
+        }
+        assertThat(both.get(1)).isEqualTo(both.get(0));
+    }
+
+    private static void delete(String journal, long upTo) {
+        TestProbe persistent = new TestProbe(system);
+        Persistence.get(system)
+                .journalFor(journal, ConfigFactory.empty())
+                .tell(
+                        new DeleteMessagesTo(
+                                Journal.persistenceId(GROUP, R1), upTo, persistent.ref()),
+                        ActorRef.noSender());
+        persistent.expectMsgClass(LIMIT, DeleteMessagesSuccess.class);
     }
 
     @Test

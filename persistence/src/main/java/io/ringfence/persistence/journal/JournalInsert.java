@@ -46,15 +46,19 @@ public final class JournalInsert {
                                 names.eventSerManifest())
                         .map(JournalInsert::quoted)
                         .collect(Collectors.joining(", ", " (", ") VALUES "));
-        String schema = table.schemaName().isEmpty() ? "" : quoted(table.schemaName().get()) + ".";
-        String begin = "INSERT INTO " + schema + quoted(table.tableName()) + columns;
+        String begin = "INSERT INTO " + name(table) + columns;
         String row = "(" + String.join(", ", Collections.nCopies(COLUMNS, "?")) + ")";
         for (int rows = 1; rows <= ROWS_MAX; rows++) {
             statements[rows - 1] = begin + String.join(", ", Collections.nCopies(rows, row));
         }
     }
 
-    private static String quoted(String name) {
+    static String name(EventJournalTableConfiguration table) {
+        String schema = table.schemaName().isEmpty() ? "" : quoted(table.schemaName().get()) + ".";
+        return schema + quoted(table.tableName());
+    }
+
+    static String quoted(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
     }
 
