@@ -12,6 +12,7 @@ import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.log.Committed;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
@@ -22,8 +23,10 @@ import io.ringfence.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -51,6 +54,9 @@ final class Applier<S, C, R> {
 
     /** Why nothing more is applied, if so. */
     private Optional<String> halted = Optional.empty();
+
+    /** The digests at entries that were applied early, until the rules have reached those. */
+    private final NavigableMap<Index, Digest> earlyDigests = new TreeMap<>();
 
     private final HaltedLogs haltedLogs = new HaltedLogs();
 
@@ -102,6 +108,7 @@ final class Applier<S, C, R> {
         halted = Optional.empty();
         haltedLogs.release();
         taker.cancel();
+        earlyDigests.clear();
         waiting = Optional.empty();
     }
 
@@ -174,7 +181,8 @@ final class Applier<S, C, R> {
     void takeFingerprint(EntryId at) {
         inOrder(
                 () -> {
-                    Fingerprint taken = new Fingerprint(at, machine.chain(), Digest.NONE);
+                    Digest chain = earlyDigests.getOrDefault(at.index(), machine.chain());
+                    Fingerprint taken = new Fingerprint(at, chain, Digest.NONE);
                     replica.tell(
                             new ReplicaMessage.Taken(
                                     beginning, new Message.FingerprintTaken(taken)));
@@ -235,8 +243,37 @@ final class Applier<S, C, R> {
         answerQueries();
     }
 
+    /**
+     * Applies committed entries before their write has ended (ADR 0031).
+     *
+     * @param digestEvery a digest is due at each multiple of this index; 0 for never
+     */
+    void applyEarly(Committed early, long digestEvery) {
+        inOrder(() -> applyKeepingDigests(early, digestEvery));
+        holdIfHalted(early.log());
+    }
+
+    private void applyKeepingDigests(Committed early, long every) {
+        while (every > 0) {
+            Index due = Index.of((applied().index().value() / every + 1) * every);
+            if (due.isAfter(early.index())) break;
+            applyNow(early.log(), due);
+            if (halted.isPresent()) return;
+            earlyDigests.put(due, machine.chain());
+        }
+        applyNow(early.log(), early.index());
+    }
+
     void apply(Log log, Index commit) {
-        inOrder(() -> applyNow(log, commit));
+        inOrder(
+                () -> {
+                    earlyDigests.headMap(commit).clear();
+                    applyNow(log, commit);
+                });
+        holdIfHalted(log);
+    }
+
+    private void holdIfHalted(Log log) {
         if (halted.isEmpty() || haltedLogs.fit(log.sizeBytes())) return;
         haltedLogs.release();
         throw new IllegalStateException(

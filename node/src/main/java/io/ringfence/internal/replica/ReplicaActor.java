@@ -310,8 +310,9 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     /** Entries that a majority has do not wait for the current write (ADR 0031). */
     private void hear(List<Message.Append> waiting) {
+        long digestEvery = shared.settings().snapshots().fingerprintEveryEntries();
         rules.meanwhile(written, volatileState, waiting)
-                .ifPresent(early -> applier.apply(early.log(), early.index()));
+                .ifPresent(early -> applier.applyEarly(early, digestEvery));
     }
 
     private void perform(

@@ -25,6 +25,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.log.Committed;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
@@ -36,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ForkJoinPool;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -159,6 +161,34 @@ class ApplierTest {
         public Long apply(Long sum, Long more) {
             return sum + more;
         }
+    }
+
+    @Test
+    void aDigestIsThatOfItsEntryAfterLaterEntriesWereAppliedEarly() {
+        Content command = new Content.Command(Payload.utf8("1"));
+        Log log =
+                Log.EMPTY.append(
+                        LongStream.rangeClosed(1, 9)
+                                .mapToObj(index -> Entry.of(EntryId.of(1, index), 1, command))
+                                .toList());
+        List<Message> inTurn = digests(applier(), log);
+
+        applier.applyEarly(new Committed(log, Index.of(4)), 2);
+        applier.applyEarly(new Committed(log, Index.of(9)), 2);
+
+        assertThat(applier.applied()).isEqualTo(EntryId.of(1, 9));
+        assertThat(digests(applier, log)).isEqualTo(inTurn);
+    }
+
+    /** As the rules ask for them after the write: at every second entry. */
+    private List<Message> digests(Applier<?, ?, ?> applying, Log log) {
+        List<Message> taken = new ArrayList<>();
+        for (long index = 2; index <= 8; index += 2) {
+            applying.apply(log, Index.of(index));
+            applying.takeFingerprint(EntryId.of(1, index));
+            taken.add(replica.expectMessageClass(ReplicaMessage.Taken.class).message());
+        }
+        return taken;
     }
 
     /** Of an unknown version. Its entries share their bytes, and so take little heap. */

@@ -95,12 +95,11 @@ final class ReplicaSnapshots {
     }
 
     /**
-     * Whether a snapshot or digest may be due after {@code from}, up to {@code to}. Whether a
-     * snapshot is skipped is decided only later.
+     * Whether a snapshot may be due after {@code from}, up to {@code to}. Whether it is skipped is
+     * decided only later.
      */
     boolean takes(ReplicaState s, Index from, Index to) {
-        Index snapshot = rules.newestPosition(settings, s.log(), from, to);
-        return !positions(snapshot, from, to).isEmpty();
+        return rules.newestPosition(settings, s.log(), from, to).value() > 0;
     }
 
     private SortedSet<Index> positions(Index snapshot, Index from, Index to) {

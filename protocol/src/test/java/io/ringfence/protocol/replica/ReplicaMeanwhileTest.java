@@ -83,13 +83,21 @@ class ReplicaMeanwhileTest {
     }
 
     @Test
-    @DisplayName("N1 nothing is applied beyond an entry at which something is to be taken")
+    @DisplayName("N1 nothing is applied beyond an entry at which a snapshot is due")
     void aSnapshotIsTakenInItsTurn() {
         ReplicaScene r2 = takingAndFollowing(5, "1/1 5/2 5/3", 2);
         Message write = append(5, L1, "5/3", "5/4 5/5", 2);
         assertThat(r2.writing(write, append(5, L1, "5/5", "", 3))).isEqualTo(3);
         assertThat(r2.writing(write, append(5, L1, "5/5", "", 4))).isZero();
         assertThat(r2.writing(write, append(5, L1, "5/5", "", 5))).isZero();
+    }
+
+    @Test
+    @DisplayName("a digest that is due does not delay committed entries")
+    void aDigestDelaysNothing() {
+        ReplicaScene r2 = takingAndFollowing(5, "1/1 5/2", 1);
+        assertThat(r2.writing(append(5, L1, "5/2", "5/3", 1), append(5, L1, "5/3", "", 3)))
+                .isEqualTo(3);
     }
 
     @Test

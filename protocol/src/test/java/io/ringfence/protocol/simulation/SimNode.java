@@ -67,6 +67,9 @@ final class SimNode {
     long digest;
     long chain;
 
+    /** The chain after each entry, because the rules may ask for one that was applied early. */
+    final SortedMap<Long, Long> chains = new TreeMap<>();
+
     /** Its state was altered on purpose, and it was not begun anew since. */
     boolean altered;
 
@@ -115,6 +118,7 @@ final class SimNode {
         applied = 0;
         digest = 0;
         chain = 0;
+        chains.clear();
         lost = false;
         altered = false;
     }

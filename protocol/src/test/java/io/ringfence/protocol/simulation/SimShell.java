@@ -54,7 +54,7 @@ final class SimShell {
         // It waits for a state that cannot be read.
         if (taking && n.lost) return;
         if (action instanceof Action.TakeFingerprint a) {
-            Digest chain = SimStore.chain(n.chain);
+            Digest chain = SimStore.chain(n.chains.getOrDefault(a.at().index().value(), n.chain));
             Fingerprint taken = new Fingerprint(a.at(), chain, Digest.NONE);
             n.store.jobs.add(new SimStore.Say(new Message.FingerprintTaken(taken)));
         } else if (action instanceof Action.TakeSnapshot a) {
@@ -99,6 +99,7 @@ final class SimShell {
         n.applied = snapshot.index().value();
         n.digest = state[0];
         n.chain = state[1];
+        n.chains.clear();
         ledger.snapshots().onRestored(n, snapshot);
     }
 

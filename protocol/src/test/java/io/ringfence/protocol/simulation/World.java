@@ -440,7 +440,7 @@ final class World {
             n.digest = Ledger.digest(n.digest, entry);
             n.chain = Ledger.chain(n.chain, entry);
             ledger.onApplied(n, n.applied, entry, n.digest);
-            n.applied++;
+            n.chains.put(++n.applied, n.chain);
             ledger.decisions().onApplied(n, entry, safety);
             clients.onApplied(n, entry);
         }
