@@ -5,6 +5,7 @@ import io.netty.util.NetUtil;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,6 +19,8 @@ import java.util.stream.Stream;
 record BrowserGuard(Set<String> allowed, String own) {
     private static final String SETTING = "ringfence.http.allowed-hosts";
     private static final String FETCH_SITE = "Sec-Fetch-Site";
+    private static final Pattern SCHEME = Pattern.compile("^[a-z-]+://");
+    private static final Pattern PORT = Pattern.compile("(:\\d+)?/?$");
 
     static BrowserGuard of(Config config, HttpListening listening) {
         return new BrowserGuard(
@@ -92,11 +95,11 @@ record BrowserGuard(Set<String> allowed, String own) {
     }
 
     private static String authority(String origin) {
-        return origin.toLowerCase(Locale.ROOT).replaceFirst("^[a-z-]+://", "");
+        return SCHEME.matcher(origin.toLowerCase(Locale.ROOT)).replaceFirst("");
     }
 
     private static String host(String origin) {
-        return authority(origin).replaceFirst("(:\\d+)?/?$", "");
+        return PORT.matcher(authority(origin)).replaceFirst("");
     }
 
     private static Refusal forbidden(String what) {
