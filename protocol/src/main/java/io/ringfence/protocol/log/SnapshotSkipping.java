@@ -5,8 +5,8 @@ import io.ringfence.protocol.SnapshotSettings;
 
 /**
  * Skips snapshots that would cost more than the entries that they replace (ADR 0053). The remaining
- * positions are a subset of {@link SnapshotPositions}, and those of a larger state are a subset of
- * those of a smaller one. Replicas therefore still have positions in common.
+ * positions are a subset of {@link SnapshotPositions}. Any two spacings share at least every third
+ * position of the wider one, so replicas can still compare their snapshots.
  *
  * @param spacingBytesMax the most bytes of entries between two snapshots
  * @param busyMillis a position by entries is skipped if the entries since the previous one took
@@ -34,11 +34,18 @@ public record SnapshotSkipping(long spacingBytesMax, long busyMillis) {
                 SnapshotPositions.newestBySize(spacing(settings, stateBytes), log, from, to));
     }
 
-    /** The bytes of entries between two positions by size, for a state of that size. */
+    /**
+     * The bytes of entries between two positions by size, for a state of that size. It is the
+     * largest of 1, 2, 3, 4, 6, 8, 12, 16 … times {@code every-size} that is at most twice the
+     * state.
+     */
     public long spacing(SnapshotSettings settings, long stateBytes) {
-        long spacing = settings.everyBytes();
-        while (spacing > 0 && spacing < stateBytes && spacing <= spacingBytesMax / 2) spacing *= 2;
-        return spacing;
+        long every = settings.everyBytes();
+        if (every == 0) return 0;
+        long most = stateBytes > spacingBytesMax / 2 ? spacingBytesMax : 2 * stateBytes;
+        long times = Math.max(1, most / every);
+        long power = Long.highestOneBit(times);
+        return every * (power + (times & power / 2));
     }
 
     private boolean isWorthwhile(SnapshotSettings settings, Log log, Index at, long stateBytes) {
