@@ -74,9 +74,7 @@ public record FailoverBound(
     @Override
     public String toString() {
         return String.format(
-                "a leader whose process ends is replaced within %d ms, one that falls silent within"
-                        + " %d ms (detected %d ms, elected %d ms%s); what is slow or lost comes on"
-                        + " top",
+                "a crashed leader is replaced within %d ms, and an unresponsive leader within %d ms (detected %d ms, elected %d ms%s); slow or lost messages add to these times",
                 endedMillis(),
                 silentMillis(),
                 detectedMillis,

@@ -17,7 +17,7 @@ public record Group<S, C, R>(String name, StateMachine<S, C, R> machine, List<St
     public Group {
         if (!name.matches("[A-Za-z0-9_-]{1,64}")) {
             throw new IllegalArgumentException(
-                    "a group's name has 1 to 64 of the characters a-z A-Z 0-9 _ -, but was '"
+                    "a group's name must be 1 to 64 of the characters a-z A-Z 0-9 _ -, but was '"
                             + name
                             + "'");
         }

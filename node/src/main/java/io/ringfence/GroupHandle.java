@@ -48,7 +48,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param within at most a day
      */
     default CompletionStage<Outcome<EntryId>> closeSession(EntryId session, Duration within) {
-        Rejection none = new Rejection.BadRequest("sessions end by themselves here");
+        Rejection none = new Rejection.BadRequest("this handle cannot close sessions; they expire");
         return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
     }
 
@@ -81,7 +81,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param within at most a day; a large state is written for a while
      */
     default CompletionStage<Outcome<GroupBackup>> backup(Duration within) {
-        Rejection none = new Rejection.BadRequest("there are no backups here");
+        Rejection none = new Rejection.BadRequest("this handle does not support backups");
         return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
     }
 
@@ -147,7 +147,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param within at most a day
      */
     default CompletionStage<Outcome<Members>> members(Duration within) {
-        Rejection none = new Rejection.BadRequest("the members are not known here");
+        Rejection none = new Rejection.BadRequest("this handle cannot list the members");
         return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
     }
 
@@ -168,7 +168,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      */
     default CompletionStage<Outcome<Members>> change(
             MemberChange change, Optional<EntryId> ifAt, Duration within) {
-        Rejection none = new Rejection.BadRequest("the members cannot be changed here");
+        Rejection none = new Rejection.BadRequest("this handle cannot change the members");
         return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
     }
 

@@ -79,16 +79,15 @@ public record GroupRules(
         if (next <= 1) return Optional.empty();
         if (next > version) {
             return Optional.of(
-                    ("the state machine goes by version %d of its rules, and by version %d once %s"
-                                    + " told that it knows that")
+                    ("state machine version %d is active; version %d is waiting for %s")
                             .formatted(version, next, all(missing)));
         }
         String still =
                 earlier.isEmpty()
-                        ? "no replica has commands of an earlier version, so the old rules may go"
+                        ? "no replica has commands of an earlier version, so the code for earlier versions can be removed"
                         : all(earlier) + " may still have commands of an earlier version";
         return Optional.of(
-                "the state machine goes by version %d of its rules; %s".formatted(version, still));
+                "state machine version %d is active; %s".formatted(version, still));
     }
 
     private static String all(List<String> replicas) {

@@ -43,7 +43,7 @@ public final class HostedGroup<C, R> {
 
     private static final Duration STATUS_LIMIT = Duration.ofSeconds(5);
     private static final ServingState.NotServing AWAY =
-            new ServingState.NotServing("this node is in no cluster");
+            new ServingState.NotServing("this node is not a cluster member");
     private static final ServingState.NotServing CLOSED =
             new ServingState.NotServing("the host is closed");
 
@@ -224,7 +224,7 @@ public final class HostedGroup<C, R> {
                         .orTimeout(STATUS_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
                         .exceptionally(
                                 failure ->
-                                        Readiness.not("the replica tells no status: " + failure)));
+                                        Readiness.not("the replica did not report its status: " + failure)));
     }
 
     /**

@@ -323,7 +323,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         } catch (InterruptedException e) {
             interrupted = true;
         } catch (StartupException e) {
-            LOG.error("this node ends: {}", e.getMessage());
+            LOG.error("this node shuts down: {}", e.getMessage());
             all.forEach(each -> each.unavailable(new ServingState.Poisoned(e.getMessage())));
         } finally {
             release(interrupted);

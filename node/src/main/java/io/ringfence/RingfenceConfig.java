@@ -106,7 +106,7 @@ public final class RingfenceConfig {
         List<String> dangers = ConfigValidator.in(config);
         if (dangers.isEmpty()) return;
         throw new IllegalArgumentException(
-                "these settings are refused: " + String.join("; ", dangers));
+                "these settings are invalid: " + String.join("; ", dangers));
     }
 
     private static Config profiled(Config user, Config reference) {
@@ -131,8 +131,7 @@ public final class RingfenceConfig {
         String replica = config.getString("ringfence.replica");
         if (replica.isEmpty()) {
             throw new IllegalArgumentException(
-                    "ringfence.replica is not set: say which replica of its group runs here, for"
-                            + " example by the JVM's option -Dringfence.replica=r1");
+                    "ringfence.replica is not set: set it to the id of the replica on this node, for example with the JVM option -Dringfence.replica=r1");
         }
         List<String> roles = new ArrayList<>(config.getStringList(ROLES));
         List<String> ours =

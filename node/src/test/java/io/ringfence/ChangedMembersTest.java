@@ -226,7 +226,7 @@ class ChangedMembersTest {
             first.join(first);
             assertThat(first.done("1")).isEqualTo(1);
             assertThat(refusal(first, MemberChange.remove("r1"), Optional.empty()))
-                    .isEqualTo("nobody would vote any more");
+                    .isEqualTo("the group would have no voters");
             String nobody = "there is no replica r22, only r1: correct the name, or start it with";
             assertThat(refusal(first, MemberChange.promote("r22"), Optional.empty()))
                     .startsWith(nobody);

@@ -46,7 +46,7 @@ class FailoverBoundTest {
         assertThat(of(longer))
                 .hasToString(of(longer).toString())
                 .asString()
-                .contains("silent within");
+                .contains("unresponsive leader within");
     }
 
     /** Replicas say for so long that they hear a leader. */

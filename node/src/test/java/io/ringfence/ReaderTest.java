@@ -46,7 +46,7 @@ class ReaderTest {
                     .isEqualTo(
                             new Outcome.Rejected<>(
                                     new Rejection.Failed(
-                                            "r2 was started to be read from, and never votes")));
+                                            "r2 was started as a read-only replica, and never votes")));
             assertThat(Cluster.get(second.system()).selfMember().getRoles())
                     .doesNotContain(RingfenceConfig.ROLE);
         }
@@ -104,7 +104,7 @@ class ReaderTest {
         Config config = RingfenceConfig.load(asked);
         assertThatThrownBy(() -> RingfenceConfig.check(config))
                 .hasMessageContaining(
-                        "has 'ringfence', as nodes that vote, and ringfence.reader is on");
+                        "has 'ringfence', the role of voting nodes, but ringfence.reader is on");
         Config without = ConfigFactory.parseString("ringfence { replica = r4, reader = on }");
         assertThat(RingfenceConfig.load(without).getStringList("akka.cluster.roles"))
                 .containsExactlyElementsOf(

@@ -63,14 +63,13 @@ final class Bootstrap {
     static void check(List<HostPort> contactPoints, HostPort own, int quorum) {
         if (!contactPoints.contains(own)) {
             throw new IllegalArgumentException(
-                    "--contact-points is the same list on every node, and has to name this one's"
-                            + " HTTP: "
+                    "--contact-points must be the same list on every node, and must include this node's HTTP address: "
                             + own
                             + " (see --http-host)");
         }
         if (contactPoints.size() < quorum) {
             throw new IllegalArgumentException(
-                    "--contact-points has to name the HTTP of a majority of the nodes, "
+                    "--contact-points must include the HTTP addresses of a majority of the nodes, "
                             + quorum
                             + " at least");
         }
@@ -80,7 +79,7 @@ final class Bootstrap {
     static void checkReader(List<HostPort> contactPoints, HostPort own) {
         if (!contactPoints.contains(own)) return;
         throw new IllegalArgumentException(
-                "a node that is only read from founds no cluster: leave "
+                "a read-only replica cannot bootstrap a cluster: leave "
                         + own
                         + " out of --contact-points, on every node");
     }
@@ -132,8 +131,7 @@ final class Bootstrap {
      */
     Peers begin() {
         LOG.info(
-                "looking for the cluster at {}; if there is none, {} of these nodes "
-                        + "will found it",
+                "looking for the cluster at {}; if there is none, {} of these nodes will bootstrap it",
                 settings.contactPoints(),
                 settings.founders());
         HttpsConnectionContext tls = ConnectionContext.httpsClient(this::engine);
@@ -207,7 +205,7 @@ final class Bootstrap {
             return Optional.of(
                     new HostPort(node.getHost().orElseThrow(), node.getPort().orElseThrow()));
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("no answer of a contact point: " + answer, e);
+            throw new IllegalArgumentException("a contact point did not respond: " + answer, e);
         }
     }
 }

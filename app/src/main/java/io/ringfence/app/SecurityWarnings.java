@@ -20,23 +20,20 @@ final class SecurityWarnings {
                 warnings.add(
                         "HTTP at "
                                 + http
-                                + " needs no token: anybody who reaches it can read and write (see "
-                                + "--http-token-file)");
+                                + " needs no token: any client that reaches it can read and write (see --http-token-file)");
             }
             if (protection.token().isPresent() && !https) {
                 warnings.add(
                         "HTTP at "
                                 + http
-                                + " receives its token without TLS: anybody on the way can read it"
-                                + " (see --tls-cert)");
+                                + " receives its token without TLS: the token can be read on the network (see --tls-cert)");
             }
         }
         if (!clusterTls && !isLoopback(settings.listening().host())) {
             warnings.add(
                     "nodes talk to each other at "
                             + settings.listening()
-                            + " without TLS: anybody who reaches that port controls the cluster "
-                            + "(see --tls-ca)");
+                            + " without TLS: any client that reaches that port controls the cluster (see --tls-ca)");
         }
         return warnings;
     }

@@ -15,7 +15,7 @@ final class Requester implements Sender {
     private static final Outcome<Response> CLOSED =
             new Outcome.Rejected<>(new Rejection.BadRequest("the client is closed"));
     private static final Outcome<Response> LATE =
-            new Outcome.Rejected<>(new Rejection.NotServing("no node answered in time"));
+            new Outcome.Rejected<>(new Rejection.NotServing("no node responded in time"));
 
     private final Transport transport;
     private final Nodes nodes;

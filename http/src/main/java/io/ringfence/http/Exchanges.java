@@ -65,7 +65,7 @@ final class Exchanges {
         String coding = asked.getHeader(HttpHeaders.TRANSFER_ENCODING);
         if (coding != null && !coding.equalsIgnoreCase("chunked")) {
             // Where its body ends is not known, and so not where the next request begins.
-            refuse(asked, Problem.badRequest("no body is read in the coding " + coding));
+            refuse(asked, Problem.badRequest("unsupported body encoding: " + coding));
             return;
         }
         long begun = System.nanoTime();
@@ -169,7 +169,7 @@ final class Exchanges {
     void onInvalid(HttpServerRequest asked) {
         if (!connections.asked(asked.connection())) return;
         Throwable cause = asked.decoderResult().cause();
-        Problem problem = Problem.badRequest("this is no HTTP request: " + cause.getMessage());
+        Problem problem = Problem.badRequest("invalid HTTP request: " + cause.getMessage());
         if (cause instanceof TooLongHttpLineException) {
             problem = Problem.rejected(414, "the target is too long: " + cause.getMessage());
         } else if (cause instanceof TooLongHttpHeaderException) {

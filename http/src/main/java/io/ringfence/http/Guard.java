@@ -25,8 +25,7 @@ record Guard(Optional<CurrentTokens> tokens) {
                         .orElseThrow(
                                 () ->
                                         unauthorized(
-                                                "this node asks for a bearer token: Authorization:"
-                                                        + " Bearer TOKEN"));
+                                                "this node requires a bearer token: Authorization: Bearer TOKEN"));
         Account account =
                 current.account(shown)
                         .orElseThrow(

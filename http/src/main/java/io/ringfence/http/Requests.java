@@ -48,7 +48,7 @@ final class Requests {
                     Problem.badRequest(
                             "timeout is '"
                                     + text
-                                    + "', and has to be from 1 ms to "
+                                    + "', but must be from 1 ms to "
                                     + settings.timeoutMax().toMillis()
                                     + " ms"));
         }

@@ -46,7 +46,7 @@ final class TransactionJson {
 
     private static <T> List<T> each(JsonNode body, String name, Function<JsonNode, T> reading) {
         JsonNode list = body.path(name);
-        if (!list.isMissingNode() && !list.isArray()) throw refusal(name + " is no list");
+        if (!list.isMissingNode() && !list.isArray()) throw refusal(name + " is not an array");
         List<T> all = new ArrayList<>();
         for (JsonNode item : list) all.add(Requests.legal(() -> reading.apply(item)));
         return all;
@@ -96,7 +96,7 @@ final class TransactionJson {
         try {
             return Payload.wrap(json.path(BASE64).binaryValue());
         } catch (IOException e) {
-            throw refusal(BASE64 + " is no Base64: " + e.getMessage());
+            throw refusal(BASE64 + " is not valid Base64: " + e.getMessage());
         }
     }
 
@@ -107,7 +107,7 @@ final class TransactionJson {
     }
 
     private static void checkFields(JsonNode json, Set<String> known) {
-        if (!json.isObject()) throw refusal("this is no object: " + json);
+        if (!json.isObject()) throw refusal("this is not a JSON object: " + json);
         json.fieldNames()
                 .forEachRemaining(
                         name -> {

@@ -84,7 +84,7 @@ final class WatchRoutes<C, R> {
 
     private Response full() {
         String sentence =
-                "this node has %d watches, and takes no more: ask another one"
+                "this node has %d watches, which is its limit: use another node"
                         .formatted(places.max());
         return Problem.notServing(sentence)
                 .with("retryAfterMillis", FULL_MILLIS)

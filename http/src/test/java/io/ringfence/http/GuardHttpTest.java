@@ -63,7 +63,7 @@ class GuardHttpTest {
         "GET, //health/ready"
     })
     void nothingIsAnsweredWithoutIt(String method, String path) {
-        assertNotLetIn(ask(method, path), "asks for a bearer token");
+        assertNotLetIn(ask(method, path), "requires a bearer token");
     }
 
     @ParameterizedTest

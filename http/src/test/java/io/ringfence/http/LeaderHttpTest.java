@@ -39,7 +39,7 @@ class LeaderHttpTest {
 
     @Test
     void whereNobodyElseCanLeadAStepDownIsRefused() {
-        assertRefused(post("step-down", ""), 409, "nobody else can lead");
+        assertRefused(post("step-down", ""), 409, "no other replica can lead");
     }
 
     @Test
@@ -56,7 +56,7 @@ class LeaderHttpTest {
         assertRefused(post("transfer", "{\"to\":\"a b\"}"), 400, "a b");
         assertRefused(post("transfer", "{}"), 400, "names no replica");
         assertRefused(post("transfer", "to r2"), 400, "not JSON");
-        assertRefused(post("transfer?timeout=1h", "{\"to\":\"r1\"}"), 400, "has to be from");
+        assertRefused(post("transfer?timeout=1h", "{\"to\":\"r1\"}"), 400, "must be from");
     }
 
     @Test

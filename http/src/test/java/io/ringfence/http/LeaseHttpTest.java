@@ -253,8 +253,8 @@ class LeaseHttpTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "?lease=x | lease and token go together",
-                "?token=3/17 | lease and token go together",
+                "?lease=x | lease and token must be given together",
+                "?token=3/17 | lease and token must be given together",
                 "?lease=x&token=3 | has to be an epoch and an index",
                 "?lease=x&token=0/0 | no lease has the token 0/0",
                 "?lease=&token=3/17 | a lease's name has 1 to 256 bytes"

@@ -63,10 +63,10 @@ class MembersHttpTest {
     @Test
     void whatIsNoChangeIsRefused() {
         assertRefused(post("add", "{}"), 400, "names no replicas");
-        assertRefused(post("add", "{\"replicas\":[\"a b\"]}"), 400, "a replica id has");
+        assertRefused(post("add", "{\"replicas\":[\"a b\"]}"), 400, "a replica id must be");
         assertRefused(post("replace", "{\"replica\":\"r1\"}"), 400, "does not name two");
         assertRefused(post("remove?if=x", "{\"replicas\":[\"r7\"]}"), 400, "if is 'x'");
         String last = "{\"replicas\":[\"r1\"]}";
-        assertRefused(post("remove", last), 409, "nobody would vote any more");
+        assertRefused(post("remove", last), 409, "the group would have no voters");
     }
 }

@@ -106,18 +106,18 @@ class TransactionHttpTest {
             quoteCharacter = '`',
             value = {
                 "{} | a transaction has at least one operation",
-                "{'then':{}} | then is no list",
+                "{'then':{}} | then is not an array",
                 "{'when':[]} | 'when' cannot be there, only else, if, then",
                 "{'then':[{'put':'a'}]} | either value or valueBase64",
                 "{'then':[{'put':'a','value':1}]} | value is no text",
-                "{'then':[{'put':'a','valueBase64':'?'}]} | valueBase64 is no Base64",
+                "{'then':[{'put':'a','valueBase64':'?'}]} | valueBase64 is not valid Base64",
                 "{'then':[{'del':'a'}]} | 'del' cannot be there, only get",
                 "{'then':[{'get':''}]} | a key has 1 to 512 bytes",
                 "{'if':[{'key':'a','version':'x'}]} | version is \"x\", which is not a number",
                 "{'if':[{'key':'a','version':1,'value':'b'}]} | 'value' cannot be there",
                 "{'if':[{'lease':'a','token':'x'}]} | token is 'x'",
                 "{'if':['a']} | key is no text",
-                "[] | this is no object",
+                "[] | this is not a JSON object",
                 "{ | the body is not JSON"
             })
     void whatMakesNoSenseIsRefused(String body, String detail) {

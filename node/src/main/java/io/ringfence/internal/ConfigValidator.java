@@ -59,25 +59,22 @@ public final class ConfigValidator {
                 !provider.equals("cluster"),
                 "akka.actor.provider is '"
                         + provider
-                        + "': replicas find one another in a cluster");
+                        + "', but must be 'cluster', because replicas communicate through Akka Cluster");
         boolean placed = config.getStringList("akka.cluster.roles").contains(RingfenceConfig.ROLE);
         boolean reader = Rosters.isReader(config);
         refuse(
                 placed && reader,
                 "akka.cluster.roles has '"
                         + RingfenceConfig.ROLE
-                        + "', as nodes that vote, and ringfence.reader is on: leave one of them"
-                        + " out");
+                        + "', the role of voting nodes, but ringfence.reader is on: remove one of the two settings");
         refuse(
                 !placed && !reader,
                 "akka.cluster.roles lacks '"
                         + RingfenceConfig.ROLE
-                        + "', so the others would not notice at once when this node ends: make"
-                        + " the configuration with RingfenceConfig.load");
+                        + "', so the other nodes would not notice at once when this node exits: create the configuration with RingfenceConfig.load");
         refuse(
                 !config.getBoolean("akka.cluster.run-coordinated-shutdown-when-down"),
-                "akka.cluster.run-coordinated-shutdown-when-down is off: a node that was downed"
-                        + " would neither end nor join again");
+                "akka.cluster.run-coordinated-shutdown-when-down is off: a node that was downed would neither stop nor rejoin");
     }
 
     /** Checks the template, and the section of each replica. */
@@ -100,8 +97,7 @@ public final class ConfigValidator {
                 mode
                         + " is '"
                         + config.getString(mode)
-                        + "': two writers of one replica are an error to be shown; only 'fail'"
-                        + " does");
+                        + "', but must be 'fail', so that two writers of one replica's journal are reported");
     }
 
     private void leader() {
@@ -142,7 +138,7 @@ public final class ConfigValidator {
         long frame = config.getBytes(GuestConfig.FRAME);
         refuse(
                 bytes + GuestConfig.ENVELOPE_BYTES > frame,
-                "%s, %d bytes, with %d around it is more than %s, %d bytes, and dropped in silence"
+                "%s (%d bytes) plus %d bytes of overhead exceeds %s (%d bytes); Akka would drop such messages"
                         .formatted(
                                 path, bytes, GuestConfig.ENVELOPE_BYTES, GuestConfig.FRAME, frame));
     }

@@ -263,7 +263,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
 
     private Behavior<GroupActorMessage> onRemoved(Removed m) {
         if (isEnding()) return this;
-        getContext().getLog().warn("this replica ends: {}", m.cause());
+        getContext().getLog().warn("this replica stops: {}", m.cause());
         return end(new io.ringfence.Removed(shared.group(), m.cause()), m.cause());
     }
 
@@ -300,7 +300,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
             getContext()
                     .getLog()
                     .warn(
-                            "this node goes on without {} of group {}",
+                            "this node continues without {} of group {}",
                             shared.replica(),
                             shared.group());
             leave(false);

@@ -38,9 +38,8 @@ class ConfigValidatorTest {
             delimiter = '|',
             value = {
                 "akka.actor.provider = local | akka.actor.provider is 'local'",
-                "akka.cluster.run-coordinated-shutdown-when-down = off | neither end nor join"
-                        + " again",
-                "ringfence.journal.replay-filter.mode = repair-by-discard-old | only 'fail' does",
+                "akka.cluster.run-coordinated-shutdown-when-down = off | neither stop nor rejoin",
+                "ringfence.journal.replay-filter.mode = repair-by-discard-old | must be 'fail'",
                 "ringfence.journals.g.r1.replay-filter.mode = warn | ringfence.journals.g.r1",
                 "ringfence.leader.heartbeat = 10 ms | shorter than ringfence.tick, 50 ms",
                 "ringfence.read-lease = 499 ms | has to be 0, or from 500 ms to 60000 ms",
@@ -52,7 +51,7 @@ class ConfigValidatorTest {
                         + " akka.remote.artery.advanced.maximum-frame-size = 64 KiB, ringfence {"
                         + " actor-system = guest, reply-size = 0, leader { batch-size = 0,"
                         + " command-size = 0 } } | chunk-bytes, 32768 bytes, with 65536 around",
-                "ringfence.chunk-store.connections = 0 | connections is 0, and has to be from 1",
+                "ringfence.chunk-store.connections = 0 | connections is 0, but must be from 1",
                 "ringfence.chunk-store.connection-timeout = 9 ms | timeout in ms is 9, and has",
                 "ringfence.chunk-store.piece-chunks = many | piece-chunks has type STRING",
                 "ringfence.chunk-store.provider = nowhere.Chunks | names no provider"

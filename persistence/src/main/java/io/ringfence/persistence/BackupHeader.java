@@ -50,7 +50,7 @@ public record BackupHeader(String group, Founding founding, Snapshot snapshot) {
     public static BackupHeader read(DataInputStream in) throws IOException {
         byte[] word = in.readNBytes(WORD.length());
         if (!new String(word, StandardCharsets.US_ASCII).equals(WORD)) {
-            throw new StartupException("this is no backup that this version can read");
+            throw new StartupException("this file is not a backup that this version can read");
         }
         try {
             String group = in.readUTF();

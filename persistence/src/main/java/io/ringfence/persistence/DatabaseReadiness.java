@@ -42,7 +42,7 @@ public final class DatabaseReadiness {
                 throw new StartupException(
                         hindrance.get() + ", and has not been ready for " + waited);
             }
-            LOG.warn("{}; waiting for it since {}", hindrance.get(), waited);
+            LOG.warn("{}; waiting for the database for {}", hindrance.get(), waited);
             Thread.sleep(min(pause, deadline.left()).toMillis());
             pause = min(pause.multipliedBy(2), PAUSE_MAX);
         }
@@ -79,11 +79,11 @@ public final class DatabaseReadiness {
             throw new StartupException(
                     "the database "
                             + database
-                            + " may lose what it acknowledged: fsync is off, and has to be on");
+                            + " may lose acknowledged writes: fsync is off, and must be on");
         }
         boolean readOnly = row.getString(2).equals("on");
         return readOnly
-                ? Optional.of("the database " + database + " is read-only: a standby, perhaps")
+                ? Optional.of("the database " + database + " is read-only; it may be a standby")
                 : Optional.empty();
     }
 

@@ -102,7 +102,7 @@ public final class Schema {
             connection.commit();
         } catch (SQLException e) {
             throw new StartupException(
-                    "the tables in " + database + " cannot be made or checked: " + e.getMessage(),
+                    "the tables in " + database + " cannot be created or checked: " + e.getMessage(),
                     e);
         }
     }
@@ -120,7 +120,7 @@ public final class Schema {
                                 + version
                                 + ", and this Ringfence works with version "
                                 + VERSION
-                                + ": start the Ringfence that made them");
+                                + ": start the release of Ringfence that created them");
             }
             for (int step = version + 1; step <= VERSION; step++) {
                 for (String command : script(step)) statement.execute(command);

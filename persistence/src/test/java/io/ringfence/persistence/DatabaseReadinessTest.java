@@ -54,7 +54,7 @@ class DatabaseReadinessTest {
                 .allSatisfy(
                         line -> {
                             assertThat(line.getFormattedMessage())
-                                    .contains(database.address(), "refused", "since")
+                                    .contains(database.address(), "refused", "waiting for the database")
                                     .doesNotContain("\n");
                             assertThat(line.getThrowableProxy()).isNull();
                         });

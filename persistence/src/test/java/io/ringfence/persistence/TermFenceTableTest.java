@@ -128,7 +128,7 @@ class TermFenceTableTest {
         SharedServer.run(database, "DELETE FROM ringfence_term_fence");
         assertThatThrownBy(() -> fence.admit(LEASE, Term.of(1)))
                 .isInstanceOf(SQLException.class)
-                .hasMessage("the term fence a is gone: nobody knows its term");
+                .hasMessage("the term fence a is missing, so its term is unknown");
     }
 
     @Test

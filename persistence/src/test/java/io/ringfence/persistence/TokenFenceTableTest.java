@@ -173,7 +173,7 @@ class TokenFenceTableTest {
         SharedServer.run(database, "DELETE FROM ringfence_token_fence");
         assertThatThrownBy(() -> write(EARLIER, "one"))
                 .isInstanceOf(SQLException.class)
-                .hasMessage("the token fence jobs is gone: nobody knows its token");
+                .hasMessage("the token fence jobs is missing, so its token is unknown");
         assertThat(written()).isEmpty();
     }
 

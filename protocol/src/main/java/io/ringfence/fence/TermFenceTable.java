@@ -75,7 +75,7 @@ public final class TermFenceTable {
                 if (row.next()) return Term.of(row.getLong(1));
             }
         }
-        throw new SQLException("the term fence " + name + " is gone: nobody knows its term");
+        throw new SQLException("the term fence " + name + " is missing, so its term is unknown");
     }
 
     private boolean raise(Term from, Term to) throws SQLException {

@@ -99,6 +99,6 @@ public final class TokenFenceTable {
                 if (row.next()) return EntryId.of(row.getLong(1), row.getLong(2));
             }
         }
-        throw new SQLException("the token fence " + name + " is gone: nobody knows its token");
+        throw new SQLException("the token fence " + name + " is missing, so its token is unknown");
     }
 }

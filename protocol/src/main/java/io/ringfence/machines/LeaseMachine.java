@@ -54,7 +54,7 @@ final class LeaseMachine
     /** Without an entry there is no time, and who held a lease last may hold it no more. */
     @Override
     public LeaseReply query(TreePMap<String, Lease> state, LeaseCommand query) {
-        throw new IllegalArgumentException("of a lease nothing is a query: submit it");
+        throw new IllegalArgumentException("lease commands are writes: use submit(), not query()");
     }
 
     private static Applied<TreePMap<String, Lease>, LeaseReply> acquire(

@@ -16,7 +16,7 @@ public record Founding(
     public Founding {
         voters = Collections.unmodifiableSortedMap(new TreeMap<>(voters));
         if (voters.isEmpty() || term.value() == 0) {
-            throw new IllegalArgumentException("a founding has voters and a term above 0");
+            throw new IllegalArgumentException("a bootstrap needs voters and a term above 0");
         }
         if (!origin.epoch().isBefore(term)) {
             throw new IllegalArgumentException("a founding is of a later term than its origin");

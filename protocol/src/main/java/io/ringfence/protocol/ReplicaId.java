@@ -9,7 +9,7 @@ public record ReplicaId(String name) implements Comparable<ReplicaId> {
     public ReplicaId {
         if (name.isEmpty() || name.length() > 64 || !name.chars().allMatch(ReplicaId::isPlain)) {
             throw new IllegalArgumentException(
-                    "a replica id has 1 to 64 of the characters a-z A-Z 0-9 _ -, but was '"
+                    "a replica id must be 1 to 64 of the characters a-z A-Z 0-9 _ -, but was '"
                             + name
                             + "'");
         }

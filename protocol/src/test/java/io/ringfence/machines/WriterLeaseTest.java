@@ -223,6 +223,6 @@ class WriterLeaseTest {
     void nothingIsAQuery() {
         assertThatThrownBy(() -> MACHINE.query(state, new Check("x", EntryId.of(1, 1))))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("submit it");
+                .hasMessageContaining("use submit()");
     }
 }

@@ -33,8 +33,7 @@ import picocli.CommandLine.Parameters;
         name = "backup",
         description = {
             "Saves the whole state of the running group, as it is right after one entry.",
-            "An existing file is replaced when the new one is whole, and keeps its owner and mode; "
-                    + "a new one is for you alone. A pipe or device is written to. See restore."
+            "An existing file is replaced when the new one is complete, and keeps its owner and mode; only you can read a new file. A pipe or device is written to. See restore."
         })
 final class BackupCommand extends ClientCommand {
     private static final Duration SILENCE = Duration.ofSeconds(60);
@@ -195,7 +194,7 @@ final class BackupCommand extends ClientCommand {
                 String reason =
                         e.getReason() == null ? e.getClass().getSimpleName() : e.getReason();
                 throw new IOException(
-                        "no file can be made in " + file.getParent() + ": " + reason, e);
+                        "a file cannot be created in " + file.getParent() + ": " + reason, e);
             }
         }
 

@@ -81,7 +81,7 @@ final class BenchCommands {
         @Option(
                 names = "--outstanding",
                 paramLabel = "N",
-                description = "Requests under way at once (default: ${DEFAULT-VALUE}).")
+                description = "Number of requests in flight (default: ${DEFAULT-VALUE}).")
         private int outstanding;
 
         @Option(
@@ -156,7 +156,7 @@ final class BenchCommands {
             if (value >= min && value <= max) return;
             throw new ParameterException(
                     spec.commandLine(),
-                    option + " has to be from " + min + " to " + max + ", but was " + value);
+                    option + " must be from " + min + " to " + max + ", but was " + value);
         }
 
         private static String second(int second, Tally t) {

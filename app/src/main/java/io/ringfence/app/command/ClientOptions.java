@@ -31,10 +31,10 @@ final class ClientOptions {
     @Option(
             names = "--timeout",
             paramLabel = "T",
-            description = "How long the group may take to answer (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait for a response (default: ${DEFAULT-VALUE}).")
     String timeout;
 
-    @Option(names = "--json", description = "Answer in JSON, one object on one line.")
+    @Option(names = "--json", description = "Print JSON, one object on one line.")
     boolean json;
 
     @Option(
@@ -46,21 +46,20 @@ final class ClientOptions {
     @Option(
             names = "--http-token-file",
             paramLabel = "FILE",
-            description = "File with the token that the node asks for.")
+            description = "File with the bearer token that the node requires.")
     private Path tokenFile;
 
     @Option(
             names = "--tls-ca",
             paramLabel = "FILE",
             description =
-                    "Authority that signed the node's certificate, for https (PEM; "
-                            + "default: the JVM's authorities).")
+                    "CA that signed the node's certificate, for https (PEM; default: the JVM's trust store).")
     private Path authority;
 
     @Option(
             names = "--tls-cert",
             paramLabel = "FILE",
-            description = "Certificate for nodes that ask for one (PEM).")
+            description = "Client certificate, for nodes that require one (PEM).")
     private Path certificate;
 
     @Option(names = "--tls-key", paramLabel = "FILE", description = "Its private key (PEM).")
@@ -154,7 +153,7 @@ final class ClientOptions {
     static Optional<PemFiles> pair(Path certificate, Path key) {
         if (certificate == null && key == null) return Optional.empty();
         if (certificate == null || key == null) {
-            throw new IllegalArgumentException("--tls-cert and --tls-key go together");
+            throw new IllegalArgumentException("--tls-cert and --tls-key must be given together");
         }
         return Optional.of(new PemFiles(certificate, key));
     }

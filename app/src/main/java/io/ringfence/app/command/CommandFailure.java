@@ -18,7 +18,7 @@ final class CommandFailure extends RuntimeException {
         if (value >= min && value <= max) return;
         throw new CommandFailure(
                 Exit.USAGE,
-                option + " has to be from " + min + " to " + max + ", but was " + value);
+                option + " must be from " + min + " to " + max + ", but was " + value);
     }
 
     /** The message for a terminal. It may quote what users wrote. */

@@ -35,7 +35,7 @@ public final class Execution {
     /** Whoever wanted to keep the result has to know when it is not there. */
     private static int written(Console console, int exit) {
         if (!console.out().checkError() || Console.isReadAtOnce()) return exit;
-        String line = "the output was not written whole: is its disk full?";
+        String line = "the output could not be written completely: is its disk full?";
         int lost = told(console, new CommandFailure(Exit.UNKNOWN, line));
         return exit == Exit.OK ? lost : exit;
     }

@@ -16,8 +16,8 @@ final class GroupCommands {
     @Command(
             name = "health",
             description = {
-                "Tells whether the group serves, and the replica of the asked node has a vote.",
-                "Exit code 1 when not."
+                "Reports whether the group is serving, and whether the node's replica can vote.",
+                "Exits with 1 if the node is not healthy."
             })
     static final class Health extends ClientCommand {
         @Override
@@ -144,7 +144,7 @@ final class GroupCommands {
         }
     }
 
-    @Command(name = "new-epoch", description = "Makes the leader begin a new epoch on its node.")
+    @Command(name = "new-epoch", description = "Makes the leader start a new epoch on the same node.")
     static class NewEpoch extends Leadership {
         @Override
         public Integer call() {
@@ -161,7 +161,7 @@ final class GroupCommands {
 
     @Command(
             name = "step-down",
-            description = "Moves the leader to another node, and prints which one that is.")
+            description = "Transfers leadership to another node, and prints the new leader.")
     static final class StepDown extends Leadership {
         @Override
         public Integer call() {
@@ -169,13 +169,13 @@ final class GroupCommands {
         }
     }
 
-    @Command(name = "transfer", description = "Moves the leader to the node of a replica.")
+    @Command(name = "transfer", description = "Transfers leadership to a replica.")
     static final class Transfer extends Leadership {
         @Option(
                 names = "--to",
                 paramLabel = "R",
                 required = true,
-                description = "The replica that is to lead.")
+                description = "The replica that becomes the leader.")
         private String to;
 
         @Override

@@ -80,7 +80,7 @@ final class Input {
             if (bytes.length <= VALUE_BYTES_MAX) return bytes;
             throw new CommandFailure(
                     Exit.REJECTED,
-                    name + " has more than " + VALUE_BYTES_MAX + " bytes, which no value has");
+                    name + " has more than " + VALUE_BYTES_MAX + " bytes, the limit for a value");
         } catch (IOException e) {
             throw unreadable(name, e);
         }

@@ -46,7 +46,7 @@ final class JournalCommand {
             description = {
                 "Shows the journal of a stopped replica: its state, its last events, "
                         + "its snapshots, and what is missing or damaged. It changes nothing.",
-                "Ends with 1 when something is missing or damaged."
+                "Exits with 1 when something is missing or damaged."
             })
     static final class Inspect implements Callable<Integer> {
         private final Console console;
@@ -69,7 +69,7 @@ final class JournalCommand {
                 description = "How many of the last events to show (default: ${DEFAULT-VALUE}).")
         private int last;
 
-        @Option(names = "--json", description = "Answer in JSON, one object on one line a replica.")
+        @Option(names = "--json", description = "Print JSON, one line for each replica.")
         private boolean json;
 
         Inspect(Console console, LoadedSettings settings) {
@@ -171,7 +171,7 @@ final class JournalCommand {
                 show(found.row(), "cannot be read: " + found.wrong());
             } else if (finding instanceof JournalFinding.Removed found) {
                 remember(
-                        "%8d  to %d are removed: a snapshot stands for them"
+                        "%8d  to %d are compacted into a snapshot"
                                 .formatted(found.from(), found.to()));
             } else if (finding instanceof JournalFinding.Gap found) {
                 trouble.add("events " + found.from() + " to " + found.to() + " are missing");

@@ -33,14 +33,14 @@ final class KeyCommands {
         @Option(
                 names = "--limit",
                 paramLabel = "N",
-                description = "The most to list, up to 1000 (default: ${DEFAULT-VALUE}).")
+                description = "The maximum number of results, up to 1000 (default: ${DEFAULT-VALUE}).")
         private int limit;
 
         @Option(
                 names = "--after",
                 paramLabel = "NAME",
                 defaultValue = "",
-                description = "Only what comes after this one, to continue a listing.")
+                description = "Start after this name, to continue a listing.")
         private String after;
 
         /**

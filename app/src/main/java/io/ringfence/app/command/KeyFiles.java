@@ -66,7 +66,7 @@ final class KeyFiles {
             description = {
                 "Stores keys with their values, from a line of JSON each, as export prints them:",
                 "  {\"key\":\"a\",\"value\":\"text\"}   {\"key\":\"b\",\"valueBase64\":\"/w==\"}",
-                "Keys that are there are overwritten. It can be given again after a failure."
+                "Existing keys are overwritten. The command can be repeated after a failure."
             })
     static final class Import extends ClientCommand {
         private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(2);

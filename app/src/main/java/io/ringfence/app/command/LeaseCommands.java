@@ -34,7 +34,7 @@ final class LeaseCommands {
         Duration duration = Durations.parse(ttl);
         boolean tooShort = duration.compareTo(Duration.ofMillis(1)) < 0;
         if (tooShort || duration.compareTo(TTL_MAX) > 0) {
-            throw new CommandFailure(Exit.USAGE, "--ttl has to be from 1ms to 1d, but was " + ttl);
+            throw new CommandFailure(Exit.USAGE, "--ttl must be from 1ms to 1d, but was " + ttl);
         }
         return duration.toMillis();
     }
@@ -94,9 +94,8 @@ final class LeaseCommands {
     @Command(
             name = "acquire",
             description = {
-                "Acquires a lease, and prints its token. Exit code 1 while somebody else holds it.",
-                "A holder that acquires its lease again gets a new token, and the old one is"
-                        + " refused."
+                "Acquires a lease, and prints its token. Exit code 1 while another client holds it.",
+                "A holder that acquires its lease again gets a new token, and the old token is rejected."
             })
     static final class Acquire extends Writing {
         @Parameters(paramLabel = "NAME", description = "1 to 256 bytes of UTF-8.")
@@ -106,7 +105,7 @@ final class LeaseCommands {
                 names = "--holder",
                 paramLabel = "H",
                 required = true,
-                description = "Who takes it: 1 to 256 bytes of UTF-8.")
+                description = "The name of the holder: 1 to 256 bytes of UTF-8.")
         private String holder;
 
         @Option(
@@ -152,8 +151,8 @@ final class LeaseCommands {
     @Command(
             name = "renew",
             description = {
-                "Keeps a lease for longer, under the same token.",
-                "Exit code 1 when it has expired or somebody else holds it. Acquire it again then."
+                "Renews a lease, and keeps its token.",
+                "Exit code 1 when it has expired or another client holds it. In that case, acquire it again."
             })
     static final class Renew extends OfHolder {
         @Option(
@@ -186,7 +185,7 @@ final class LeaseCommands {
     @Command(
             name = "check",
             description = {
-                "Tells whether a token holds a lease now, and for how long.",
+                "Checks whether a token holds a lease now, and for how long.",
                 "Exit code 1 when it does not. Like all lease commands, this is a write to the"
                         + " group."
             })
@@ -201,7 +200,7 @@ final class LeaseCommands {
             name = "get",
             description = {
                 "Shows who holds a lease, with the token and the time left.",
-                "Exit code 1 when nobody does."
+                "Exit code 1 when the lease is free."
             })
     static final class Get extends ClientCommand {
         @Parameters(paramLabel = "NAME")

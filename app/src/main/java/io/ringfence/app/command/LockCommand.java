@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "lock",
         showEndOfOptionsDelimiterInUsageHelp = true,
         description = {
-            "Holds a lease while a command runs, so that it runs once at a time.",
+            "Holds a lease while a command runs, so that only one instance of the command runs at a time.",
             "It waits until the lease is free, and releases it when the command and all that it"
                     + " started have ended. If the lease is lost, it ends them.",
             "The command has the lease's token in the variable RINGFENCE_LOCK_TOKEN."
@@ -76,8 +76,7 @@ final class LockCommand extends ClientCommand {
             names = "--holder",
             paramLabel = "H",
             description =
-                    "Who others see as its holder (default: user@host). A part of its own makes"
-                            + " each run another holder.")
+                    "The name of the holder (default: user@host). A unique suffix is added for each run.")
     private String holder;
 
     private final CompletableFuture<Void> stopAsked = new CompletableFuture<>();
@@ -196,7 +195,7 @@ final class LockCommand extends ClientCommand {
             String reason = lease.failure().orElse("it was not renewed in time");
             throw ended("was lost, and " + ends + ": " + reason);
         }
-        if (!left.isEmpty()) throw ended("is not released, and ends by its time: " + ends);
+        if (!left.isEmpty()) throw ended("could not be released, and will expire: " + ends);
         lease.close();
         return running.exitCode();
     }

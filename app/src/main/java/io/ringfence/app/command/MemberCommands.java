@@ -120,7 +120,7 @@ final class MemberCommands {
 
     @Command(
             name = "promote",
-            description = "Lets learners vote as soon as they have the whole log.")
+            description = "Promotes learners to voters as soon as they have caught up.")
     static final class Promote extends OfReplicas {
         @Override
         public Integer call() {
@@ -130,7 +130,7 @@ final class MemberCommands {
 
     @Command(
             name = "remove",
-            description = "Removes voters or learners from the group. Their nodes end.")
+            description = "Removes voters or learners from the group. Their nodes shut down.")
     static final class Remove extends OfReplicas {
         @Override
         public Integer call() {
@@ -141,8 +141,8 @@ final class MemberCommands {
     @Command(
             name = "replace",
             description = {
-                "Lets a new replica vote in the place of another one, in one change.",
-                "It is added first if need be, and votes as soon as it has the whole log."
+                "Replaces a voter with a new replica, in one membership change.",
+                "The new replica is added first if necessary, and votes as soon as it has caught up."
             })
     static final class Replace extends Changing {
         @Parameters(paramLabel = "REPLICA", description = "The voter that leaves.")

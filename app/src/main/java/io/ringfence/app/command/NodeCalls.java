@@ -190,7 +190,7 @@ final class NodeCalls {
                         : detail(answer);
         if (answer.status() == UNAUTHORIZED) {
             throw new CommandFailure(
-                    Exit.REJECTED, "not let in: " + detail + " (see --http-token-file)");
+                    Exit.REJECTED, "access denied: " + detail + " (see --http-token-file)");
         }
         String outcome = Json.problem(answer.body()).path("outcome").asText("unknown");
         boolean unknown = outcome.equals("unknown");

@@ -54,22 +54,19 @@ final class NodeCommand implements Callable<Integer> {
             paramLabel = "ID",
             split = ",",
             description =
-                    "The replicas that found the group, the same list on every node: r1,r2,r3."
-                            + " Required without --join.")
+                    "The initial voters of the group, the same list on every node: r1,r2,r3. Required without --join.")
     private List<String> voters = List.of();
 
     @Option(
             names = "--join",
             description =
-                    "The replica may be another than the --voters: then it joins their group, once"
-                            + " it is added as a member.")
+                    "Join an existing group. The replica need not be among --voters, and joins once it is added as a member.")
     private boolean join;
 
     @Option(
             names = "--reader",
             description =
-                    "Like --join, for a replica that is only read from: it never votes, and no"
-                            + " leader is placed on its node.")
+                    "Like --join, for a read-only replica: it never votes, and no leader is placed on its node.")
     private boolean reader;
 
     @Option(
@@ -234,8 +231,7 @@ final class NodeCommand implements Callable<Integer> {
                 names = "--http-token-file",
                 paramLabel = "FILE",
                 description =
-                        "File with the token that HTTP asks for, except for health and "
-                                + "metrics.")
+                        "File with the bearer token that HTTP requires, except for health and metrics.")
         private Path tokenFile;
 
         @Option(
@@ -251,14 +247,13 @@ final class NodeCommand implements Callable<Integer> {
                 names = "--tls-ca",
                 paramLabel = "FILE",
                 description =
-                        "Authority of all nodes' certificates (PEM). Nodes then use TLS "
-                                + "between each other, and let nobody else in.")
+                        "CA of all nodes' certificates (PEM). Nodes then use mutual TLS, and reject other connections.")
         private Path authority;
 
         @Option(
                 names = "--http-client-ca",
                 paramLabel = "FILE",
-                description = "Authority whose certificates HTTP clients have to show (PEM).")
+                description = "CA that must have signed the certificates of HTTP clients (PEM).")
         private Path clientAuthority;
 
         /**

@@ -100,7 +100,7 @@ final class RecoveryCommands {
         @Option(names = "--yes", description = "Do it.")
         private boolean yes;
 
-        @Option(names = "--json", description = "Answer in JSON.")
+        @Option(names = "--json", description = "Print JSON.")
         private boolean json;
 
         RecoverGroup(Console console, LoadedSettings settings) {
@@ -198,7 +198,7 @@ final class RecoveryCommands {
                             .formatted(last));
             lines.add("  Clients were told that it was done.");
             lines.add(kept(last.index()));
-            lines.add("- The group gets a new id, and refuses replicas with data of the old one:");
+            lines.add("- The group gets a new id, and rejects replicas with data of the old one:");
             lines.add("  all other replicas must start with empty disks.");
             lines.add(
                     "- Terms, epochs and fencing tokens continue above %s."
@@ -260,8 +260,7 @@ final class RecoveryCommands {
         private List<String> done() {
             return List.of(
                     "",
-                    ("Done: replica %s is set apart. Start all nodes, the others with empty disks:"
-                                    + " the")
+                    ("Replica %s is now the recovery source. Start all nodes, the others with empty disks: the")
                             .formatted(state.replica()),
                     "group begins again once all of its voters are there.");
         }
@@ -270,11 +269,8 @@ final class RecoveryCommands {
     @Command(
             name = "restore",
             description = {
-                "Begins a new group with the state of a backup, in the empty data directory of one"
-                        + " of its replicas.",
-                "Then start all nodes, the others with empty data directories. Epochs, timestamps"
-                    + " and fencing tokens go on above those of the old group, which must not run"
-                    + " any more."
+                "Bootstraps a new group from a backup, in the empty data directory of one of its replicas.",
+                "Then start all nodes, the others with empty data directories. Epochs, timestamps and fencing tokens continue above those of the old group, which must not run any more."
             })
     static final class Restore implements Callable<Integer> {
         private static final int MEGABYTE = 1_000_000;

@@ -34,11 +34,11 @@ public final class RingfenceCommand {
             names = {"-h", "--help"},
             usageHelp = true,
             scope = ScopeType.INHERIT,
-            description = "Show this, and end.")
+            description = "Show this help, and exit.")
     @SuppressWarnings("UnusedVariable") // picocli sets it, and acts on it
     private boolean help;
 
-    @Option(names = "--version", versionHelp = true, description = "Show the version, and end.")
+    @Option(names = "--version", versionHelp = true, description = "Show the version, and exit.")
     @SuppressWarnings("UnusedVariable") // as above
     private boolean version;
 
@@ -46,7 +46,7 @@ public final class RingfenceCommand {
             names = "--config",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "Settings (HOCON) for whatever the command line does not say.")
+            description = "Settings (HOCON) for the options that the command line does not set.")
     @SuppressWarnings("UnusedVariable") // LoadedSettings looks for it before the line is parsed
     private File config;
 

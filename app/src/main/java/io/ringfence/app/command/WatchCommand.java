@@ -20,8 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "watch",
         description = {
             "Prints each change of the keys that begin with a prefix, as it comes, until Ctrl-C.",
-            "When a node is away, it continues at another one. No change is missing or printed"
-                    + " twice."
+            "When a node is unreachable, the watch continues at another node. No change is missing or printed twice."
         },
         footerHeading = "%nA line is the change's index, put or delete, the key, and its value:%n",
         footer = {
@@ -54,7 +53,7 @@ final class WatchCommand extends ClientCommand {
             paramLabel = "U",
             split = ",",
             converter = ClientOptions.NodeUrl.class,
-            description = "More nodes of the group, for when that one is away.")
+            description = "More nodes of the group, used when the first node is unreachable.")
     private List<URI> also = List.of();
 
     private NodeCalls calls;
@@ -89,7 +88,7 @@ final class WatchCommand extends ClientCommand {
         if (!changes.hasStarted() && --nodesUntried == 0) {
             throw new CommandFailure(Exit.REJECTED, line);
         }
-        console.err().println(line + "; going on elsewhere, or later");
+        console.err().println(line + "; retrying at another node");
         Thread.sleep(PAUSE.toMillis());
     }
 

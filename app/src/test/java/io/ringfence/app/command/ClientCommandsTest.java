@@ -253,7 +253,7 @@ class ClientCommandsTest extends ServedCommands {
     @Test
     void aStepDownOfTheOnlyReplicaIsRefusedInASentence() {
         assertThat(run("step-down")).isEqualTo(Exit.REJECTED);
-        assertThat(terminal.err()).contains("nobody else can lead");
+        assertThat(terminal.err()).contains("no other replica can lead");
     }
 
     @Test

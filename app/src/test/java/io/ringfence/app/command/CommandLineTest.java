@@ -56,15 +56,15 @@ class CommandLineTest {
                     watch --also nowhere             | 'nowhere' is not an address of a node
                     list --limit many                | '--limit': 'many' is not an int
                     bench                            | Missing required subcommand
-                    bench write --outstanding 0      | --outstanding has to be from 1 to 10000
-                    bench write --seconds 0          | --seconds has to be from 1 to 86400
-                    bench mixed --reads 100          | --reads has to be from 1 to 99
-                    bench write --value-bytes -1     | --value-bytes has to be from 0 to 1048576
+                    bench write --outstanding 0      | --outstanding must be from 1 to 10000
+                    bench write --seconds 0          | --seconds must be from 1 to 86400
+                    bench mixed --reads 100          | --reads must be from 1 to 99
+                    bench write --value-bytes -1     | --value-bytes must be from 0 to 1048576
                     journal inspect                  | give --data-dir or --jdbc-url
                     journal inspect --data-dir d --jdbc-url u | exclude each other
                     journal inspect --jdbc-url u     | --jdbc-url needs --jdbc-user
                     found-anew --replica r1          | Missing required option: '--data-dir=DIR'
-                    found-anew --replica r/1 --data-dir d | a replica id has 1 to 64
+                    found-anew --replica r/1 --data-dir d | a replica id must be 1 to 64
                     found-anew --replica r1 --data-dir d --jdbc-url x --jdbc-user u | 'x' is no
                     found-anew --replica r1 --data-dir d --jdbc-url x | --jdbc-url needs --jdbc-user
                     demo --nodes 0                   | a demo has from 1 to 9 nodes, but was 0
@@ -85,7 +85,7 @@ class CommandLineTest {
             textBlock =
                     """
                     --replica r9              | replica r9 is not one of the voters r1,r2
-                    --replica r/1             | a replica id has 1 to 64 of the characters
+                    --replica r/1             | a replica id must be 1 to 64 of the characters
                     --voters r1,r1            | a voter is named twice
                     --port 0                  | a port is from 1 to 65535, but was 0
                     --port 65536              | a port is from 1 to 65535, but was 65536
@@ -99,7 +99,7 @@ class CommandLineTest {
                     --profile slow            | the profile is one of default, fast, but was 'slow'
                     --jdbc-url mysql://h/d --jdbc-user u | is not an address of a PostgreSQL
                     --jdbc-url jdbc:postgresql://h/d | --jdbc-url needs --jdbc-user
-                    --tls-cert c.pem          | --tls-cert and --tls-key go together
+                    --tls-cert c.pem          | --tls-cert and --tls-key must be given together
                     --tls-ca c.pem            | --tls-ca needs --tls-cert and --tls-key
                     --http-client-ca c.pem    | --http-client-ca needs --tls-cert and --tls-key
                     --http-token é            | a token is one word of letters, digits and
@@ -128,7 +128,7 @@ class CommandLineTest {
             textBlock =
                     """
                     ''                                     | --seeds or by --contact-points
-                    --contact-points h:8081,127.0.0.1:8082 | to name this one's HTTP: 127.0.0.1:8081
+                    --contact-points h:8081,127.0.0.1:8082 | must include this node's HTTP: 127.0.0.1:8081
                     --contact-points 127.0.0.1:8081        | a majority of the nodes, 2 at least
                     --contact-points 127.0.0.1:8081,h:1 --http-host 0.0.0.0 --host h | HTTP: h:8081
                     """)

@@ -131,11 +131,11 @@ class LeaseCommandsTest extends ServedCommands {
     void whatIsOutOfBoundsIsWrongUsage() {
         assertThat(run("lease", "acquire", "x", "--holder", "h", "--ttl", "2d"))
                 .isEqualTo(Exit.USAGE);
-        assertThat(terminal.err()).contains("--ttl has to be from 1ms to 1d, but was 2d");
+        assertThat(terminal.err()).contains("--ttl must be from 1ms to 1d, but was 2d");
         assertThat(run("timestamp", "--count", "0")).isEqualTo(Exit.USAGE);
-        assertThat(terminal.err()).contains("--count has to be from 1 to 1000000, but was 0");
+        assertThat(terminal.err()).contains("--count must be from 1 to 1000000, but was 0");
         assertThat(run("lease", "list", "--limit", "1001")).isEqualTo(Exit.USAGE);
-        assertThat(terminal.err()).contains("--limit has to be from 1 to 1000, but was 1001");
+        assertThat(terminal.err()).contains("--limit must be from 1 to 1000, but was 1001");
     }
 
     @Test

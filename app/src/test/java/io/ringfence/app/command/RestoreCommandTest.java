@@ -39,7 +39,7 @@ class RestoreCommandTest {
 
     @Test
     void anotherFileIsNoBackup() throws IOException {
-        assertRefused(new byte[] {1, 2, 3}, "this is no backup that this version can read");
+        assertRefused(new byte[] {1, 2, 3}, "this file is not a backup that this version can read");
     }
 
     @Test

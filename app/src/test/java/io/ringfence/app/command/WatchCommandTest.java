@@ -116,9 +116,9 @@ class WatchCommandTest {
                 .hasSize(100);
         assertThat(terminal.err().lines())
                 .containsExactly(
-                        "the connection to " + url() + " ended; going on elsewhere, or later",
-                        "the node is starting; going on elsewhere, or later",
-                        "this node leaves the cluster; going on elsewhere, or later",
+                        "the connection to " + url() + " ended; retrying at another node",
+                        "the node is starting; retrying at another node",
+                        "this node leaves the cluster; retrying at another node",
                         "ringfence: kept from index 20 on");
     }
 
@@ -155,7 +155,7 @@ class WatchCommandTest {
                 .allMatch(line -> line.startsWith("{\"change\":"));
         assertThat(asked).containsExactly("prefix=", "prefix=&from=10");
         assertThat(terminal.err())
-                .contains("no node answers at http://127.0.0.1:1; going on elsewhere, or later");
+                .contains("no node answers at http://127.0.0.1:1; retrying at another node");
     }
 
     @Test

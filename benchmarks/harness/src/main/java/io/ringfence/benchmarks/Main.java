@@ -47,7 +47,7 @@ final class Main implements Callable<Integer> {
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Show this, and end.")
+            description = "Show this help, and exit.")
     private boolean help;
 
     public static void main(String[] arguments) {

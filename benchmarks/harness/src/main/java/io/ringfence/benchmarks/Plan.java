@@ -133,7 +133,7 @@ final class Plan {
             paramLabel = "LIST",
             split = ",",
             defaultValue = "1,64,512",
-            description = "Requests under way at once (default: ${DEFAULT-VALUE}).")
+            description = "Number of requests in flight (default: ${DEFAULT-VALUE}).")
     private List<Integer> outstanding;
 
     @Option(

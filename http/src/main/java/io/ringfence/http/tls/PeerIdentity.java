@@ -32,9 +32,9 @@ public final class PeerIdentity {
         String file = own.certificate().toString();
         if (!identity.key().getAlgorithm().equals("RSA")) {
             throw new TlsException(
-                    "between nodes a key of RSA is needed, but that in "
+                    "TLS between nodes requires an RSA key, but the key in "
                             + own.key()
-                            + " is one of "
+                            + " is "
                             + identity.key().getAlgorithm());
         }
         if (!isSignedBy(identity.certificate(), issuer)) {
@@ -52,8 +52,7 @@ public final class PeerIdentity {
             throw new TlsException(
                     "the certificate in "
                             + file
-                            + " has neither a common name nor a DNS name, of which those of all"
-                            + " nodes have to share one");
+                            + " has neither a common name nor a DNS name; the certificates of all nodes must share one such name");
         }
     }
 

@@ -93,7 +93,7 @@ class LauncherIT {
         Terminal backup = run(jdk, "backup", "backup saved" + url.replace("100ms", "30s"));
         assertThat(backup.exitCode()).as(backup.said()).isZero();
         node.end();
-        assertThat(watch.said()).doesNotContain("going on");
+        assertThat(watch.said()).doesNotContain("retrying");
         assertThat(node.said() + watch.said() + backup.said())
                 .doesNotContainIgnoringCase("warning");
     }

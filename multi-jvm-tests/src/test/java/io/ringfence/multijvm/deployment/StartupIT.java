@@ -138,7 +138,7 @@ class StartupIT {
         NodeProcess process = start(cluster, words);
         try {
             assertThat(process.exitCode(END)).isNotZero();
-            assertThat(process.output()).anyMatch(line -> line.contains("refused this node"));
+            assertThat(process.output()).anyMatch(line -> line.contains("rejected this node"));
             assertThat(cluster.node("r1").process().output())
                     .anyMatch(line -> line.contains("tail-entries is '17' there and '10000' here"));
         } finally {

@@ -57,10 +57,10 @@ class FoundAnewIT {
         assertNothingChangesWithoutYes(cluster, chosen, before);
         Said done = foundAnew(cluster, chosen, "--yes");
         assertThat(done.code()).as(done.text()).isZero();
-        assertThat(done.text()).contains("Done: replica " + chosen.replica() + " is set apart");
+        assertThat(done.text()).contains(chosen.replica() + " is now the recovery source");
         Said again = foundAnew(cluster, chosen, "--yes");
         assertThat(again.code()).isEqualTo(1);
-        assertThat(again.text()).contains("it is set apart already");
+        assertThat(again.text()).contains("it is already the recovery source");
 
         long began = System.nanoTime();
         cluster.startAll();

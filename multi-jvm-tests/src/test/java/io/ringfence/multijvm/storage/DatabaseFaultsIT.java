@@ -134,7 +134,7 @@ class DatabaseFaultsIT {
                                 awaitSaid(cluster, "send nothing until it is taken again");
                                 given.database().resume();
                             });
-                    awaitSaid(cluster, "owned again");
+                    awaitSaid(cluster, "holds the database locks");
                 });
     }
 

@@ -75,7 +75,7 @@ class GivenDatabaseIT {
         words.addAll(Login.to(cluster.node("r1")).options());
         NodeProcess process = NodeProcess.start(words, cluster.directory(), "found-anew");
         assertThat(process.exitCode(COMMAND)).as(process.lastLines(20)).isZero();
-        assertThat(process.output()).anyMatch(line -> line.startsWith("Done: replica r1"));
+        assertThat(process.output()).anyMatch(line -> line.startsWith("Replica r1 is now"));
         assertThat(cluster.node("r1").database().alive()).isNotEmpty();
     }
 }

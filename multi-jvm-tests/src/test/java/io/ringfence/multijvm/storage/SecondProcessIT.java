@@ -201,7 +201,7 @@ class SecondProcessIT {
                 TestCluster.FORMING,
                 () ->
                         second.process().output().stream()
-                                .anyMatch(line -> line.contains("waiting for its end")));
+                                .anyMatch(line -> line.contains("waiting for that session to end")));
     }
 
     /** It is r1 for whoever leads, which is on one of the other nodes. */
@@ -248,7 +248,7 @@ class SecondProcessIT {
                     TestCluster.FORMING,
                     () ->
                             first.process().output().stream()
-                                    .anyMatch(line -> line.contains("owned again")));
+                                    .anyMatch(line -> line.contains("holds the database locks")));
             load.awaitMore(50, TestCluster.FAILOVER);
             cluster.awaitLeader(TestCluster.FORMING);
             verify(cluster, load);

@@ -146,7 +146,7 @@ class LeaderUpgradeIT {
             cluster.start(updated);
             cluster.awaitLevel(TestCluster.FORMING);
             try (WriteLoad load = WriteLoad.startMoving(cluster, "operators", 4, 50, CLIENT)) {
-                String update = "runs an earlier version, whose leaders do not move: update it";
+                String update = "runs an earlier release that does not support leadership transfer";
                 for (String asked : List.of(first, updated)) {
                     assertThat(refused(cluster, asked, "transfer", updated))
                             .contains(first + " " + update);

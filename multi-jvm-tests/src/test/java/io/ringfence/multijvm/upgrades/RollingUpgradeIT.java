@@ -188,7 +188,7 @@ class RollingUpgradeIT {
     private static void assertNoMembersChange(TestCluster cluster) {
         NodeClient today = cluster.node("r1").client();
         assertThat(new MemberRequests(() -> today).refusal("add", "r9"))
-                .contains("runs a version whose members cannot change: update it");
+                .contains("runs a release that does not support membership changes: upgrade it");
     }
 
     private static void awaitSnapshot(TestCluster cluster, String replica) {

@@ -80,7 +80,7 @@ public final class DataOwnership {
         if (isEnding()) return;
         try {
             begin(next, taking.take());
-            LOG.info("the data of this node's replicas is owned again");
+            LOG.info("this node holds the database locks of its replicas again");
             return;
         } catch (ReplicaTaken e) {
             if (System.nanoTime() - giveUpNanos >= 0) {

@@ -65,8 +65,7 @@ public final class LeaderMetrics {
                 meterFactory.counter(
                         "ringfence.late.answers",
                         tags,
-                        "Answers that were ignored, because they belong to an older "
-                                + "campaign, stream or epoch.");
+                        "Responses that were ignored, because they belong to an older campaign, stream or epoch.");
         this.retries =
                 meterFactory.counter(
                         "ringfence.leader.retries",
@@ -76,13 +75,12 @@ public final class LeaderMetrics {
                 meterFactory.counter(
                         "ringfence.reads.by.lease",
                         tags,
-                        "Reads that the leader answered by its lease, without asking anybody.");
+                        "Reads that the leader served under its read lease, without a quorum round.");
         this.fencedTokens =
                 meterFactory.counter(
                         "ringfence.fenced.tokens",
                         tags,
-                        "Requests that were refused because their token does not hold the "
-                                + "lease.");
+                        "Requests that were rejected because their token does not hold the lease.");
         this.failovers =
                 meterFactory.counter("ringfence.failovers", tags, "Failovers to this node.");
         for (LeaderPhase phase : LeaderPhase.values()) {
@@ -148,7 +146,7 @@ public final class LeaderMetrics {
                     meterFactory.gauge(
                             "ringfence.member",
                             of.and(member(peer, membership.members())),
-                            "1 for each member, with what it is and what it is to become.",
+                            "1 for each member, labelled with its current role and its target role.",
                             () -> 1));
             ofReplicas.add(
                     meterFactory.gauge(
@@ -161,14 +159,14 @@ public final class LeaderMetrics {
                     meterFactory.gauge(
                             "ringfence.inflight.appends",
                             of,
-                            "Appends that the replica has not answered yet.",
+                            "Appends that the replica has not acknowledged yet.",
                             () -> ofPeer(peer, (r, p) -> p.inFlight().size())));
             ofReplicas.add(
                     meterFactory.gauge(
                             Gauge.builder("ringfence.peer.silence", () -> silence(peer))
                                     .baseUnit("seconds")
                                     .tags(of)
-                                    .description("Time since the replica last answered.")));
+                                    .description("Time since the replica last responded.")));
         }
     }
 

@@ -73,7 +73,7 @@ public final class ReplicaMetrics {
                     meterFactory.counter(
                             "ringfence.fenced",
                             tags.and("boundary", Labels.of(boundary)),
-                            "Messages of an older term that were refused."));
+                            "Messages of an older term that were rejected."));
         }
         this.discardedEntries =
                 meterFactory.counter(
@@ -185,8 +185,7 @@ public final class ReplicaMetrics {
         decide.record(took, TimeUnit.NANOSECONDS);
         if (took < SLOW_DECISION_NANOS) return;
         LOG.warn(
-                "the state machine took {} ms to decide on the command of entry {}. Meanwhile the"
-                        + " leader answered nobody: decide must not block",
+                "the state machine took {} ms to decide on the command of entry {}. The leader handled no other requests meanwhile: decide must not block",
                 TimeUnit.NANOSECONDS.toMillis(took),
                 command);
     }

@@ -40,11 +40,11 @@ final class StateGauges {
                 v -> v.state().log().lastId().index().value());
         of(
                 "ringfence.commit.index",
-                "The highest that it knows to be committed.",
+                "The highest index that the replica knows to be committed.",
                 v -> v.state().commitIndex().max(v.volatileState().commitIndex()).value());
         of(
                 "ringfence.applied.index",
-                "The last that its state machine applied.",
+                "The last index that the replica's state machine applied.",
                 v -> v.applied().index().value());
         of(
                 "ringfence.log.entries",
@@ -61,7 +61,7 @@ final class StateGauges {
         of("ringfence.voters", "Replicas that vote.", v -> members(v, m -> m.voters().size()));
         of(
                 "ringfence.voters.before",
-                "Replicas that voted before the change under way, or 0.",
+                "Replicas that voted before the membership change in progress, or 0.",
                 v -> members(v, m -> m.before().size()));
         of(
                 "ringfence.learners",

@@ -170,7 +170,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                 .onMessage(Leave.class, this::onLeave)
                 .onMessage(Ended.class, m -> onOtherEnded(m.leader()))
                 .onSignal(Terminated.class, m -> onLeaderEnded())
-                .onSignal(PreRestart.class, m -> onEnd("the transfer failed on the way"))
+                .onSignal(PreRestart.class, m -> onEnd("the leadership transfer was interrupted"))
                 .onSignal(PostStop.class, m -> onEnd("the node of the target stops"))
                 .build();
     }

@@ -16,20 +16,20 @@ final class NoSuccessor {
         List<ReplicaId> others = new ArrayList<>(shared.members().voters());
         others.remove(shared.replica());
         if (others.isEmpty()) {
-            return shared.replica() + " is the only replica of the group: nobody else can lead";
+            return shared.replica() + " is the only replica of the group: no other replica can lead";
         }
         List<ReplicaId> away =
                 others.stream().filter(id -> !groupNodes.reachable().contains(id)).toList();
         if (away.size() == others.size()) {
-            return "nobody else can lead: the nodes of " + away + " are away";
+            return "no other replica can lead: the nodes of " + away + " are away";
         }
         List<String> each = new ArrayList<>();
         for (ReplicaId other : others) each.add(hindrance(other, state, groupNodes));
-        return "nobody else can lead: " + String.join("; ", each);
+        return "no other replica can lead: " + String.join("; ", each);
     }
 
     private static String hindrance(ReplicaId other, LeaderState state, GroupNodes groupNodes) {
-        if (!groupNodes.reachable().contains(other)) return other + ": its node is away";
+        if (!groupNodes.reachable().contains(other)) return other + ": its node is unreachable";
         if (groupNodes.leaving().contains(other)) return other + ": its node is leaving";
         if (!groupNodes.successors().contains(other)) {
             return Transfers.earlierVersion(other);

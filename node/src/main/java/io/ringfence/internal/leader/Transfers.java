@@ -62,7 +62,7 @@ final class Transfers {
     static String earlierVersion(ReplicaId replica) {
         return "the node of "
                 + replica
-                + " runs an earlier version, whose leaders do not move: update it first";
+                + " runs an earlier release that does not support leadership transfer: upgrade it first";
     }
 
     static void refuse(Transfer m, String sentence) {
@@ -108,7 +108,7 @@ final class Transfers {
 
     private void expire(long now) {
         List<Asker> late = askers.stream().filter(a -> a.deadlineMillis() <= now).toList();
-        String reason = "not done in time: the leader has not moved yet";
+        String reason = "timed out: the leadership transfer has not completed yet";
         late.forEach(a -> a.replyTo().tell(new Transferred(new Outcome.Unknown<>(reason))));
         askers.removeAll(late);
     }

@@ -163,7 +163,7 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
             getContext()
                     .getLog()
                     .warn(
-                            "replica {} runs at {} and at {}: neither counts while both are there",
+                            "replica {} runs at {} and at {}: both are ignored until one of them stops",
                             shared.replica(),
                             cluster.selfMember().address(),
                             m.other().address());

@@ -68,7 +68,7 @@ public final class JoinConfigChecker extends JoinConfigCompatChecker {
     }
 
     private static String different(String key, Config theirs, Config ours) {
-        return "%s is '%s' there and '%s' here, and has to be the same on every node"
+        return "%s is '%s' there and '%s' here, but must be the same on every node"
                 .formatted(key, text(theirs, key), text(ours, key));
     }
 

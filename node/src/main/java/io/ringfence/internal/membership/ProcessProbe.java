@@ -101,7 +101,7 @@ final class ProcessProbe extends AbstractActorWithTimers {
     }
 
     private void onClosed(Tcp.ConnectionClosed m) {
-        log.debug("the line to {} closed: {}", address, m);
+        log.debug("the connection to {} closed: {}", address, m);
         again();
     }
 

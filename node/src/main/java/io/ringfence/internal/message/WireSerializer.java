@@ -247,7 +247,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
         ProtoValues.present(record.hasLeader() && record.hasMessage());
         Message message = MessageCodec.decode(record.getMessage().toByteArray());
         if (message instanceof Message.Answer || message instanceof SnapshotChunkMessage) {
-            throw new IllegalArgumentException("no leader says such a thing to a replica");
+            throw new IllegalArgumentException("this is not a message from a leader to a replica");
         }
         return new ReplicaMessage.Deliver(ref(record.getLeader()), message);
     }

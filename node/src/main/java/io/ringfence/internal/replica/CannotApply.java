@@ -24,7 +24,7 @@ final class CannotApply extends RuntimeException {
     static CannotApply ofVersion(int version, int known) {
         return new CannotApply(
                 LATER
-                        + ": the group goes by version "
+                        + ": the group uses version "
                         + version
                         + " of the state machine's rules, and this release knows up to version "
                         + known

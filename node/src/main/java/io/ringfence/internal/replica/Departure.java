@@ -114,7 +114,7 @@ final class Departure {
     }
 
     private String votes() {
-        return "%s votes in the group %s, so its node cannot be one that is only read from."
+        return "%s votes in the group %s, so it cannot run as a read-only replica."
                         .formatted(shared.replica(), shared.group())
                 + " Start it without --reader (ringfence.reader), or remove it from the group"
                 + " first";

@@ -195,14 +195,14 @@ final class SnapshotChunks {
 
     void find(Snapshot snapshot) {
         then(
-                "looking for pieces",
+                "looking for chunks",
                 s -> s.present(ChunkNames.of(snapshot.id())).thenApply(PresentChunks::firstMissing),
                 stored -> new Message.ChunksFound(snapshot.id(), stored));
     }
 
     void store(SnapshotId id, int chunk, Payload bytes) {
         then(
-                "storing a piece",
+                "storing a chunk",
                 s -> s.write(ChunkNames.of(id), chunk, bytes),
                 done -> new Message.ChunkStored(id, chunk));
     }

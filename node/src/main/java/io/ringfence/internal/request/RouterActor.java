@@ -103,12 +103,12 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     private static final Duration BACKLOG = Duration.ofSeconds(1);
     private static final Duration LOOK = Duration.ofMillis(20);
     private static final ServingState CUT_OFF =
-            new ServingState.NotServing("this node does not hear the leader");
+            new ServingState.NotServing("this node receives no heartbeats from the leader");
 
     private static final Outcome<Payload> OLDER_LEADER =
             new Outcome.Rejected<>(
                     new Rejection.Failed(
-                            "the leader runs a version whose members cannot change: update it"));
+                            "the leader runs a release that does not support membership changes: upgrade it"));
 
     private final GroupContext shared;
     private final TimerScheduler<RouterMessage> timers;
@@ -296,7 +296,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         hint = next;
         if (moved) {
             next.word().leader().ifPresent(leaders::watch);
-            pendingRequests.takeBack("another leader was heard of");
+            pendingRequests.takeBack("another leader was announced");
             next.word().leader().ifPresent(this::awaitOthersThan);
         }
         boolean serves = next.word().serving() instanceof ServingState.Serving;

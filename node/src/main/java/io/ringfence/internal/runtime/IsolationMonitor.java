@@ -99,7 +99,7 @@ public final class IsolationMonitor {
         if (abandoned) return Optional.of("there is a larger cluster");
         Set<Address> seenBy = cluster.state().getSeenBy();
         return unknown.staysUnknown(cluster.selfMember(), reached(cluster), seenBy, nowNanos)
-                ? Optional.of("its members have not heard that this node joined")
+                ? Optional.of("its members do not know that this node joined")
                 : Optional.empty();
     }
 
@@ -177,7 +177,7 @@ public final class IsolationMonitor {
         boolean silent = !others.values().stream().allMatch(Response::complete);
         boolean held = founded || (silent && waitedNanos < SILENCE.toNanos());
         if (held && !reachability.isFoundingHeld()) {
-            LOG.info("founding no group yet: it may exist at {}", others.keySet());
+            LOG.info("not bootstrapping a group yet: it may exist at {}", others.keySet());
         }
         reachability.holdFounding(held);
         return founded && waitedNanos >= AWAITING.toNanos();

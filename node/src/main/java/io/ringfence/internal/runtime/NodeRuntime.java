@@ -77,7 +77,7 @@ public final class NodeRuntime {
     public boolean run() throws InterruptedException {
         Afterwards afterwards = await();
         while (afterwards == Afterwards.REJOIN && !shutdown.asked()) {
-            program.unavailable("the node is in no cluster, and is joining it again");
+            program.unavailable("the node has left the cluster, and is joining it again");
             LOG.info("joining the cluster again");
             current = startAgain(current.joinFailed());
             afterwards = await();

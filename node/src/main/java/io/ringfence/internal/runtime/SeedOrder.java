@@ -50,7 +50,7 @@ final class SeedOrder {
         if (before.isEmpty()) return seeds;
         if (joinFailed) {
             shutdown.pause(PATIENCE.multipliedBy(before.size() - 1L));
-            LOG.info("no cluster answers: founding one here, unless {} have one by now", seeds);
+            LOG.info("no cluster responds: bootstrapping one here, unless {} have formed one by now", seeds);
             return oursFirst(place);
         }
         List<HostPort> behind = seeds.subList(before.size() + 1, seeds.size());
@@ -61,13 +61,13 @@ final class SeedOrder {
             if (before.stream().anyMatch(SeedOrder::answers)) return seeds;
             if (behind.stream().anyMatch(SeedOrder::answers)) return oursFirst(place);
             if (!asked && alone.getAsBoolean()) {
-                LOG.info("the only voter of the group is here: founding the cluster");
+                LOG.info("this node is the only voter of the group: bootstrapping the cluster");
                 return oursFirst(place);
             }
             asked = true;
             shutdown.pause(LOOK);
         }
-        LOG.info("none of {} answers: founding the cluster here, unless there is one", before);
+        LOG.info("none of {} responds: bootstrapping the cluster here, unless there is one", before);
         return oursFirst(place);
     }
 

@@ -54,13 +54,13 @@ class NoSuccessorTest {
     @Test
     void theOnlyReplicaIsSaidToBe() {
         assertThat(reason(Roster.of("g", "r1"), hosting("r1", 1, 1)))
-                .isEqualTo("r1 is the only replica of the group: nobody else can lead");
+                .isEqualTo("r1 is the only replica of the group: no other replica can lead");
     }
 
     @Test
     void whoIsAwayIsNamed() {
         assertThat(reason(Roster.of("g", "r1", "r2", "r3"), hosting("r1", 1, 1)))
-                .isEqualTo("nobody else can lead: the nodes of [r2, r3] are away");
+                .isEqualTo("no other replica can lead: the nodes of [r2, r3] are away");
     }
 
     @Test
@@ -72,8 +72,6 @@ class NoSuccessorTest {
                                 earlier("r2", 2, 2),
                                 hosting("r4", 4, 4)))
                 .isEqualTo(
-                        "nobody else can lead: the node of r2 runs an earlier version, whose"
-                                + " leaders do not move: update it first; r3: its node is away;"
-                                + " the leader does not serve yet");
+                        "no other replica can lead: the node of r2 runs an earlier release that does not support leadership transfer: upgrade it first; r3: its node is unreachable; the leader does not serve yet");
     }
 }

@@ -29,7 +29,7 @@ class SilentLeaderTest {
     private static final Duration LONG_SILENCE = Duration.ofSeconds(5);
     private static final ServingState SERVING = new ServingState.Serving(Term.of(3));
     private static final ServingState CUT_OFF =
-            new ServingState.NotServing("this node does not hear the leader");
+            new ServingState.NotServing("this node receives no heartbeats from the leader");
 
     private final Config config =
             RingfenceConfig.load(

@@ -41,11 +41,10 @@ public final class AdvisoryLockConnection implements AutoCloseable {
                 + " l.objid = (?::bigint & 4294967295)::oid AND l.objsubid = 1";
 
     private static final String SHARED =
-            "the connection to the database is shared with another process, by a pooler in between:"
-                    + " connect to PostgreSQL itself, for the lock on a replica is a session's";
+            "the connection to the database is shared with another process, through a connection pooler: connect to PostgreSQL directly, because a replica's lock belongs to one database session";
 
     private static final String NO_FSYNC =
-            "the database may lose what it acknowledged: fsync is off, and has to be on";
+            "the database may lose acknowledged writes: fsync is off, and must be on";
 
     /** The owner of the lock, as far as the server tells. */
     public record Holder(

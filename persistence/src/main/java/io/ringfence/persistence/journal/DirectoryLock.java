@@ -47,8 +47,7 @@ public final class DirectoryLock implements AutoCloseable {
             throw new StartupException(
                     "data directory "
                             + directory
-                            + " has a line break or another control character in its name, which"
-                            + " PostgreSQL cannot have: name another");
+                            + " has a line break or another control character in its name, which PostgreSQL does not support: choose another directory");
         }
         try {
             create(directory);
@@ -93,7 +92,7 @@ public final class DirectoryLock implements AutoCloseable {
                         + directory
                         + " is in use by "
                         + holder
-                        + ": one process only may use it");
+                        + ": only one process may use it");
     }
 
     private static String holder(FileChannel channel) throws IOException {
@@ -115,7 +114,7 @@ public final class DirectoryLock implements AutoCloseable {
                 channel.close();
             } catch (IOException e) {
                 throw new IllegalStateException(
-                        "the lock on " + directory + " cannot be given up", e);
+                        "the lock on " + directory + " cannot be released", e);
             } finally {
                 HELD.remove(directory);
             }

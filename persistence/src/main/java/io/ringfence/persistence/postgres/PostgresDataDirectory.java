@@ -140,7 +140,7 @@ public final class PostgresDataDirectory {
     private void require(Command step) {
         if (step.succeeded()) return;
         throw new StartupException(
-                "no PostgreSQL database can be made in "
+                "a PostgreSQL database cannot be created in "
                         + directory
                         + ": "
                         + Command.lastLines(step.output()));

@@ -51,7 +51,7 @@ public record ChunkSettings(
     private static long check(String name, long value, long min, long max) {
         if (value >= min && value <= max) return value;
         throw new StartupException(
-                "ringfence.chunk-store.%s is %d, and has to be from %d to %d"
+                "ringfence.chunk-store.%s is %d, but must be from %d to %d"
                         .formatted(name, value, min, max));
     }
 

@@ -157,7 +157,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
         if (Arrays.equals(plain, found)) return 1;
         failure =
                 new ChunkFailure.Corrupt(
-                        snapshot, "it begins with no word of a snapshot, of version 1 to 3");
+                        snapshot, "it does not start with a snapshot header of version 1 to 3");
         throw failure;
     }
 

@@ -266,7 +266,7 @@ final class KeptLease<R> {
         LOG.warn(
                 "the lease {} is lost: {}",
                 name,
-                cause.map(Throwable::getMessage).orElse("it is another's, or has expired"));
+                cause.map(Throwable::getMessage).orElse("another holder has it, or it has expired"));
         held.loss.complete(cause);
     }
 

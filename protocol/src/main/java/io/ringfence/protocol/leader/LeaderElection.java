@@ -122,7 +122,7 @@ final class LeaderElection {
         LogChoice choice = choice(step);
         String replica = "the replica on this node, " + step.localReplica() + ",";
         if (step.roster().isJoining() && !choice.mayVoteHere()) {
-            step.act(new LeaderAction.HandOver(replica + " founds no group"));
+            step.act(new LeaderAction.HandOver(replica + " cannot bootstrap a group"));
         }
         if (led || choice.anywhere().isEmpty()) return;
         if (!probed.containsKey(step.localReplica())) {

@@ -284,8 +284,7 @@ final class LeaderMembers {
         }
         step.act(
                 new LeaderAction.Report(
-                        "the new voters did not confirm a change of the members, so it is taken"
-                                + " back: "
+                        "the new voters did not confirm a membership change, so it is reverted: "
                                 + Describe.members(now)));
         return Optional.of(new Members(now.before(), new TreeMap<>(), learners));
     }
@@ -300,7 +299,7 @@ final class LeaderMembers {
                     || m.removal().equals(Optional.of(each))) {
                 left.add(each);
             } else {
-                String reason = "the change was taken back, or a later one came in its place: ";
+                String reason = "the membership change was reverted, or a later change replaced it: ";
                 reject(step, each.request(), reason + Describe.members(m.members()));
             }
         }

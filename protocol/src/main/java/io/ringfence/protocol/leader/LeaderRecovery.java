@@ -260,7 +260,7 @@ final class LeaderRecovery {
         }
         if (again && !localReplica) {
             String reason =
-                    "the log names another life of " + step.localReplica() + ", on this node";
+                    "the log names another incarnation of " + step.localReplica() + ", on this node";
             step.act(new LeaderAction.HandOver(reason));
         }
         step.stepDown(

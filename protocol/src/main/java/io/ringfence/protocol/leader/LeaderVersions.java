@@ -91,7 +91,7 @@ final class LeaderVersions {
                 p.replica()
                         + " knows the rules of the state machine up to version "
                         + program.version()
-                        + ", and the group goes by version "
+                        + ", and the group uses version "
                         + version
                         + ": it needs a later release");
     }

@@ -25,13 +25,13 @@ final class MemberRefusals {
         Members now = r.membership().members();
         boolean free = rules.mayBegin(now, r.membership().named().index(), r.commitIndex());
         if (!free || r.membership().removal().isPresent()) {
-            return Optional.of("another change is under way: " + Describe.members(now));
+            return Optional.of("another membership change is in progress: " + Describe.members(now));
         }
         for (Progress p : r.progress().values()) {
             boolean old = p.standing().filter(s -> !s.changes()).isPresent();
             if (old && LeaderQuorum.isRecent(step, p)) {
                 return Optional.of(
-                        p.replica() + " runs a version whose members cannot change: update it");
+                        p.replica() + " runs a release that does not support membership changes: upgrade it");
             }
         }
         if (change instanceof MemberChange.Promote c) return notEligible(step, c.replicas());
@@ -48,7 +48,7 @@ final class MemberRefusals {
         boolean none =
                 change instanceof MemberChange.Remove c
                         && c.replicas().containsAll(now.voters().keySet());
-        return none ? Optional.of("nobody would vote any more") : Optional.empty();
+        return none ? Optional.of("the group would have no voters") : Optional.empty();
     }
 
     private static String names(Collection<ReplicaId> replicas) {
@@ -91,7 +91,7 @@ final class MemberRefusals {
         Progress p = r.progress().get(learner);
         if (p == null) return Optional.empty();
         if (p.program().reader())
-            return Optional.of(learner + " was started to be read from, and never votes");
+            return Optional.of(learner + " was started as a read-only replica, and never votes");
         boolean recovering = p.standing().filter(Standing::isRecovering).isPresent();
         return recovering
                 ? Optional.of(learner + " is a recovering replica: wait until it has its log again")

@@ -54,7 +54,7 @@ final class NotServingReasons {
             return why(s, quorum) + ": " + standings(s) + remedy(e) + refused;
         }
         if (s.phase() == LeaderPhase.FOUNDING) {
-            return "founding needs all "
+            return "bootstrapping needs all "
                     + all
                     + " voters, "
                     + e.accepted().size()
@@ -114,8 +114,8 @@ final class NotServingReasons {
         }
         boolean founding = LogSummary.origin(all).isPresent();
         return founding
-                ? "a group is founded once everybody in the cluster answers"
-                : "no quorum of voters of one group";
+                ? "a group is bootstrapped once all replicas in the cluster respond"
+                : "no quorum: too few responding replicas hold this group's data";
     }
 
     /** Whom an operator has to empty, and how, before a group can be founded anew. */
@@ -164,7 +164,7 @@ final class NotServingReasons {
         for (Message.ProbeAnswer a : s.election().probed().values()) {
             String of = a.founding().map(f -> " of " + f.group()).orElse("");
             boolean apart = LogSummary.of(a).isApart();
-            String is = apart ? "set apart, up to " + a.last() : kind(a.from().kind());
+            String is = apart ? "the recovery source, up to " + a.last() : kind(a.from().kind());
             all.add(a.from().replica() + " is " + is + of);
         }
         String silent = silent(s.election(), s.everybody(), s.election().probed());

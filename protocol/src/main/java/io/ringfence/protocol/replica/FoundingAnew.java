@@ -39,10 +39,10 @@ public final class FoundingAnew {
      */
     public static Optional<String> refusal(ReplicaState s, boolean quarantined) {
         if (s.log().isEmpty()) {
-            return Optional.of("it holds no entry, so there is nothing to found a group from");
+            return Optional.of("its log is empty, so a group cannot be recovered from it");
         }
         if (s.isApart()) {
-            return Optional.of("it is set apart already, with its log up to " + s.log().lastId());
+            return Optional.of("it is already the recovery source, with its log up to " + s.log().lastId());
         }
         if (s.standing().isVoter()) return Optional.empty();
         boolean curing = s.recovery().started();

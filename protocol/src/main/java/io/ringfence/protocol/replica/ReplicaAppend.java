@@ -84,9 +84,9 @@ final class ReplicaAppend {
     }
 
     private static String succeeded(ReplicaState s) {
-        return "the log names another life of "
+        return "the log names another incarnation of "
                 + s.replica()
-                + " as the voter: this disk is one that was replaced";
+                + " as the voter: this data directory is stale, because the replica has since been rebuilt on another disk";
     }
 
     /** Entries follow one another and are of no later epoch than their leader's. */

@@ -75,7 +75,7 @@ final class ReplicaHandshake {
     /** One vote a term and quorums that meet make two leaders of a term impossible. */
     private static Decision second(ReplicaState s, VolatileState volatileState, OpenStream m) {
         String sentence =
-                "two leaders speak in epoch "
+                "two leaders send messages in epoch "
                         + m.term()
                         + ": "
                         + volatileState.leader().get()

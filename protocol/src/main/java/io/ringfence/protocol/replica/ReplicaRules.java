@@ -358,8 +358,7 @@ public final class ReplicaRules {
         boolean changed = s.founding().filter(f -> s.log().namedMembers(f).isPresent()).isPresent();
         if (changed && !changes) {
             return Optional.of(
-                    "the members of this group have changed, and the asker runs a version that"
-                            + " does not know of that: update it");
+                    "the members of this group have changed, and the candidate runs a release that does not support membership changes: upgrade it");
         }
         boolean founds = s.founding().isEmpty() && !roster.isJoining() && !asked.isJoining();
         boolean sameName = asked.group().equals(roster.group());
@@ -369,7 +368,7 @@ public final class ReplicaRules {
                         + s.replica()
                         + " has "
                         + roster
-                        + ", the asker "
+                        + ", the candidate "
                         + asked);
     }
 
@@ -377,8 +376,7 @@ public final class ReplicaRules {
     private Decision onFound(ReplicaState s, Found m) {
         if (!rules.acceptsFounding(s, m)) {
             String reason =
-                    "a founding is accepted only in the term of its vote, by the incarnation it"
-                            + " names, on an empty log or its origin";
+                    "a bootstrap is accepted only in the term of its vote, by the incarnation it names, on an empty log or its origin";
             return refuse(s, m.leader(), Boundary.FOUNDING, reason);
         }
         boolean known = s.founding().equals(Optional.of(m.founding()));

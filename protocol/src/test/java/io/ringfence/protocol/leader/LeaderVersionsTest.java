@@ -112,7 +112,7 @@ class LeaderVersionsTest {
         assertThat(scene.actions(LeaderAction.HandOver.class))
                 .singleElement()
                 .asString()
-                .contains("up to version 1", "goes by version 2", "a later release");
+                .contains("up to version 1", "uses version 2", "a later release");
     }
 
     @Test

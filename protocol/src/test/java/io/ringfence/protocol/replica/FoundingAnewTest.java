@@ -105,15 +105,15 @@ class FoundingAnewTest {
 
     @Test
     void whatHoldsNothingOrIsNotTrustedIsRefused() {
-        assertRefused(ReplicaState.blank(R2), "it holds no entry");
-        assertRefused(unfounded(R2), "it holds no entry");
-        assertRefused(voter(R2, 5, ""), "it holds no entry");
+        assertRefused(ReplicaState.blank(R2), "its log is empty");
+        assertRefused(unfounded(R2), "its log is empty");
+        assertRefused(voter(R2, 5, ""), "its log is empty");
         assertRefused(CHOSEN.apply(new Event.Quarantined("damage")), "it is quarantined: damage");
         ReplicaState curing =
                 recovering(R2, 5)
                         .apply(new Event.EntriesAppended(EntryId.ZERO, entries("1/1"), Index.ZERO));
         assertRefused(curing, "it was wiped");
-        assertRefused(apart().state(), "set apart already, with its log up to 5/3");
+        assertRefused(apart().state(), "already the recovery source, with its log up to 5/3");
     }
 
     @Test

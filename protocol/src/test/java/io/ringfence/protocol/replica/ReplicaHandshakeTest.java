@@ -114,7 +114,7 @@ class ReplicaHandshakeTest {
                 .isEqualTo(
                         List.of(
                                 new Action.ReportCritical(
-                                        "two leaders speak in epoch 7: L1 and L2")));
+                                        "two leaders send messages in epoch 7: L1 and L2")));
         assertThat(r2.volatileState()).isEqualTo(volatileState);
         assertThat(r2.on(append(7, L1, "1/1", "7/2", 0)).answer())
                 .isInstanceOf(Message.Appended.class);
