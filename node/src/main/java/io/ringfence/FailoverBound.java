@@ -74,7 +74,9 @@ public record FailoverBound(
     @Override
     public String toString() {
         return String.format(
-                "a crashed leader is replaced within %d ms, and an unresponsive leader within %d ms (detected %d ms, elected %d ms%s); slow or lost messages add to these times",
+                "a crashed leader is replaced within %d ms, and an unresponsive leader within %d ms"
+                    + " (detected %d ms, elected %d ms%s); slow or lost messages add to these"
+                    + " times",
                 endedMillis(),
                 silentMillis(),
                 detectedMillis,

@@ -84,10 +84,10 @@ public record GroupRules(
         }
         String still =
                 earlier.isEmpty()
-                        ? "no replica has commands of an earlier version, so the code for earlier versions can be removed"
+                        ? "no replica has commands of an earlier version, so the code for earlier"
+                              + " versions can be removed"
                         : all(earlier) + " may still have commands of an earlier version";
-        return Optional.of(
-                "state machine version %d is active; %s".formatted(version, still));
+        return Optional.of("state machine version %d is active; %s".formatted(version, still));
     }
 
     private static String all(List<String> replicas) {

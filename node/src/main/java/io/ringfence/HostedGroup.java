@@ -224,7 +224,9 @@ public final class HostedGroup<C, R> {
                         .orTimeout(STATUS_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
                         .exceptionally(
                                 failure ->
-                                        Readiness.not("the replica did not report its status: " + failure)));
+                                        Readiness.not(
+                                                "the replica did not report its status: "
+                                                        + failure)));
     }
 
     /**

@@ -131,7 +131,8 @@ public final class RingfenceConfig {
         String replica = config.getString("ringfence.replica");
         if (replica.isEmpty()) {
             throw new IllegalArgumentException(
-                    "ringfence.replica is not set: set it to the id of the replica on this node, for example with the JVM option -Dringfence.replica=r1");
+                    "ringfence.replica is not set: set it to the id of the replica on this node,"
+                        + " for example with the JVM option -Dringfence.replica=r1");
         }
         List<String> roles = new ArrayList<>(config.getStringList(ROLES));
         List<String> ours =

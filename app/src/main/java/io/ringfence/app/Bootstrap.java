@@ -63,7 +63,8 @@ final class Bootstrap {
     static void check(List<HostPort> contactPoints, HostPort own, int quorum) {
         if (!contactPoints.contains(own)) {
             throw new IllegalArgumentException(
-                    "--contact-points must be the same list on every node, and must include this node's HTTP address: "
+                    "--contact-points must be the same list on every node, and must include this"
+                        + " node's HTTP address: "
                             + own
                             + " (see --http-host)");
         }
@@ -131,7 +132,8 @@ final class Bootstrap {
      */
     Peers begin() {
         LOG.info(
-                "looking for the cluster at {}; if there is none, {} of these nodes will bootstrap it",
+                "looking for the cluster at {}; if there is none, {} of these nodes will bootstrap"
+                    + " it",
                 settings.contactPoints(),
                 settings.founders());
         HttpsConnectionContext tls = ConnectionContext.httpsClient(this::engine);

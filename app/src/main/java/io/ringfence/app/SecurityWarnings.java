@@ -20,20 +20,23 @@ final class SecurityWarnings {
                 warnings.add(
                         "HTTP at "
                                 + http
-                                + " needs no token: any client that reaches it can read and write (see --http-token-file)");
+                                + " needs no token: any client that reaches it can read and write"
+                                + " (see --http-token-file)");
             }
             if (protection.token().isPresent() && !https) {
                 warnings.add(
                         "HTTP at "
                                 + http
-                                + " receives its token without TLS: the token can be read on the network (see --tls-cert)");
+                                + " receives its token without TLS: the token can be read on the"
+                                + " network (see --tls-cert)");
             }
         }
         if (!clusterTls && !isLoopback(settings.listening().host())) {
             warnings.add(
                     "nodes talk to each other at "
                             + settings.listening()
-                            + " without TLS: any client that reaches that port controls the cluster (see --tls-ca)");
+                            + " without TLS: any client that reaches that port controls the cluster"
+                            + " (see --tls-ca)");
         }
         return warnings;
     }

@@ -25,7 +25,8 @@ record Guard(Optional<CurrentTokens> tokens) {
                         .orElseThrow(
                                 () ->
                                         unauthorized(
-                                                "this node requires a bearer token: Authorization: Bearer TOKEN"));
+                                                "this node requires a bearer token: Authorization:"
+                                                    + " Bearer TOKEN"));
         Account account =
                 current.account(shown)
                         .orElseThrow(

@@ -190,7 +190,8 @@ final class KeyRequests {
         if (lease.isEmpty() && token.isEmpty()) return put;
         if (lease.isEmpty() || token.isEmpty()) {
             throw new Refusal(
-                    Problem.badRequest("lease and token must be given together: ?lease=jobs&token=3/17"));
+                    Problem.badRequest(
+                            "lease and token must be given together: ?lease=jobs&token=3/17"));
         }
         head.caller().require(Right.READ_LEASES, lease.get());
         EntryId held = LeaseBody.token(token.get());

@@ -59,22 +59,26 @@ public final class ConfigValidator {
                 !provider.equals("cluster"),
                 "akka.actor.provider is '"
                         + provider
-                        + "', but must be 'cluster', because replicas communicate through Akka Cluster");
+                        + "', but must be 'cluster', because replicas communicate through Akka"
+                        + " Cluster");
         boolean placed = config.getStringList("akka.cluster.roles").contains(RingfenceConfig.ROLE);
         boolean reader = Rosters.isReader(config);
         refuse(
                 placed && reader,
                 "akka.cluster.roles has '"
                         + RingfenceConfig.ROLE
-                        + "', the role of voting nodes, but ringfence.reader is on: remove one of the two settings");
+                        + "', the role of voting nodes, but ringfence.reader is on: remove one of"
+                        + " the two settings");
         refuse(
                 !placed && !reader,
                 "akka.cluster.roles lacks '"
                         + RingfenceConfig.ROLE
-                        + "', so the other nodes would not notice at once when this node exits: create the configuration with RingfenceConfig.load");
+                        + "', so the other nodes would not notice at once when this node exits:"
+                        + " create the configuration with RingfenceConfig.load");
         refuse(
                 !config.getBoolean("akka.cluster.run-coordinated-shutdown-when-down"),
-                "akka.cluster.run-coordinated-shutdown-when-down is off: a node that was downed would neither stop nor rejoin");
+                "akka.cluster.run-coordinated-shutdown-when-down is off: a node that was downed"
+                    + " would neither stop nor rejoin");
     }
 
     /** Checks the template, and the section of each replica. */
@@ -97,7 +101,8 @@ public final class ConfigValidator {
                 mode
                         + " is '"
                         + config.getString(mode)
-                        + "', but must be 'fail', so that two writers of one replica's journal are reported");
+                        + "', but must be 'fail', so that two writers of one replica's journal are"
+                        + " reported");
     }
 
     private void leader() {

@@ -153,7 +153,8 @@ public final class DataDirectory implements AutoCloseable {
                     path()
                             + " holds a database but no "
                             + identity.getFileName()
-                            + ", so the replica that owns it is unknown: put that file back, or move the directory away");
+                            + ", so the replica that owns it is unknown: put that file back, or"
+                            + " move the directory away");
         }
         new StoreRecord(path(), postgres()).recordNone();
         DurableFile.write(identity, identity(groups.get(0), replica));

@@ -102,7 +102,10 @@ public final class Schema {
             connection.commit();
         } catch (SQLException e) {
             throw new StartupException(
-                    "the tables in " + database + " cannot be created or checked: " + e.getMessage(),
+                    "the tables in "
+                            + database
+                            + " cannot be created or checked: "
+                            + e.getMessage(),
                     e);
         }
     }

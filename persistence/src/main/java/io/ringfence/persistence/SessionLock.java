@@ -95,7 +95,8 @@ public final class SessionLock implements Ownership, AutoCloseable {
         try {
             session.confirm();
             Optional<Holder> holder = attempt();
-            holder.ifPresent(h -> LOG.warn("{} is in use by {}; waiting for that session to end", what, h));
+            holder.ifPresent(
+                    h -> LOG.warn("{} is in use by {}; waiting for that session to end", what, h));
             while (holder.isPresent()) {
                 if (deadline.passed()) throw taken(holder.get());
                 deadline.pause();

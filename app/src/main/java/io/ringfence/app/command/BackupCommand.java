@@ -33,7 +33,9 @@ import picocli.CommandLine.Parameters;
         name = "backup",
         description = {
             "Saves the whole state of the running group, as it is right after one entry.",
-            "An existing file is replaced when the new one is complete, and keeps its owner and mode; only you can read a new file. A pipe or device is written to. See restore."
+            "An existing file is replaced when the new one is complete, and keeps its owner and"
+                + " mode; only you can read a new file. A pipe or device is written to. See"
+                + " restore."
         })
 final class BackupCommand extends ClientCommand {
     private static final Duration SILENCE = Duration.ofSeconds(60);

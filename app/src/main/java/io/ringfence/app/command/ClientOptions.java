@@ -53,7 +53,8 @@ final class ClientOptions {
             names = "--tls-ca",
             paramLabel = "FILE",
             description =
-                    "CA that signed the node's certificate, for https (PEM; default: the JVM's trust store).")
+                    "CA that signed the node's certificate, for https (PEM; default: the JVM's"
+                        + " trust store).")
     private Path authority;
 
     @Option(

@@ -17,8 +17,7 @@ final class CommandFailure extends RuntimeException {
     static void requireBetween(String option, long value, long min, long max) {
         if (value >= min && value <= max) return;
         throw new CommandFailure(
-                Exit.USAGE,
-                option + " must be from " + min + " to " + max + ", but was " + value);
+                Exit.USAGE, option + " must be from " + min + " to " + max + ", but was " + value);
     }
 
     /** The message for a terminal. It may quote what users wrote. */

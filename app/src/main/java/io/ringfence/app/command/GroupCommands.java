@@ -144,7 +144,9 @@ final class GroupCommands {
         }
     }
 
-    @Command(name = "new-epoch", description = "Makes the leader start a new epoch on the same node.")
+    @Command(
+            name = "new-epoch",
+            description = "Makes the leader start a new epoch on the same node.")
     static class NewEpoch extends Leadership {
         @Override
         public Integer call() {

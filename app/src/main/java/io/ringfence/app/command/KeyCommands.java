@@ -33,7 +33,8 @@ final class KeyCommands {
         @Option(
                 names = "--limit",
                 paramLabel = "N",
-                description = "The maximum number of results, up to 1000 (default: ${DEFAULT-VALUE}).")
+                description =
+                        "The maximum number of results, up to 1000 (default: ${DEFAULT-VALUE}).")
         private int limit;
 
         @Option(

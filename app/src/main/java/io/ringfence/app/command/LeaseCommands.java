@@ -94,8 +94,10 @@ final class LeaseCommands {
     @Command(
             name = "acquire",
             description = {
-                "Acquires a lease, and prints its token. Exit code 1 while another client holds it.",
-                "A holder that acquires its lease again gets a new token, and the old token is rejected."
+                "Acquires a lease, and prints its token. Exit code 1 while another client holds"
+                    + " it.",
+                "A holder that acquires its lease again gets a new token, and the old token is"
+                    + " rejected."
             })
     static final class Acquire extends Writing {
         @Parameters(paramLabel = "NAME", description = "1 to 256 bytes of UTF-8.")
@@ -152,7 +154,8 @@ final class LeaseCommands {
             name = "renew",
             description = {
                 "Renews a lease, and keeps its token.",
-                "Exit code 1 when it has expired or another client holds it. In that case, acquire it again."
+                "Exit code 1 when it has expired or another client holds it. In that case, acquire"
+                    + " it again."
             })
     static final class Renew extends OfHolder {
         @Option(

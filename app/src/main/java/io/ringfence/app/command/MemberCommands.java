@@ -142,7 +142,8 @@ final class MemberCommands {
             name = "replace",
             description = {
                 "Replaces a voter with a new replica, in one membership change.",
-                "The new replica is added first if necessary, and votes as soon as it has caught up."
+                "The new replica is added first if necessary, and votes as soon as it has caught"
+                    + " up."
             })
     static final class Replace extends Changing {
         @Parameters(paramLabel = "REPLICA", description = "The voter that leaves.")

@@ -54,19 +54,22 @@ final class NodeCommand implements Callable<Integer> {
             paramLabel = "ID",
             split = ",",
             description =
-                    "The initial voters of the group, the same list on every node: r1,r2,r3. Required without --join.")
+                    "The initial voters of the group, the same list on every node: r1,r2,r3."
+                        + " Required without --join.")
     private List<String> voters = List.of();
 
     @Option(
             names = "--join",
             description =
-                    "Join an existing group. The replica need not be among --voters, and joins once it is added as a member.")
+                    "Join an existing group. The replica need not be among --voters, and joins once"
+                        + " it is added as a member.")
     private boolean join;
 
     @Option(
             names = "--reader",
             description =
-                    "Like --join, for a read-only replica: it never votes, and no leader is placed on its node.")
+                    "Like --join, for a read-only replica: it never votes, and no leader is placed"
+                        + " on its node.")
     private boolean reader;
 
     @Option(
@@ -231,7 +234,8 @@ final class NodeCommand implements Callable<Integer> {
                 names = "--http-token-file",
                 paramLabel = "FILE",
                 description =
-                        "File with the bearer token that HTTP requires, except for health and metrics.")
+                        "File with the bearer token that HTTP requires, except for health and"
+                            + " metrics.")
         private Path tokenFile;
 
         @Option(
@@ -247,7 +251,8 @@ final class NodeCommand implements Callable<Integer> {
                 names = "--tls-ca",
                 paramLabel = "FILE",
                 description =
-                        "CA of all nodes' certificates (PEM). Nodes then use mutual TLS, and reject other connections.")
+                        "CA of all nodes' certificates (PEM). Nodes then use mutual TLS, and reject"
+                            + " other connections.")
         private Path authority;
 
         @Option(

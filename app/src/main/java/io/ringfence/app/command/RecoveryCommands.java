@@ -260,7 +260,8 @@ final class RecoveryCommands {
         private List<String> done() {
             return List.of(
                     "",
-                    ("Replica %s is now the recovery source. Start all nodes, the others with empty disks: the")
+                    ("Replica %s is now the recovery source. Start all nodes, the others with empty"
+                         + " disks: the")
                             .formatted(state.replica()),
                     "group begins again once all of its voters are there.");
         }
@@ -269,8 +270,11 @@ final class RecoveryCommands {
     @Command(
             name = "restore",
             description = {
-                "Bootstraps a new group from a backup, in the empty data directory of one of its replicas.",
-                "Then start all nodes, the others with empty data directories. Epochs, timestamps and fencing tokens continue above those of the old group, which must not run any more."
+                "Bootstraps a new group from a backup, in the empty data directory of one of its"
+                    + " replicas.",
+                "Then start all nodes, the others with empty data directories. Epochs, timestamps"
+                    + " and fencing tokens continue above those of the old group, which must not"
+                    + " run any more."
             })
     static final class Restore implements Callable<Integer> {
         private static final int MEGABYTE = 1_000_000;

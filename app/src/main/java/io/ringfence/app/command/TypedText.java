@@ -152,7 +152,8 @@ final class TypedText {
                 + name
                 + " is "
                 + link
-                + ", Kubernetes' link to a service of that name, and is ignored; set enableServiceLinks: false in the pod to remove it";
+                + ", Kubernetes' link to a service of that name, and is ignored; set"
+                + " enableServiceLinks: false in the pod to remove it";
     }
 
     /** {@code docker --env-file} passes quotes on. A password may have quotes of its own. */

@@ -48,7 +48,8 @@ public final class ClassArchive {
 
     private static void write(Path archive) throws IOException, InterruptedException {
         if (Files.exists(archive) && !Files.isRegularFile(archive)) {
-            throw new DemoException(archive + " is not a regular file: name an existing file or a new one");
+            throw new DemoException(
+                    archive + " is not a regular file: name an existing file or a new one");
         }
         Path directory = Files.createTempDirectory("ringfence-classes");
         // A JVM that maps half an archive crashes, so the file gets its name when it is complete.

@@ -139,10 +139,10 @@ public final class Demo {
                                 node.pid(),
                                 Exits.words(node.exitValue()),
                                 AGAIN_SECONDS));
-        events.schedule(() -> again(node), AGAIN_SECONDS, TimeUnit.SECONDS);
+        events.schedule(() -> restart(node), AGAIN_SECONDS, TimeUnit.SECONDS);
     }
 
-    private void again(DemoNode node) {
+    private void restart(DemoNode node) {
         start(node);
         if (!node.alive()) return;
         say(

@@ -52,7 +52,8 @@ public final class PeerIdentity {
             throw new TlsException(
                     "the certificate in "
                             + file
-                            + " has neither a common name nor a DNS name; the certificates of all nodes must share one such name");
+                            + " has neither a common name nor a DNS name; the certificates of all"
+                            + " nodes must share one such name");
         }
     }
 

@@ -19,6 +19,7 @@ public final class FailoverGauges {
                         .baseUnit("seconds")
                         .tags(Tags.of("leader", leader))
                         .description(
-                                "Longest time to replace a leader that crashed or became unresponsive, when nothing else is slow or lost."));
+                                "Longest time to replace a leader that crashed or became"
+                                    + " unresponsive, when nothing else is slow or lost."));
     }
 }

@@ -65,7 +65,8 @@ public final class LeaderMetrics {
                 meterFactory.counter(
                         "ringfence.late.answers",
                         tags,
-                        "Responses that were ignored, because they belong to an older campaign, stream or epoch.");
+                        "Responses that were ignored, because they belong to an older campaign,"
+                            + " stream or epoch.");
         this.retries =
                 meterFactory.counter(
                         "ringfence.leader.retries",
@@ -75,7 +76,8 @@ public final class LeaderMetrics {
                 meterFactory.counter(
                         "ringfence.reads.by.lease",
                         tags,
-                        "Reads that the leader served under its read lease, without a quorum round.");
+                        "Reads that the leader served under its read lease, without a quorum"
+                            + " round.");
         this.fencedTokens =
                 meterFactory.counter(
                         "ringfence.fenced.tokens",
@@ -146,7 +148,8 @@ public final class LeaderMetrics {
                     meterFactory.gauge(
                             "ringfence.member",
                             of.and(member(peer, membership.members())),
-                            "1 for each member, labelled with its current role and its target role.",
+                            "1 for each member, labelled with its current role and its target"
+                                + " role.",
                             () -> 1));
             ofReplicas.add(
                     meterFactory.gauge(

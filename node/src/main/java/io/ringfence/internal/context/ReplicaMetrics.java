@@ -185,7 +185,8 @@ public final class ReplicaMetrics {
         decide.record(took, TimeUnit.NANOSECONDS);
         if (took < SLOW_DECISION_NANOS) return;
         LOG.warn(
-                "the state machine took {} ms to decide on the command of entry {}. The leader handled no other requests meanwhile: decide must not block",
+                "the state machine took {} ms to decide on the command of entry {}. The leader"
+                    + " handled no other requests meanwhile: decide must not block",
                 TimeUnit.NANOSECONDS.toMillis(took),
                 command);
     }

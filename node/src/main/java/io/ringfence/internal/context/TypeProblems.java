@@ -83,7 +83,8 @@ public final class TypeProblems {
             return stored.apply(group).log().isEmpty();
         } catch (CompletionException e) {
             LOG.warn(
-                    "the journal is not readable yet, so it is unknown whether the group {} is new: {}",
+                    "the journal is not readable yet, so it is unknown whether the group {} is new:"
+                        + " {}",
                     group,
                     e.getCause().toString());
             return false;

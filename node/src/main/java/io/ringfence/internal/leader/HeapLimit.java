@@ -69,7 +69,9 @@ final class HeapLimit {
         if (now - loggedAt < LOGGED_EVERY_MILLIS) return;
         loggedAt = now;
         LOG.warn(
-                "{} of {} MiB of heap are in use after a garbage collection: until there is more room, a leader on this node rejects writes as overloaded. If this continues, give the JVM more memory (-Xmx)",
+                "{} of {} MiB of heap are in use after a garbage collection: until there is more"
+                    + " room, a leader on this node rejects writes as overloaded. If this"
+                    + " continues, give the JVM more memory (-Xmx)",
                 usedBytes / MIB,
                 maxBytes / MIB);
     }

@@ -178,7 +178,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                 .onMessage(Query.class, this::take)
                 .onMessage(Confirm.class, this::take)
                 .onMessage(QueryAnswered.class, this::onQueryAnswered)
-                .onMessage(Batch.class, this::onBundle)
+                .onMessage(Batch.class, this::onBatch)
                 .onMessage(LocalReplicaFailed.class, m -> onLocalReplicaFailed(m.failure()))
                 .onMessage(StateTaken.class, m -> decide(m.state()))
                 .onMessage(Wake.class, m -> onWake())
@@ -311,7 +311,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         return take(List.of(request));
     }
 
-    private Behavior<LeaderMessage> onBundle(Batch m) {
+    private Behavior<LeaderMessage> onBatch(Batch m) {
         Optional<Requests.Asker> first = Requests.Asker.of(m.requests().get(0));
         if (m.takesAnswers()) first.map(Requests.Asker::replyTo).ifPresent(answers::together);
         return take(m.requests());

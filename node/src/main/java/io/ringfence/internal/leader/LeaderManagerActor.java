@@ -86,7 +86,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     /** The leader that the replica follows, or did last. */
     private Optional<LeaderHeard> heard = Optional.empty();
 
-    private boolean heardIsGone;
+    private boolean leaderLost;
 
     /** It has stopped. Replicas elsewhere may take it for alive a little longer. */
     private Optional<LeaderId> ended = Optional.empty();
@@ -179,12 +179,12 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     private Behavior<LeadershipTransferMessage> onLook() {
         transfers.onTime(published(), mayLead() ? heardElsewhere() : Optional.empty());
         // What the lost leader had sent may be read only now, and would count as its voice.
-        if (heardIsGone) tellReplica(heard.orElseThrow().id().replica());
+        if (leaderLost) tellReplica(heard.orElseThrow().id().replica());
         Optional<Candidacy.Sight> sight = sight();
         if (leader.isEmpty() && !leaves && sight.isPresent()) look(sight.get());
         boolean calm =
                 leader.isPresent()
-                        ? !heardIsGone
+                        ? !leaderLost
                         : candidacy.filter(c -> c.missingSinceMillis().isEmpty()).isPresent();
         boolean slow = (calm || !mayLead()) && !transfers.isBusy();
         timers.startSingleTimer(new Look(), slow ? untilSilence() : shared.settings().tick());
@@ -226,8 +226,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     private Candidacy.Sight sight(PublishedState.View view) {
         Message.Tick now = shared.timers().tick();
         VolatileState volatileState = view.volatileState();
-        boolean heardAny =
-                (heard.isPresent() || volatileState.leader().isPresent()) && !heardIsGone;
+        boolean heardAny = (heard.isPresent() || volatileState.leader().isPresent()) && !leaderLost;
         heardAtMillis = Math.max(heardAtMillis, volatileState.heardAtMillis());
         boolean founded = view.state().founding().isPresent();
         GroupNodes groupNodes = GroupNodes.of(getContext().getSystem(), shared);
@@ -294,7 +293,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     private Behavior<LeadershipTransferMessage> onHeard(LeaderHeard m) {
         Optional<ActorRef<LeaderMessage>> before = heard.map(LeaderHeard::leader);
         heard = Optional.of(m);
-        heardIsGone = false;
+        leaderLost = false;
         ended = Optional.empty();
         heardAtMillis = shared.timers().nowMillis();
         loss = Optional.empty();
@@ -315,8 +314,8 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         boolean led = heard.filter(known -> known.id().replica().equals(m.replica())).isPresent();
         if (!led || leader.isPresent()) return this;
         long now = shared.timers().nowMillis();
-        if (!heardIsGone) loss = Optional.of(new FailoverTimeline.Loss(m.replica().name(), now));
-        heardIsGone = true;
+        if (!leaderLost) loss = Optional.of(new FailoverTimeline.Loss(m.replica().name(), now));
+        leaderLost = true;
         candidacy = candidacy.map(c -> c.lost(now));
         return onLook();
     }
@@ -329,7 +328,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     private Behavior<LeadershipTransferMessage> onOtherEnded(ActorRef<?> other) {
         Optional<LeaderHeard> stopped = heard.filter(known -> known.leader().equals(other));
         if (stopped.isEmpty() || leader.filter(other::equals).isPresent()) return this;
-        heardIsGone = true;
+        leaderLost = true;
         tellReplica(stopped.get().id().replica());
         long now = shared.timers().nowMillis();
         ended = Optional.of(stopped.get().id());
@@ -347,7 +346,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         // What it said to the replica here does not count as a voice either. If it ended because
         // another is alive, whoever said that this one's process had ended was wrong.
         boolean own = heard.filter(known -> leader.equals(Optional.of(known.leader()))).isPresent();
-        heardIsGone = own || (heardIsGone && unfit);
+        leaderLost = own || (leaderLost && unfit);
         leader = Optional.empty();
         Optional<Candidacy.Sight> sight = sight();
         if (sight.isPresent()) {
@@ -410,7 +409,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     private Optional<ReplicaId> heardElsewhere() {
-        return leader.isPresent() || heardIsGone
+        return leader.isPresent() || leaderLost
                 ? Optional.empty()
                 : heard.map(known -> known.id().replica());
     }

@@ -16,7 +16,8 @@ final class NoSuccessor {
         List<ReplicaId> others = new ArrayList<>(shared.members().voters());
         others.remove(shared.replica());
         if (others.isEmpty()) {
-            return shared.replica() + " is the only replica of the group: no other replica can lead";
+            return shared.replica()
+                    + " is the only replica of the group: no other replica can lead";
         }
         List<ReplicaId> away =
                 others.stream().filter(id -> !groupNodes.reachable().contains(id)).toList();

@@ -62,7 +62,8 @@ final class Transfers {
     static String earlierVersion(ReplicaId replica) {
         return "the node of "
                 + replica
-                + " runs an earlier release that does not support leadership transfer: upgrade it first";
+                + " runs an earlier release that does not support leadership transfer: upgrade it"
+                + " first";
     }
 
     static void refuse(Transfer m, String sentence) {

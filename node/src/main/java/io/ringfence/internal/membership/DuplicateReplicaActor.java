@@ -163,7 +163,8 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
             getContext()
                     .getLog()
                     .warn(
-                            "replica {} runs at {} and at {}: both are ignored until one of them stops",
+                            "replica {} runs at {} and at {}: both are ignored until one of them"
+                                + " stops",
                             shared.replica(),
                             cluster.selfMember().address(),
                             m.other().address());

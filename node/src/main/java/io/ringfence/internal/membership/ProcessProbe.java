@@ -102,7 +102,7 @@ final class ProcessProbe extends AbstractActorWithTimers {
 
     private void onClosed(Tcp.ConnectionClosed m) {
         log.debug("the connection to {} closed: {}", address, m);
-        again();
+        reconnect();
     }
 
     private void onFailed(Tcp.CommandFailed m) {
@@ -110,7 +110,7 @@ final class ProcessProbe extends AbstractActorWithTimers {
             gone = true;
             listener.tell(new Gone(address), getSelf());
         }
-        again();
+        reconnect();
     }
 
     /** Akka reports a timeout with a subclass of its own. It proves nothing. */
@@ -119,7 +119,7 @@ final class ProcessProbe extends AbstractActorWithTimers {
     }
 
     /** At once after a line that held, and then ever less often. */
-    private void again() {
+    private void reconnect() {
         getTimers().cancel(Timer.STEADY);
         if (pause.isZero()) connect();
         else getTimers().startSingleTimer(Timer.AGAIN, Timer.AGAIN, pause);

@@ -108,7 +108,8 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     private static final Outcome<Payload> OLDER_LEADER =
             new Outcome.Rejected<>(
                     new Rejection.Failed(
-                            "the leader runs a release that does not support membership changes: upgrade it"));
+                            "the leader runs a release that does not support membership changes:"
+                                + " upgrade it"));
 
     private final GroupContext shared;
     private final TimerScheduler<RouterMessage> timers;

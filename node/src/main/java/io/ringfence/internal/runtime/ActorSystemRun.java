@@ -106,7 +106,8 @@ final class ActorSystemRun {
             system.getWhenTerminated().toCompletableFuture().get();
             return afterwards();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the actor system terminated with an error", e.getCause());
+            throw new IllegalStateException(
+                    "the actor system terminated with an error", e.getCause());
         } finally {
             watch.shutdownNow();
         }
@@ -152,7 +153,8 @@ final class ActorSystemRun {
         if (reason.isPresent() && reason.get() instanceof Rejoin) return Afterwards.REJOIN;
         if (reason.filter(STRANGER::equals).isPresent()) {
             LOG.error(
-                    "the cluster at {} rejected this node, because its settings differ; the log of the node there names these settings, with both values",
+                    "the cluster at {} rejected this node, because its settings differ; the log of"
+                        + " the node there names these settings, with both values",
                     program.nodes());
         }
         return Ringfence.afterwards(system);

@@ -50,7 +50,9 @@ final class SeedOrder {
         if (before.isEmpty()) return seeds;
         if (joinFailed) {
             shutdown.pause(PATIENCE.multipliedBy(before.size() - 1L));
-            LOG.info("no cluster responds: bootstrapping one here, unless {} have formed one by now", seeds);
+            LOG.info(
+                    "no cluster responds: bootstrapping one here, unless {} have formed one by now",
+                    seeds);
             return oursFirst(place);
         }
         List<HostPort> behind = seeds.subList(before.size() + 1, seeds.size());
@@ -67,7 +69,8 @@ final class SeedOrder {
             asked = true;
             shutdown.pause(LOOK);
         }
-        LOG.info("none of {} responds: bootstrapping the cluster here, unless there is one", before);
+        LOG.info(
+                "none of {} responds: bootstrapping the cluster here, unless there is one", before);
         return oursFirst(place);
     }
 

@@ -35,7 +35,9 @@ final class SoleVoter {
                                                     group, place.replica(), settings, database));
             return decidesAllAlone(states, place.replica());
         } catch (CompletionException e) {
-            LOG.warn("the journal is not readable yet, so the voters are unknown: {}", e.getCause().toString());
+            LOG.warn(
+                    "the journal is not readable yet, so the voters are unknown: {}",
+                    e.getCause().toString());
             return false;
         }
     }

@@ -72,7 +72,8 @@ public final class StoredState {
         long frame = settings.getBytes(GuestConfig.FRAME);
         if (needed <= frame) return;
         throw new StartupException(
-                ("%s is %d bytes, and %s of group %s has entries or snapshot chunks that need %d: set it to at least that size on every member")
+                ("%s is %d bytes, and %s of group %s has entries or snapshot chunks that need %d:"
+                     + " set it to at least that size on every member")
                         .formatted(GuestConfig.FRAME, frame, replica, group, needed));
     }
 

@@ -41,7 +41,9 @@ public final class AdvisoryLockConnection implements AutoCloseable {
                 + " l.objid = (?::bigint & 4294967295)::oid AND l.objsubid = 1";
 
     private static final String SHARED =
-            "the connection to the database is shared with another process, through a connection pooler: connect to PostgreSQL directly, because a replica's lock belongs to one database session";
+            "the connection to the database is shared with another process, through a connection"
+                + " pooler: connect to PostgreSQL directly, because a replica's lock belongs to one"
+                + " database session";
 
     private static final String NO_FSYNC =
             "the database may lose acknowledged writes: fsync is off, and must be on";

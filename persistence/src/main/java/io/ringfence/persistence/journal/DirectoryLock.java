@@ -47,7 +47,8 @@ public final class DirectoryLock implements AutoCloseable {
             throw new StartupException(
                     "data directory "
                             + directory
-                            + " has a line break or another control character in its name, which PostgreSQL does not support: choose another directory");
+                            + " has a line break or another control character in its name, which"
+                            + " PostgreSQL does not support: choose another directory");
         }
         try {
             create(directory);

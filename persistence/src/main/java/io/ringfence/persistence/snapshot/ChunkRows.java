@@ -91,7 +91,8 @@ record ChunkRows(ChunkSql sql, ChunkFiles files, long claim) {
         } catch (SQLException e) {
             if (!DiskDamage.causes(e)) throw e;
             LOG.warn(
-                    "{}: chunk {} at {} could not be deleted and is orphaned; the disk may be failing: {}",
+                    "{}: chunk {} at {} could not be deleted and is orphaned; the disk may be"
+                        + " failing: {}",
                     sql.persistenceId(),
                     number,
                     key.entryId(),

@@ -266,7 +266,8 @@ final class KeptLease<R> {
         LOG.warn(
                 "the lease {} is lost: {}",
                 name,
-                cause.map(Throwable::getMessage).orElse("another holder has it, or it has expired"));
+                cause.map(Throwable::getMessage)
+                        .orElse("another holder has it, or it has expired"));
         held.loss.complete(cause);
     }
 

@@ -32,7 +32,8 @@ public record FenceTable(DataSource database, String table, String columns, Stri
     public void prepare(String name) throws SQLException {
         if (name.isEmpty() || name.length() > NAME_MAX) {
             throw new IllegalArgumentException(
-                    "a fence's name must be 1 to 255 characters long, but its length was " + name.length());
+                    "a fence's name must be 1 to 255 characters long, but its length was "
+                            + name.length());
         }
         durably(connection -> prepare(connection, name));
     }

@@ -90,8 +90,8 @@ final class LeaderFailures {
     /** The step that the leader is at. */
     private void repeat(LeaderStep step) {
         LeaderPhase phase = step.state().phase();
-        if (phase.replicates()) replication.again(step);
-        else if (phase == LeaderPhase.RECOVERING) recovery.again(step);
+        if (phase.replicates()) replication.reopenLocalStream(step);
+        else if (phase == LeaderPhase.RECOVERING) recovery.retry(step);
         else election.ask(step);
     }
 }

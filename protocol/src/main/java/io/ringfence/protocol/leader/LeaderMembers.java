@@ -299,7 +299,8 @@ final class LeaderMembers {
                     || m.removal().equals(Optional.of(each))) {
                 left.add(each);
             } else {
-                String reason = "the membership change was reverted, or a later change replaced it: ";
+                String reason =
+                        "the membership change was reverted, or a later change replaced it: ";
                 reject(step, each.request(), reason + Describe.members(m.members()));
             }
         }

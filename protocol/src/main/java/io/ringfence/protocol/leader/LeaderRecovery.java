@@ -202,11 +202,11 @@ final class LeaderRecovery {
                             + " ms");
         } else if (step.now() - s.election().askedAtMillis()
                 >= step.settings().retransmitMillis()) {
-            again(step);
+            retry(step);
         }
     }
 
-    void again(LeaderStep step) {
+    void retry(LeaderStep step) {
         Recovery r = step.election().recovery().orElseThrow();
         step.become(step.election().askedAt(step.now()));
         fetch(step, r);
@@ -260,7 +260,9 @@ final class LeaderRecovery {
         }
         if (again && !localReplica) {
             String reason =
-                    "the log names another incarnation of " + step.localReplica() + ", on this node";
+                    "the log names another incarnation of "
+                            + step.localReplica()
+                            + ", on this node";
             step.act(new LeaderAction.HandOver(reason));
         }
         step.stepDown(

@@ -164,7 +164,7 @@ final class LeaderReplication {
     }
 
     /** Goes on with a change of the members, as far as it is due. */
-    private void tendMembers(LeaderStep step) {
+    private void advanceMembers(LeaderStep step) {
         if (!step.state().phase().replicates()) return;
         members.next(step).ifPresent(next -> change(step, next));
         if (step.state().phase() == LeaderPhase.SERVING && members.isLeaving(step)) leave(step);
@@ -287,10 +287,10 @@ final class LeaderReplication {
         advance(step);
         if (!step.state().phase().replicates()) return;
         raiseVersion(step);
-        tend(step, m.from().replica());
+        replicateTo(step, m.from().replica());
         // A replica that was sent nothing may still have a different end of its log.
-        Progress tended = step.replication().progress().get(m.from().replica());
-        if (tended.inFlight().isEmpty()) LeaderAppends.beat(step, tended);
+        Progress current = step.replication().progress().get(m.from().replica());
+        if (current.inFlight().isEmpty()) LeaderAppends.beat(step, current);
     }
 
     /** The replica restarted, or is another incarnation: begin again with it. */
@@ -300,11 +300,11 @@ final class LeaderReplication {
     }
 
     void onAppended(LeaderStep step, Appended m) {
-        Optional<Progress> spoken = spokenOf(step, m.from(), m.stream());
-        if (spoken.isEmpty()) return;
+        Optional<Progress> sender = progressOf(step, m.from(), m.stream());
+        if (sender.isEmpty()) return;
         boolean sound = quorum.isSound(step, m.from().replica());
         Progress acknowledged =
-                spoken.get().acknowledged(m.from(), m.match(), m.round(), step.now());
+                sender.get().acknowledged(m.from(), m.match(), m.round(), step.now());
         step.become(step.replication().with(acknowledged.halted(m.report().halted())));
         snapshots.onAcknowledged(step, m.from().replica());
         advance(step);
@@ -316,9 +316,9 @@ final class LeaderReplication {
         if (!step.state().phase().replicates()) return;
         if (news) snapshots.onHeld(step);
         if (!sound && quorum.isSound(step, m.from().replica())) openToRecovering(step);
-        tend(step, m.from().replica());
+        replicateTo(step, m.from().replica());
         LeaderAppends.fillDistant(step);
-        tendMembers(step);
+        advanceMembers(step);
     }
 
     /** Replicas that kept their logs may learn at once that they can drop them. */
@@ -338,10 +338,10 @@ final class LeaderReplication {
     }
 
     void onMismatch(LeaderStep step, Mismatch m) {
-        Optional<Progress> spoken = spokenOf(step, m.from(), m.stream());
-        if (spoken.isEmpty()) return;
+        Optional<Progress> sender = progressOf(step, m.from(), m.stream());
+        if (sender.isEmpty()) return;
         Index end = step.replication().log().lastId().index().next();
-        Progress rewound = spoken.get().rewound(m.from(), m.hint().min(end), m.round(), step.now());
+        Progress rewound = sender.get().rewound(m.from(), m.hint().min(end), m.round(), step.now());
         step.become(step.replication().with(rewound));
         Index base = step.replication().log().base().index();
         // An old answer may come late, when it has long matched what is cut.
@@ -349,7 +349,7 @@ final class LeaderReplication {
             snapshots.fallBehind(step, m.from().replica());
         }
         reads.confirm(step);
-        tend(step, m.from().replica());
+        replicateTo(step, m.from().replica());
     }
 
     /** Nodes came to the cluster, or left it. */
@@ -358,12 +358,12 @@ final class LeaderReplication {
     }
 
     void onSnapshotProgress(LeaderStep step, SnapshotProgress m) {
-        Optional<Progress> spoken = spokenOf(step, m.from(), m.stream());
-        spoken.ifPresent(p -> snapshots.onProgress(step, p, m));
+        Optional<Progress> sender = progressOf(step, m.from(), m.stream());
+        sender.ifPresent(p -> snapshots.onProgress(step, p, m));
     }
 
     /** The progress that the answer belongs to. Empty for an older stream or incarnation. */
-    private Optional<Progress> spokenOf(LeaderStep step, Standing from, StreamId stream) {
+    private Optional<Progress> progressOf(LeaderStep step, Standing from, StreamId stream) {
         Progress p = step.replication().progress().get(from.replica());
         if (!p.open() || !stream.equals(p.stream())) {
             step.become(step.state().late());
@@ -380,7 +380,7 @@ final class LeaderReplication {
         return p.standing().map(Standing::incarnation).equals(Optional.of(from.incarnation()));
     }
 
-    private void tend(LeaderStep step, ReplicaId replica) {
+    private void replicateTo(LeaderStep step, ReplicaId replica) {
         readmit(step, replica);
         LeaderAppends.fill(step, step.replication().progress().get(replica));
     }
@@ -444,7 +444,7 @@ final class LeaderReplication {
     }
 
     /** Begins again with the local replica, which failed and forgot its stream. */
-    void again(LeaderStep step) {
+    void reopenLocalStream(LeaderStep step) {
         Progress localReplica = step.replication().progress().get(step.localReplica());
         if (localReplica.open())
             streams.reopen(step, localReplica, localReplica.standing().orElseThrow());
@@ -458,16 +458,16 @@ final class LeaderReplication {
             return;
         }
         for (Progress p : step.replication().progress().values()) {
-            remind(step, p);
+            checkTimeouts(step, p);
             snapshots.onTick(step, p.replica());
         }
         LeaderMembers.forgetRemoved(step);
         raiseVersion(step);
         readiness.serveIfMay(step);
-        tendMembers(step);
+        advanceMembers(step);
     }
 
-    private void remind(LeaderStep step, Progress p) {
+    private void checkTimeouts(LeaderStep step, Progress p) {
         LeaderSettings settings = step.settings();
         long now = step.now();
         boolean unanswered = now - p.askedAtMillis() >= settings.retransmitMillis();

@@ -25,13 +25,16 @@ final class MemberRefusals {
         Members now = r.membership().members();
         boolean free = rules.mayBegin(now, r.membership().named().index(), r.commitIndex());
         if (!free || r.membership().removal().isPresent()) {
-            return Optional.of("another membership change is in progress: " + Describe.members(now));
+            return Optional.of(
+                    "another membership change is in progress: " + Describe.members(now));
         }
         for (Progress p : r.progress().values()) {
             boolean old = p.standing().filter(s -> !s.changes()).isPresent();
             if (old && LeaderQuorum.isRecent(step, p)) {
                 return Optional.of(
-                        p.replica() + " runs a release that does not support membership changes: upgrade it");
+                        p.replica()
+                                + " runs a release that does not support membership changes:"
+                                + " upgrade it");
             }
         }
         if (change instanceof MemberChange.Promote c) return notEligible(step, c.replicas());

@@ -42,7 +42,8 @@ public final class FoundingAnew {
             return Optional.of("its log is empty, so a group cannot be recovered from it");
         }
         if (s.isApart()) {
-            return Optional.of("it is already the recovery source, with its log up to " + s.log().lastId());
+            return Optional.of(
+                    "it is already the recovery source, with its log up to " + s.log().lastId());
         }
         if (s.standing().isVoter()) return Optional.empty();
         boolean curing = s.recovery().started();

@@ -86,7 +86,8 @@ final class ReplicaAppend {
     private static String succeeded(ReplicaState s) {
         return "the log names another incarnation of "
                 + s.replica()
-                + " as the voter: this data directory is stale, because the replica has since been rebuilt on another disk";
+                + " as the voter: this data directory is stale, because the replica has since been"
+                + " rebuilt on another disk";
     }
 
     /** Entries follow one another and are of no later epoch than their leader's. */

@@ -225,7 +225,7 @@ final class ReplicaInstall {
         // Entries may have come another way meanwhile: what has that name may be our own.
         if (isCovered(s, volatileState, t)) return held(s, volatileState, t.snapshot());
         if (!rules.isSound(m))
-            return again(s, volatileState, t, m.flaw().orElse("it is not sound"));
+            return restartTransfer(s, volatileState, t, m.flaw().orElse("it is not sound"));
         return install(s, volatileState, t.snapshot());
     }
 
@@ -233,7 +233,8 @@ final class ReplicaInstall {
         return rules.covers(s, commit(s, volatileState), t.snapshot().at());
     }
 
-    private Decision again(ReplicaState s, VolatileState volatileState, Transfer t, String flaw) {
+    private Decision restartTransfer(
+            ReplicaState s, VolatileState volatileState, Transfer t, String flaw) {
         Transfer fresh = begun(volatileState, t).troubled(flaw);
         List<Action> actions = new ArrayList<>();
         VolatileState without = volatileState.withoutTransfer();

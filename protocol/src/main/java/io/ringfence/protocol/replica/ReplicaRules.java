@@ -168,7 +168,7 @@ public final class ReplicaRules {
             return onTick(state, lease.onTick(volatileState.at(m.nowMillis())));
         if (message instanceof Probe m) return onProbe(state, volatileState, m);
         if (message instanceof FromLeader m) return onLeader(state, volatileState, m);
-        if (message instanceof SnapshotChunkMessage m) return onPiece(state, volatileState, m);
+        if (message instanceof SnapshotChunkMessage m) return onChunk(state, volatileState, m);
         if (message instanceof Message.Local m) return onLocal(state, volatileState, m);
         if (message instanceof MachineMessage.Halted m) return onHalted(volatileState, m);
         if (message instanceof MembershipMessage.LeaderNodeLost m) {
@@ -177,7 +177,7 @@ public final class ReplicaRules {
         throw new AssertionError("no rule of a replica for " + message);
     }
 
-    private Decision onPiece(
+    private Decision onChunk(
             ReplicaState s, VolatileState volatileState, SnapshotChunkMessage message) {
         if (message instanceof SnapshotChunkMessage.FetchChunk m)
             return snapshots.onFetchChunk(s, volatileState, m);
@@ -358,7 +358,8 @@ public final class ReplicaRules {
         boolean changed = s.founding().filter(f -> s.log().namedMembers(f).isPresent()).isPresent();
         if (changed && !changes) {
             return Optional.of(
-                    "the members of this group have changed, and the candidate runs a release that does not support membership changes: upgrade it");
+                    "the members of this group have changed, and the candidate runs a release that"
+                        + " does not support membership changes: upgrade it");
         }
         boolean founds = s.founding().isEmpty() && !roster.isJoining() && !asked.isJoining();
         boolean sameName = asked.group().equals(roster.group());
@@ -376,7 +377,8 @@ public final class ReplicaRules {
     private Decision onFound(ReplicaState s, Found m) {
         if (!rules.acceptsFounding(s, m)) {
             String reason =
-                    "a bootstrap is accepted only in the term of its vote, by the incarnation it names, on an empty log or its origin";
+                    "a bootstrap is accepted only in the term of its vote, by the incarnation it"
+                        + " names, on an empty log or its origin";
             return refuse(s, m.leader(), Boundary.FOUNDING, reason);
         }
         boolean known = s.founding().equals(Optional.of(m.founding()));
