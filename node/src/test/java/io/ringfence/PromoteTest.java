@@ -123,7 +123,8 @@ class PromoteTest {
                 .isEqualTo(
                         new Outcome.Rejected<>(
                                 new Rejection.Failed(
-                                        "r1 is the only replica of the group: no other replica can lead")));
+                                        "r1 is the only replica of the group: no other replica can"
+                                            + " lead")));
         assertThat(node.done("2")).isEqualTo(3);
     }
 }

@@ -46,7 +46,8 @@ class ReaderTest {
                     .isEqualTo(
                             new Outcome.Rejected<>(
                                     new Rejection.Failed(
-                                            "r2 was started as a read-only replica, and never votes")));
+                                            "r2 was started as a read-only replica, and never"
+                                                + " votes")));
             assertThat(Cluster.get(second.system()).selfMember().getRoles())
                     .doesNotContain(RingfenceConfig.ROLE);
         }

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,7 @@ class DocumentedCodeTest {
     /** Each has a test of its own. */
     private static final Set<String> RUN_ELSEWHERE =
             Set.of(
+                    "README.md",
                     "docs/use/tutorial.md",
                     "docs/use/existing-cluster.md",
                     "docs/use/java-client.md");
@@ -132,6 +134,35 @@ class DocumentedCodeTest {
             Method method = test.getDeclaredMethod("theFirstOrderIsNumberOne", Path.class);
             method.setAccessible(true);
             method.invoke(test.getConstructor().newInstance(), root.resolve("data"));
+        }
+    }
+
+    @Test
+    void theExampleOfTheReadmeRunsAndKeepsItsState() throws Exception {
+        String example = blocks("README.md", "java").get(0);
+        Files.writeString(
+                root.resolve("Tickets.java"), example.replace(":25520", ":" + Ports.free()));
+
+        assertThat(runTickets()).contains("sold, 98 left");
+        assertThat(runTickets()).contains("sold, 96 left");
+    }
+
+    private List<String> runTickets() throws IOException, InterruptedException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String jar = Pages.ROOT.resolve("node/target/ringfence.jar").toAbsolutePath().toString();
+        Path output = root.resolve("output");
+        Process process =
+                new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-cp", jar, "Tickets.java")
+                        .directory(root.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+        try {
+            assertThat(process.waitFor(3, TimeUnit.MINUTES)).as("the example exits").isTrue();
+            assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+            return Files.readAllLines(output);
+        } finally {
+            process.destroy();
         }
     }
 

@@ -120,19 +120,34 @@ class DocumentedNamesTest {
 
     @Test
     void linesOfTheLogAreWritten() {
-        String page = text("docs/operate/when-something-is-wrong.md");
-        String product =
-                sources(name -> name.contains("/src/main/")).replaceAll("\"\\s*\\+ \"", "");
-        assertThat(found("(?m)^\\| (`[^|]*)", page.substring(page.indexOf("## Lines of the log"))))
-                .flatMap(cell -> found("`([^`]+)`", cell))
-                .hasSizeGreaterThan(10)
-                .allMatch(product::contains);
+        String product = product();
+        assertThat(documentedLogMessages()).hasSizeGreaterThan(50).allMatch(product::contains);
+    }
+
+    /** A message of only placeholders logs a sentence from elsewhere, which this cannot check. */
+    @Test
+    void everyWarningAndErrorCanBeLookedUp() {
+        List<String> documented = documentedLogMessages();
+        assertThat(found("\\.(?:warn|error)\\(\\s*\"([^\"]*[a-zA-Z][^\"]*)\"", product()))
+                .hasSizeGreaterThan(50)
+                .allMatch(message -> documented.stream().anyMatch(message::contains));
+    }
+
+    private static List<String> documentedLogMessages() {
+        return found("(?m)^\\| (`[^|]*)", text("docs/operate/log-messages.md")).stream()
+                .flatMap(cell -> found("`([^`]+)`", cell).stream())
+                .toList();
+    }
+
+    /** The main sources, in which a text of several lines is one literal. */
+    private static String product() {
+        return sources(name -> name.contains("/src/main/")).replaceAll("\"\\s*\\+ \"", "");
     }
 
     @Test
     void linksLeadSomewhere() {
         for (String page : Pages.all()) {
-            for (String link : found("]\\(((?!http)[^)\\s]+)\\)", text(page))) {
+            for (String link : found("]\\(((?!https?://)[^)\\s]+)\\)", text(page))) {
                 String[] parts = link.split("#");
                 Path to =
                         parts[0].isEmpty() ? Path.of(page) : Path.of(page).resolveSibling(parts[0]);

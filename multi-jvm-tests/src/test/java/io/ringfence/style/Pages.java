@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The README and the pages of {@code docs}, by their paths in the checkout. */
+/**
+ * The README, the policies beside it, and the pages of {@code docs}, by their paths in the
+ * checkout.
+ */
 final class Pages {
     static final Path ROOT = Path.of("..");
 
@@ -17,7 +20,9 @@ final class Pages {
     static List<String> all() {
         try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
             Stream<String> docs = files.map(file -> ROOT.relativize(file).toString());
-            return Stream.concat(Stream.of("README.md"), docs.filter(name -> name.endsWith(".md")))
+            return Stream.concat(
+                            Stream.of("README.md", "CONTRIBUTING.md", "SECURITY.md"),
+                            docs.filter(name -> name.endsWith(".md")))
                     .sorted()
                     .toList();
         } catch (IOException e) {

@@ -54,7 +54,10 @@ class DatabaseReadinessTest {
                 .allSatisfy(
                         line -> {
                             assertThat(line.getFormattedMessage())
-                                    .contains(database.address(), "refused", "waiting for the database")
+                                    .contains(
+                                            database.address(),
+                                            "refused",
+                                            "waiting for the database")
                                     .doesNotContain("\n");
                             assertThat(line.getThrowableProxy()).isNull();
                         });

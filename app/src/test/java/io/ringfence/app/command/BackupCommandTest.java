@@ -118,7 +118,8 @@ class BackupCommandTest extends ServedCommands {
     @Test
     void aPlaceThatIsNoneIsNamed() {
         assertThat(run("backup", directory.resolve("none/saved").toString())).isEqualTo(1);
-        assertThat(terminal.err()).contains("a file cannot be created in " + directory.resolve("none"));
+        assertThat(terminal.err())
+                .contains("a file cannot be created in " + directory.resolve("none"));
         assertThat(directory).isEmptyDirectory();
     }
 }

@@ -72,7 +72,9 @@ class CommandProcessTest extends ServedCommands {
         Files.writeString(get, "{\"then\":[{\"get\":\"kept\"}]}");
         CommandProcess.Ended ended = c.runIn("<" + get + " >/dev/full", command.split(" "));
         assertThat(ended.said())
-                .isEqualTo("ringfence: the output could not be written completely: is its disk full?\n");
+                .isEqualTo(
+                        "ringfence: the output could not be written completely: is its disk"
+                            + " full?\n");
         assertThat(ended.exit()).isEqualTo(Exit.UNKNOWN);
     }
 

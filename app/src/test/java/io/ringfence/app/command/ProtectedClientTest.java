@@ -99,7 +99,8 @@ class ProtectedClientTest {
             assertThat(run(asked)).isEqualTo(1);
             assertThat(said())
                     .isEqualTo(
-                            "ringfence: access denied: this node requires a bearer token: Authorization: Bearer TOKEN (see --http-token-file)\n");
+                            "ringfence: access denied: this node requires a bearer token:"
+                                + " Authorization: Bearer TOKEN (see --http-token-file)\n");
         }
         assertThat(run("get", "k", "--tls-ca", ca, "--http-token", "another")).isEqualTo(1);
         assertThat(said()).contains("access denied: the bearer token is not the one");
@@ -119,7 +120,8 @@ class ProtectedClientTest {
         assertThat(run("get", "k", "--tls-ca", "nowhere.pem")).isEqualTo(2);
         assertThat(said()).isEqualTo("ringfence: there is no file nowhere.pem\n");
         assertThat(run("get", "k", "--tls-cert", own.certificate().toString())).isEqualTo(2);
-        assertThat(said()).isEqualTo("ringfence: --tls-cert and --tls-key must be given together\n");
+        assertThat(said())
+                .isEqualTo("ringfence: --tls-cert and --tls-key must be given together\n");
         assertThat(run("get", "k", "--http-token-file", "nowhere")).isEqualTo(2);
         assertThat(said()).isEqualTo("ringfence: there is no token file nowhere\n");
         Map<String, String> both =

@@ -58,7 +58,8 @@ class WatchIT {
             Report.line("a watch over two kills: %d changes, %s", watch.told().size(), tally);
             assertThat(watch.told())
                     .containsAll(tally.acknowledged().stream().map(WatchIT::change).toList());
-            assertThat(watch.complaints()).anyMatch(line -> line.contains("retrying at another node"));
+            assertThat(watch.complaints())
+                    .anyMatch(line -> line.contains("retrying at another node"));
         }
     }
 

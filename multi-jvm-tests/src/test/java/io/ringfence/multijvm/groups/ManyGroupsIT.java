@@ -166,7 +166,9 @@ class ManyGroupsIT {
                 () ->
                         node.place().process().output().stream()
                                 .anyMatch(
-                                        line -> line.contains("continues without r2 of group g02")));
+                                        line ->
+                                                line.contains(
+                                                        "continues without r2 of group g02")));
     }
 
     /** Until each group has done so many more by that node. */

@@ -201,7 +201,8 @@ class SecondProcessIT {
                 TestCluster.FORMING,
                 () ->
                         second.process().output().stream()
-                                .anyMatch(line -> line.contains("waiting for that session to end")));
+                                .anyMatch(
+                                        line -> line.contains("waiting for that session to end")));
     }
 
     /** It is r1 for whoever leads, which is on one of the other nodes. */

@@ -72,6 +72,8 @@ class NoSuccessorTest {
                                 earlier("r2", 2, 2),
                                 hosting("r4", 4, 4)))
                 .isEqualTo(
-                        "no other replica can lead: the node of r2 runs an earlier release that does not support leadership transfer: upgrade it first; r3: its node is unreachable; the leader does not serve yet");
+                        "no other replica can lead: the node of r2 runs an earlier release that"
+                            + " does not support leadership transfer: upgrade it first; r3: its"
+                            + " node is unreachable; the leader does not serve yet");
     }
 }

@@ -197,7 +197,8 @@ class MachineTest {
                 .isEqualTo(new Outcome.Done<>(Payload.utf8("20"), EntryId.of(1, 5)));
         assertThatThrownBy(() -> sum.apply(raised(6, 3)))
                 .hasMessageContaining(
-                        "the group uses version 3 of the state machine's rules, and this release knows up to version 2");
+                        "the group uses version 3 of the state machine's rules, and this release"
+                            + " knows up to version 2");
     }
 
     @Test

@@ -144,7 +144,9 @@ class LeaderFoundingAnewTest {
         leader.after(1_000);
         assertThat(leader.reason())
                 .startsWith("a group is recovered from one replica only: ")
-                .contains("r1 is the recovery source, up to 3/2", "r2 is the recovery source, up to 3/1");
+                .contains(
+                        "r1 is the recovery source, up to 3/2",
+                        "r2 is the recovery source, up to 3/1");
     }
 
     @Test
@@ -156,7 +158,9 @@ class LeaderFoundingAnewTest {
         leader.after(1_000);
         assertThat(leader.reason())
                 .endsWith(
-                        "r3 is the recovery source, up to 8000/8000. Keep r2, chosen last, and empty r1 and r3: stop the node, run rm -r DIR with its data directory, empty its database if that is elsewhere, and start it");
+                        "r3 is the recovery source, up to 8000/8000. Keep r2, chosen last, and"
+                            + " empty r1 and r3: stop the node, run rm -r DIR with its data"
+                            + " directory, empty its database if that is elsewhere, and start it");
     }
 
     @Test
@@ -173,6 +177,7 @@ class LeaderFoundingAnewTest {
         probed(R1, "3/2");
         probed(R2, "0/0");
         leader.after(1_000);
-        assertThat(leader.reason()).startsWith("the recovery needs all 3 voters: r1 is the recovery source");
+        assertThat(leader.reason())
+                .startsWith("the recovery needs all 3 voters: r1 is the recovery source");
     }
 }

@@ -180,7 +180,9 @@ class LeaderProbeTest {
         answer(asPatient(R3));
         leader.after(1_000);
         assertThat(leader.reason())
-                .startsWith("no quorum: too few responding replicas hold this group's data: r1 is a voter")
+                .startsWith(
+                        "no quorum: too few responding replicas hold this group's data: r1 is a"
+                            + " voter")
                 .contains(", r2 is a recovering replica", ", r3 is a recovering replica");
         assertThat(leader.state().term()).isEqualTo(Term.ZERO);
     }
@@ -342,7 +344,10 @@ class LeaderProbeTest {
             silentHome(asVoter(R2), asPatient(R3));
             assertThat(leader.actions(LeaderAction.HandOver.class)).isEmpty();
         }
-        assertThat(leader.reason()).startsWith("no quorum: too few responding replicas hold this group's data: r2 is a voter");
+        assertThat(leader.reason())
+                .startsWith(
+                        "no quorum: too few responding replicas hold this group's data: r2 is a"
+                            + " voter");
     }
 
     @Test
