@@ -7,16 +7,17 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * How long each phase took until a new leader served, after the last one's node was lost.
+ * The duration of each phase of a failover, from the loss of the leader's node until a new leader
+ * served.
  *
  * @param lost the replica on that node
- * @param epoch of the leader that serves since
- * @param millis when each phase was over, since the loss was detected
- * @param servedAtMillis when that leader began to serve, by its machine's clock, since 1970; 0 when
- *     that is not known
+ * @param epoch of the new leader
+ * @param millis the time from the detection of the loss to the end of each phase
+ * @param servedAtMillis when the new leader started to serve, in milliseconds since the Unix epoch;
+ *     0 if unknown
  */
 public record Failover(String lost, long epoch, Map<Phase, Long> millis, long servedAtMillis) {
-    /** In the order in which they come. */
+    /** The phases of a failover, in order. */
     public enum Phase {
         /** The new leader's node noticed the loss. */
         DETECTED,

@@ -6,11 +6,13 @@ import io.ringfence.protocol.leader.Candidacy;
 
 /**
  * The longest time without a leader that a node's settings allow, if a quorum of the voters is
- * alive, no message is lost, and processes and databases answer at once. Delays and losses come on
- * top. All times are in milliseconds.
+ * alive, no message is lost, and processes and databases respond at once. Delays and lost messages
+ * add to these times. All times are in milliseconds.
  *
- * @param detectedMillis until a silent leader is missed; one whose process ended is missed at once
- * @param decidedMillis 0: only earlier versions waited until a quorum of the voters missed it too
+ * @param detectedMillis until an unresponsive leader is detected; a crashed leader is detected at
+ *     once
+ * @param decidedMillis 0: only earlier versions waited until a quorum of the voters had detected
+ *     the loss too
  * @param removedMillis 0: only earlier versions waited until the cluster had removed its node
  * @param probedMillis until the replicas no longer wait for the old leader
  * @param electedMillis until a node has started the next leader, a quorum has granted it an epoch,
@@ -57,14 +59,14 @@ public record FailoverBound(
                 settings.times().heldMillis());
     }
 
-    /** After the end of the leader's process: it is missed at once, and not waited for. */
+    /** The bound after a crash of the leader's process, which is detected at once. */
     public long endedMillis() {
         return Math.max(decidedMillis + removedMillis, heldMillis) + electedMillis;
     }
 
     /**
-     * For a leader that fell silent. The replicas' election timeout runs while the loss is being
-     * noticed.
+     * The bound for an unresponsive leader. The replicas' election timeout runs while the loss is
+     * being detected.
      */
     public long silentMillis() {
         long missed = detectedMillis + decidedMillis + removedMillis;
@@ -75,8 +77,8 @@ public record FailoverBound(
     public String toString() {
         return String.format(
                 "a crashed leader is replaced within %d ms, and an unresponsive leader within %d ms"
-                    + " (detected %d ms, elected %d ms%s); slow or lost messages add to these"
-                    + " times",
+                        + " (detected %d ms, elected %d ms%s); slow or lost messages add to these"
+                        + " times",
                 endedMillis(),
                 silentMillis(),
                 detectedMillis,

@@ -24,12 +24,14 @@ public record Group<S, C, R>(String name, StateMachine<S, C, R> machine, List<St
         voters = List.copyOf(voters);
     }
 
-    /** A group without voters yet: name them with {@link #withVoters}. */
+    /** Creates a group without voters. Name them with {@link #withVoters}. */
     public static <S, C, R> Group<S, C, R> of(String name, StateMachine<S, C, R> machine) {
         return new Group<>(name, machine, List.of());
     }
 
-    /** The same for a state machine whose log has events. */
+    /**
+     * Creates a group for an event-sourced state machine. Name its voters with {@link #withVoters}.
+     */
     public static <S, C, E, R> Group<S, C, R> of(String name, EventSourced<S, C, E, R> machine) {
         return of(name, new EventSourcedMachine<>(machine));
     }
@@ -44,7 +46,7 @@ public record Group<S, C, R>(String name, StateMachine<S, C, R> machine, List<St
 
     /**
      * @throws IllegalArgumentException when no voter is named, one is named twice, or a name is
-     *     none
+     *     invalid
      */
     public Roster roster() {
         if (voters.isEmpty()) {

@@ -6,13 +6,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The whole state of a group right after one entry, on its way to a file: all parts one after
- * another are what {@code ./ringfence restore} takes. For one reader, which asks for the next part
- * when it has the one before. The replica keeps what it reads from for some seconds after each
- * part.
+ * A backup of a group's state at one entry. Concatenate its parts to get the file that {@code
+ * ./ringfence restore} reads. Use it from one reader, which requests each part after it has
+ * received the previous part. The replica keeps the snapshot for some seconds after each request.
  */
 public interface GroupBackup {
-    /** The last entry that the state has. */
+    /** The last entry that the backup includes. */
     EntryId at();
 
     /** The size of all parts together. */

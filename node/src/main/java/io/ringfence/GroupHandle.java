@@ -22,13 +22,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A group on a node that hosts a replica of it: what any {@link GroupClient} does, and what needs
- * the node, such as its status and an operator's requests.
+ * A {@link GroupClient} on a node that hosts a replica of the group. It adds the operations that
+ * need such a node, such as the status, membership changes and backups.
  *
- * <p>This node's replica answers reads of {@link Consistency.Kind#LOCAL} and {@link
- * Consistency.Kind#AT_LEAST}, the former also while nobody leads. Changes are told as it applied
- * them, until the actor system ends; while the node leaves its cluster they are {@code
- * Rejected(NotServing)}.
+ * <p>This node's replica serves reads of {@link Consistency.Kind#LOCAL} and {@link
+ * Consistency.Kind#AT_LEAST}, the former also while there is no leader. Watches receive the changes
+ * that this replica has applied, until the actor system terminates. While the node leaves its
+ * cluster, watches are {@code Rejected(NotServing)}.
  *
  * @param <C> commands and queries
  * @param <R> replies
@@ -43,7 +43,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
 
     /**
      * Closes a session whose client has no more commands: see {@link GroupSession#close}. {@code
-     * Done} also when it had ended before. Never completes exceptionally.
+     * Done} also if the session was already closed or had expired. Never completes exceptionally.
      *
      * @param within at most a day
      */
@@ -53,10 +53,10 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
     }
 
     /**
-     * Has a command of an opened session applied once: sent again with the same number, it gives
-     * the answer that it gave the first time. It is sent again from here as well, until {@code
-     * within} is over. What an earlier call came to that was {@code Unknown}, a rejection of this
-     * one does not tell. Never completes exceptionally.
+     * Submits a command in an opened session, which applies it once. A retry with the same number
+     * returns the first reply. This method also retries by itself until {@code within} has passed.
+     * If an earlier call resulted in {@code Unknown}, a rejection of this call does not prove that
+     * the command was not applied. Never completes exceptionally.
      *
      * @param within at most a day
      */
@@ -74,11 +74,11 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
     CompletionStage<Outcome<EntryId>> snapshot(Duration within);
 
     /**
-     * The whole state right after one entry, for a file. Makes every replica take a snapshot, and
-     * waits until this node's replica has written it and read it back. If that fails, the outcome
-     * is {@code Rejected(Failed)} with the cause. Never completes exceptionally.
+     * Creates a backup of the state at one entry. Makes every replica take a snapshot, and waits
+     * until this node's replica has written it and read it back. If that fails, the outcome is
+     * {@code Rejected(Failed)} with the cause. Never completes exceptionally.
      *
-     * @param within at most a day; a large state is written for a while
+     * @param within at most a day; writing a large state takes time
      */
     default CompletionStage<Outcome<GroupBackup>> backup(Duration within) {
         Rejection none = new Rejection.BadRequest("this handle does not support backups");
@@ -86,8 +86,8 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
     }
 
     /**
-     * The same from the snapshot that this node's replica has at that index or behind it: see
-     * {@link #snapshot}. Waits until there is one. Never completes exceptionally.
+     * Creates a backup from this replica's snapshot at or after the given index: see {@link
+     * #snapshot}. Waits until that snapshot exists. Never completes exceptionally.
      *
      * @param within at most a day
      */
@@ -96,11 +96,11 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
     }
 
     /**
-     * Has the leader that serves begin a new epoch, on its own node: whatever a leader of an older
-     * one still says is fenced from then on. {@code Done} names the entry that the epoch began
-     * with: the epoch is durable on a quorum, and so is that entry. Commands under way get their
-     * one outcome, as with every change of leader; after {@code Unknown} the new epoch may have
-     * begun, or may yet. Waits like {@link #submit}. Never completes exceptionally.
+     * Makes the leader start a new epoch on the same node. Replicas reject the messages of all
+     * earlier epochs from then on. {@code Done} names the first entry of the epoch; the epoch and
+     * that entry are durable on a quorum. Commands in flight get one outcome each, as in every
+     * leader change. After {@code Unknown}, the new epoch may have started, or may still start.
+     * Waits like {@link #submit}. Never completes exceptionally.
      *
      * @param within at most a day
      */
@@ -117,23 +117,24 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
     CompletionStage<Outcome<EntryId>> promote(Duration within);
 
     /**
-     * Moves the leader to the voter that has most of its log. It first answers what it accepted;
-     * its node stays in the cluster. {@code Done} means that this has begun, and names the first
-     * entry of the epoch that ends. {@link #subscribeServing} and {@link #status} tell who leads
-     * next. Rejected, as {@code Failed} with a sentence, when nobody else could lead. Waits like
-     * {@link #submit}. Never completes exceptionally.
+     * Transfers leadership to the most up-to-date voter. The leader first completes the requests
+     * that it has accepted, and its node stays in the cluster. {@code Done} means that the transfer
+     * has started, and names the first entry of the epoch that ends. {@link #subscribeServing} and
+     * {@link #status} report the next leader. The outcome is {@code Rejected(Failed)} with the
+     * reason if no other replica can lead. Waits like {@link #submit}. Never completes
+     * exceptionally.
      *
      * @param within at most a day
      */
     CompletionStage<Outcome<EntryId>> stepDown(Duration within);
 
     /**
-     * Moves the leader to the node of that replica. It first answers what it accepted; its node
-     * stays in the cluster. {@code Done} names the first entry of the target's epoch, which is
-     * durable on a majority. It comes at once if the target leads already. Rejected, as {@code
-     * Failed} with a sentence, when the target is not a voter or has no vote, or when its node is
-     * away. After {@code Unknown} the leader may still be on its way. Never completes
-     * exceptionally.
+     * Transfers leadership to the given replica. The leader first completes the requests that it
+     * has accepted, and its node stays in the cluster. {@code Done} names the first entry of the
+     * target's epoch, which is durable on a majority. It is returned at once if the target is
+     * already the leader. The outcome is {@code Rejected(Failed)} with the reason if the target
+     * cannot vote, or if its node is unreachable. After {@code Unknown}, the transfer may still
+     * complete. Never completes exceptionally.
      *
      * @param to the name of a replica
      * @param within at most a day; most often a fraction of a second is enough
@@ -151,16 +152,19 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
         return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
     }
 
-    /** {@link #change(MemberChange, Optional, Duration)} whoever the members are now. */
+    /**
+     * Calls {@link #change(MemberChange, Optional, Duration)} without a condition on the current
+     * members.
+     */
     default CompletionStage<Outcome<Members>> change(MemberChange change, Duration within) {
         return change(change, Optional.empty(), within);
     }
 
     /**
      * Changes the members of the group while it serves. {@code Done}, with the members after it,
-     * means that the change is committed; asked for again, it is done at once. It waits until a
-     * replica that is to vote has the whole log. Rejected, as {@code Failed} with a sentence, when
-     * nothing was changed. After {@code Unknown} ask for the {@link #members}. Never completes
+     * means that the change is committed; a repeated request completes at once. A new voter must
+     * first catch up with the log. The outcome is {@code Rejected(Failed)} with the reason if
+     * nothing was changed. After {@code Unknown}, check the {@link #members}. Never completes
      * exceptionally.
      *
      * @param ifAt only if this entry changed the members last; empty for any

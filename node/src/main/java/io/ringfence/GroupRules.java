@@ -6,16 +6,17 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
- * By which version of the state machine's rules a group goes, and what holds up the next.
+ * The active state machine version and data format of a group, and the replicas that delay the next
+ * ones.
  *
- * @param version that counts
+ * @param version the active state machine version
  * @param next the highest that any replica knows
- * @param missing the replicas that do not know the next one, or do not answer
- * @param earlier the replicas whose log has commands of an earlier version than the one that counts
+ * @param missing the replicas that do not support the next version, or do not respond
+ * @param earlier the replicas whose log has commands of an earlier version than the active one
  * @param format the active data format. While it is 0, a node can go back to a build of Ringfence
  *     that is older than data formats
  * @param nextFormat the highest data format that any replica reports
- * @param missingFormat the replicas that do not report the next data format, or do not answer
+ * @param missingFormat the replicas that do not report the next data format, or do not respond
  */
 public record GroupRules(
         int version,
@@ -85,7 +86,7 @@ public record GroupRules(
         String still =
                 earlier.isEmpty()
                         ? "no replica has commands of an earlier version, so the code for earlier"
-                              + " versions can be removed"
+                                + " versions can be removed"
                         : all(earlier) + " may still have commands of an earlier version";
         return Optional.of("state machine version %d is active; %s".formatted(version, still));
     }

@@ -3,8 +3,8 @@ package io.ringfence;
 import akka.actor.CoordinatedShutdown;
 
 /**
- * The reason of a node that ended its actor system so that another node leads. No node does that
- * any more: leaders move without it. It stays for programs that name it.
+ * The shutdown reason of a node that terminated its actor system to transfer leadership. Leadership
+ * transfer no longer needs that, so the type remains only for source compatibility.
  *
  * @param group that is handed over
  * @param cause in a sentence

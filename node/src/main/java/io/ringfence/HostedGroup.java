@@ -33,7 +33,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * One group of a {@link ReplicaHost}, through all of its actor systems. Safe for use by any thread.
+ * One group of a {@link ReplicaHost}. It stays valid when the host replaces its actor system. Safe
+ * for use by any thread.
  *
  * @param <C> commands and queries
  * @param <R> replies
@@ -166,7 +167,8 @@ public final class HostedGroup<C, R> {
     }
 
     /**
-     * Tells each change of the serving state from now on, through all actor systems.
+     * Reports each later change of the serving state, also after the host has replaced its actor
+     * system.
      *
      * @param follower must not block
      */
@@ -174,13 +176,19 @@ public final class HostedGroup<C, R> {
         followers.add(follower);
     }
 
-    /** Like {@link GroupHandle#whileLeading}, through all actor systems. */
+    /**
+     * Like {@link GroupHandle#whileLeading}, but the registration survives a restart of the actor
+     * system.
+     */
     public Registration whileLeading(String name, LeaderTask task) {
         Objects.requireNonNull(task, "task");
         return registrations.add(here -> here.whileLeading(name, task));
     }
 
-    /** Like {@link GroupHandle#deliver}, through all actor systems. */
+    /**
+     * Like {@link GroupHandle#deliver}, but the registration survives a restart of the actor
+     * system.
+     */
     public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
         // There may be no actor system yet that would find these mistakes.
         if (EventSourcedMachine.of(group.machine(), machine).isEmpty()) {
@@ -208,8 +216,8 @@ public final class HostedGroup<C, R> {
     }
 
     /**
-     * For a readiness probe: what {@code /health/ready} says. Never completes exceptionally; after
-     * 5 s at the latest.
+     * Returns the readiness that {@code /health/ready} reports. Completes within 5 s, and never
+     * exceptionally.
      */
     public CompletionStage<Readiness> readiness() {
         GroupHandle<C, R> here = handle.getNow(null);
@@ -230,9 +238,10 @@ public final class HostedGroup<C, R> {
     }
 
     /**
-     * Has a command applied exactly once, as {@link GroupSession#submit}: through changes of leader
-     * too. Waits as well while this node is in no cluster. {@code Unknown} comes when {@code
-     * within} is over, or when the cluster took this very node out after the command was sent.
+     * Submits a command that is applied exactly once, also across leader changes, like {@link
+     * GroupSession#submit}. It also waits while this node is not a cluster member. The outcome is
+     * {@code Unknown} when {@code within} has passed, or when the cluster downed this node after
+     * the command was sent.
      */
     public CompletionStage<Outcome<R>> submit(C command, Duration within) {
         return request(within, (here, left) -> submit(here, command, left));
@@ -263,15 +272,15 @@ public final class HostedGroup<C, R> {
         return session.get();
     }
 
-    /** Like {@link GroupHandle#query}. Also waits while this node is in no cluster. */
+    /** Like {@link GroupHandle#query}. Also waits while this node is not a cluster member. */
     public CompletionStage<Outcome<R>> query(C query, Duration within) {
         return request(within, (here, left) -> here.query(query, left));
     }
 
     /**
-     * The handle on the current actor system, once there is one. Ask for it each time, because
-     * there is another one after the cluster downed this node. Fails with an {@link
-     * IllegalStateException} when the host has ended.
+     * The handle on the current actor system, once there is one. Do not keep the result, because
+     * the host replaces it after the cluster has downed this node. Fails with an {@link
+     * IllegalStateException} when the host is closed.
      */
     public CompletionStage<GroupHandle<C, R>> handle() {
         return callbacks.deliver(

@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Sees that keys go when their lease has expired, though nobody writes. The replicated clock moves
- * with entries only: so when keys are due, the leader's node appends an entry. Without such keys it
- * does nothing. A group of {@link Suite#machine} has one by itself, so this class is needed only to
- * see the {@link #state}.
+ * Deletes the keys of expired leases while the group has no writes. The replicated clock advances
+ * only with entries, so the leader's node appends an entry when keys are due. Without such keys it
+ * does nothing. A group of {@link Suite#machine} does this automatically, so this class is needed
+ * only to see the {@link #state}.
  *
  * <pre>{@code
  * var expiry = new KeyExpiry();
@@ -68,8 +68,8 @@ public final class KeyExpiry {
     }
 
     /**
-     * Looks from now on, until the actor system ends. Every node that hosts the group calls it,
-     * once.
+     * Starts checking for expired keys, until the actor system terminates. Every node that hosts
+     * the group calls it, once.
      *
      * @param group of {@link #machine}, on this node
      */

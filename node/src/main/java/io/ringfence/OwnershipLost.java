@@ -3,8 +3,8 @@ package io.ringfence;
 import akka.actor.CoordinatedShutdown;
 
 /**
- * The reason of a node that ended its actor system because another process may be the same replica
- * now. Take the ownership again, and start an actor system with it; see {@link
+ * The shutdown reason of a node that lost its lock, so that another process may now run the same
+ * replica. Acquire the ownership again, and start an actor system with it; see {@link
  * Ringfence#afterwards}.
  *
  * @param cause in a sentence

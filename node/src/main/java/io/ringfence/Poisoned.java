@@ -3,8 +3,8 @@ package io.ringfence;
 import akka.actor.CoordinatedShutdown;
 
 /**
- * The reason of a node that ended its actor system for good, after a permanent error of its
- * replica. It needs an operator; see {@link Ringfence#afterwards}.
+ * The shutdown reason of a node whose replica has failed permanently. The replica needs an
+ * operator; see {@link Ringfence#afterwards}.
  *
  * @param group of that replica
  * @param cause in a sentence

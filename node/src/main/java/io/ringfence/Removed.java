@@ -3,10 +3,10 @@ package io.ringfence;
 import akka.actor.CoordinatedShutdown;
 
 /**
- * The reason of a node that ended its actor system because an operator removed its replica from the
- * group. The program ends too; see {@link Ringfence#afterwards}.
+ * The shutdown reason of a node whose replica an operator has removed from the group. The
+ * application should exit; see {@link Ringfence#afterwards}.
  *
- * @param group that goes on without it
+ * @param group from which the replica was removed
  * @param cause in a sentence
  */
 public record Removed(String group, String cause) implements CoordinatedShutdown.Reason {}

@@ -36,10 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica of a group with all that it needs: a data directory, a PostgreSQL in there, and an
- * actor system in the group's cluster, made anew whenever the cluster downed this node. A program
- * can bring its own database and actor system, and have further groups there: {@link ReplicaSetup}.
- * Safe for use by any thread.
+ * Runs a replica with its data directory, an embedded PostgreSQL, and an actor system, which it
+ * replaces whenever the cluster has downed this node. With {@link ReplicaSetup}, an application can
+ * supply its own database and actor system, and host more groups. Safe for use by any thread.
  *
  * <pre>{@code
  * var group = Group.of("counter", new Counter()).withVoters("r1", "r2", "r3");
@@ -50,8 +49,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Its settings are those of {@link RingfenceConfig#load}: {@code ringfence.replica}, the address
  * ({@code akka.remote.artery.canonical}) and {@code akka.cluster.seed-nodes} at least, as {@code
- * akka://ringfence@HOST:PORT}. The first seed node founds the cluster; when it is away, another one
- * does after a while, unless the actor system is the program's own.
+ * akka://ringfence@HOST:PORT}. The first seed node bootstraps the cluster. If that node is down,
+ * another seed node does so after a delay, unless the application supplies the actor system.
  *
  * @param <C> commands and queries
  * @param <R> replies
@@ -130,16 +129,17 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
 
     /**
      * Starts the replica on the calling thread, which takes some seconds. When this returns, the
-     * database accepts writes, and the node is looking for its cluster. {@link #close} ends it, and
-     * is also called when the process is told to stop, unless {@code ringfence.shutdown-hook} is
-     * off.
+     * database accepts writes, and the node is looking for its cluster. {@link #close} stops the
+     * replica, and is also called when the JVM shuts down, unless {@code ringfence.shutdown-hook}
+     * is off.
      *
      * @param group the same on every node
-     * @param directory of this replica for ever, and of no other; made if there is none
-     * @param overrides what the program itself sets, over {@code application.conf}
+     * @param directory the data directory, which belongs to this replica only; created if it is
+     *     missing
+     * @param overrides settings that take precedence over {@code application.conf}
      * @throws StartupException when the directory or the database cannot be used; says why
      * @throws com.typesafe.config.ConfigException when a setting is missing or wrong
-     * @throws IllegalArgumentException when a setting is refused, or the replica is not a voter, or
+     * @throws IllegalArgumentException when a setting is invalid, or the replica is not a voter, or
      *     a new group of one replica has types whose values cannot be stored. A new group of
      *     several replicas fails with that cause once all of them run
      */
@@ -149,7 +149,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     }
 
     /**
-     * The same with what the setup says besides.
+     * Starts the replica with the options of the given setup.
      *
      * @throws StartupException as {@link #start(Group, Path, Config)}, and when the seed nodes are
      *     of an actor system with another name
@@ -257,8 +257,8 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     }
 
     /**
-     * The current actor system, for streams and codecs. Ask for it each time, because there is
-     * another one after the cluster downed this node.
+     * The current actor system, for streams and codecs. Do not keep the result, because the host
+     * replaces it after the cluster has downed this node.
      */
     public ActorSystem<?> system() {
         return system;
@@ -343,8 +343,8 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     }
 
     /**
-     * Leaves the cluster in order, so that another node leads at once if this one did, and stops
-     * the database. Waits for that, some seconds. Does nothing when called again.
+     * Leaves the cluster gracefully, transfers leadership if this node has it, and stops the
+     * database. Blocks for some seconds. Does nothing when called again.
      */
     @Override
     public void close() {

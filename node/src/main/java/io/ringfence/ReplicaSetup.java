@@ -20,11 +20,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What a {@link ReplicaHost} starts with. Immutable.
+ * The options with which a {@link ReplicaHost} starts. Immutable.
  *
- * @param overrides what the program itself sets, over {@code application.conf}
- * @param database of this replica alone; empty for one that the host brings
- * @param systems creates the program's own actor systems; empty for one without other actors
+ * @param overrides settings that take precedence over {@code application.conf}
+ * @param database a database for this replica only; empty for the embedded PostgreSQL
+ * @param systems creates the application's actor system; empty if the host creates it
  * @param further groups, each with a replica here too
  * @param metrics of all groups are recorded there
  * @param outboxes the handlers of outboxes
@@ -79,7 +79,8 @@ public record ReplicaSetup<C, R>(
 
     /**
      * @param group the same on every node
-     * @param directory of this replica for ever, and of no other; made if there is none
+     * @param directory the data directory, which belongs to this replica only; created if it is
+     *     missing
      */
     public static <C, R> ReplicaSetup<C, R> of(Group<?, C, R> group, Path directory) {
         return new ReplicaSetup<>(
@@ -87,7 +88,7 @@ public record ReplicaSetup<C, R>(
     }
 
     /**
-     * As that replica, at that address.
+     * Sets the id of the replica, and the address of its node.
      *
      * @param address where the other nodes reach this one, as {@code HOST:PORT}
      */
@@ -101,8 +102,8 @@ public record ReplicaSetup<C, R>(
     }
 
     /**
-     * With the nodes at which this one looks for its cluster: the same on every node, and the first
-     * one founds the cluster.
+     * Sets the seed nodes, which must be the same on every node. The first seed node bootstraps the
+     * cluster.
      *
      * @param addresses each as {@code HOST:PORT}, or as {@code akka://SYSTEM@HOST:PORT} if {@link
      *     #withSystem} gives the actor system another name than {@code ringfence}
@@ -120,8 +121,9 @@ public record ReplicaSetup<C, R>(
     }
 
     /**
-     * For a program that calls {@link ReplicaHost#close} whatever ends it, such as one of Spring,
-     * after the requests under way. All hooks of a process run at the same time.
+     * Disables the JVM shutdown hook. Use this if your application or its container, such as
+     * Spring, calls {@link ReplicaHost#close} after the requests in flight have completed. A hook
+     * cannot wait for those, because all hooks run concurrently.
      */
     public ReplicaSetup<C, R> withoutShutdownHook() {
         return with(Map.of("ringfence.shutdown-hook", false));
@@ -131,13 +133,16 @@ public record ReplicaSetup<C, R>(
         return withOverrides(ConfigFactory.parseMap(settings).withFallback(overrides));
     }
 
-    /** With those settings instead of the overrides that it has. */
+    /** Replaces the overrides with the given settings. */
     public ReplicaSetup<C, R> withOverrides(Config settings) {
         return new ReplicaSetup<>(
                 group, directory, settings, database, systems, further, metrics, outboxes);
     }
 
-    /** With a PostgreSQL that somebody else runs. A lock there keeps other processes out. */
+    /**
+     * Uses an external PostgreSQL. A lock in that database prevents a second process from running
+     * the replica.
+     */
     public ReplicaSetup<C, R> withDatabase(Database given) {
         return new ReplicaSetup<>(
                 group,
@@ -151,10 +156,10 @@ public record ReplicaSetup<C, R>(
     }
 
     /**
-     * With an actor system of the program's own, for example {@code setup ->
+     * Uses the application's own actor system, for example {@code setup ->
      * ActorSystem.create(Shop.create(), "shop", setup)}. The host calls this at the start, and
-     * again each time that the node has to join its cluster anew. The seed nodes name the same
-     * actor system. {@code docs/use/actor-system.md} lists what Ringfence changes there.
+     * again each time that the node has to rejoin its cluster. The seed nodes name the same actor
+     * system. {@code docs/use/actor-system.md} lists what Ringfence changes there.
      *
      * @param creating called by the host's thread, one call at a time
      */
@@ -171,9 +176,8 @@ public record ReplicaSetup<C, R>(
     }
 
     /**
-     * With another group beside those that there are. It has the same voters, a log and a leader of
-     * its own, and shares the database, its connections and the actor system. {@link
-     * ReplicaHost#group(Group)} gives access to it.
+     * Adds a group. It has the same voters, a log and a leader of its own, and shares the database,
+     * its connections and the actor system. {@link ReplicaHost#group(Group)} gives access to it.
      */
     public ReplicaSetup<C, R> withGroup(Group<?, ?, ?> another) {
         if (all().stream().anyMatch(group -> group.name().equals(another.name()))) {
@@ -186,7 +190,10 @@ public record ReplicaSetup<C, R>(
                 group, directory, overrides, database, systems, more, metrics, outboxes);
     }
 
-    /** With metrics in that registry, through all actor systems: see {@link Ringfence#metrics}. */
+    /**
+     * Records metrics in the given registry, also after the host has replaced its actor system: see
+     * {@link Ringfence#metrics}.
+     */
     public ReplicaSetup<C, R> withMetrics(MeterRegistry registry) {
         return new ReplicaSetup<>(
                 group,
@@ -200,7 +207,7 @@ public record ReplicaSetup<C, R>(
     }
 
     /**
-     * With the handler of an outbox, which runs whenever this node leads. Every node needs it.
+     * Adds the handler of an outbox, which runs whenever this node leads. Every node needs it.
      *
      * @param machine of a group of this setup. If several groups share it, the handler delivers the
      *     outbox of each, on a thread for each
@@ -230,7 +237,7 @@ public record ReplicaSetup<C, R>(
                 group, directory, overrides, database, systems, further, metrics, more);
     }
 
-    /** Every group that is to have a replica here. */
+    /** Returns all groups that this node hosts. */
     public List<Group<?, ?, ?>> all() {
         List<Group<?, ?, ?>> all = new ArrayList<>();
         all.add(group);
@@ -238,7 +245,7 @@ public record ReplicaSetup<C, R>(
         return all;
     }
 
-    /** Starts it: see {@link ReplicaHost#start(ReplicaSetup)}. */
+    /** Starts the host: see {@link ReplicaHost#start(ReplicaSetup)}. */
     public ReplicaHost<C, R> start() throws InterruptedException {
         return ReplicaHost.start(this);
     }

@@ -11,29 +11,29 @@ import java.util.Optional;
  *
  * @param node its address in the cluster, {@code akka://ringfence@host:port}
  * @param group the group's name
- * @param groupId of its founding; empty before that
+ * @param groupId the id that the group got at its bootstrap; empty before that
  * @param replica its id
  * @param role {@code leader}, {@code follower}, {@code learner}, {@code amnesiac}, {@code
  *     quarantined} or, before it is in any group, {@code unfounded}
  * @param term its durable term
- * @param vote whom that term's vote is spent on; empty when nobody
+ * @param vote the candidate that it voted for in that term; empty if it has not voted
  * @param last its last entry
  * @param commitIndex the highest index it knows to be committed
  * @param appliedIndex the last entry that its state machine applied
- * @param snapshot its newest, which stands for all entries up to it
+ * @param snapshot its newest snapshot, which replaces all entries up to that entry
  * @param retainedFrom the first index whose entry its log still holds, or would hold next
  * @param digest over all entries applied: equal on all replicas that applied the same
  * @param resync the snapshot that it receives, while it does
  * @param quarantine what damage it found, while it is quarantined
- * @param serving whether the group serves, as the leader on or nearest to this node told it
+ * @param serving whether the group serves, as the leader last reported to this node
  * @param leader the replica id at the leader's node, as last heard; empty when none is heard
  * @param phase of the leader actor on this node; empty when there is none
  * @param discarded how many entries it dropped for a leader's, and did not know to be committed,
  *     since this process began
  * @param fenced how many stale messages it fenced since this process began
  * @param lastFailover the last one that ended with a leader on this node
- * @param reachable whether it answered just now
- * @param ageMillis how old what is shown is; -1 when nothing was ever known of it
+ * @param reachable whether it responded to this request
+ * @param ageMillis the age of this status; -1 if the replica has never responded
  * @param members the members of the group as its log names them, with the entry that changed them
  *     last; empty before it is in any group
  * @param process of its node; empty when that was never heard

@@ -44,9 +44,9 @@ public final class Ringfence implements Extension {
     }
 
     /**
-     * Starts this node's part of the group: its replica, and the leader when it is this node's
-     * turn. Every node that hosts a voter calls it, with an equal description. Safe for use by any
-     * thread; may block for a moment. Called again for a name, it gives the same handle.
+     * Starts this node's replica of the group, and the manager that starts a leader when one is
+     * needed. Every node that hosts a voter calls it, with an equal description. Safe for use by
+     * any thread; may block for a moment. Called again for a name, it gives the same handle.
      *
      * @throws IllegalArgumentException when that cannot work, with one line that says why: the
      *     replica on this node is not a voter of the group, or has no journal for it; the group has
@@ -61,7 +61,7 @@ public final class Ringfence implements Extension {
     /**
      * Also records metrics in that registry, until the actor system ends. Call it before {@link
      * #init}. Counters stay there, and the next actor system of the process continues them; gauges
-     * are removed. Names, units and labels are promises: see {@code docs/operate/monitoring.md}.
+     * are removed. Names, units and labels are stable API: see {@code docs/operate/monitoring.md}.
      * Thread-safe.
      *
      * @param registry of whatever kind; the caller closes it
@@ -71,7 +71,7 @@ public final class Ringfence implements Extension {
         return this;
     }
 
-    /** What a program should do after an actor system ended. */
+    /** What an application should do after its actor system has terminated. */
     public enum Afterwards {
         /** Make another one, which joins the cluster as a new member with the same replica. */
         REJOIN,

@@ -17,15 +17,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The configuration of an actor system that hosts replicas. It is laid in this order, the first
- * that says something wins: system properties, {@code overrides}, {@code application.conf}, the
- * blocks of the chosen profile and of {@code ringfence.actor-system}, {@code
- * ringfence.akka-defaults}, every library's {@code reference.conf}. The roles by which nodes find
- * one another's replicas are added to those of the application. For a {@code guest}, Akka's
- * settings are the application's.
+ * The configuration of an actor system that hosts replicas. These sources are merged, and earlier
+ * ones take precedence: system properties, {@code overrides}, {@code application.conf}, the blocks
+ * of the chosen profile and of {@code ringfence.actor-system}, {@code ringfence.akka-defaults},
+ * every library's {@code reference.conf}. The roles by which nodes find one another's replicas are
+ * added to those of the application. For a {@code guest}, Akka's settings are the application's.
  */
 public final class RingfenceConfig {
-    /** The cluster role of a node that hosts a replica, unless that one is only read from. */
+    /** The cluster role of a node that hosts a replica, unless that replica is read-only. */
     public static final String ROLE = "ringfence";
 
     /** The cluster role of nodes whose version can end sessions early. */
@@ -66,7 +65,7 @@ public final class RingfenceConfig {
     /**
      * Call it before the actor system is created.
      *
-     * @param overrides what the program itself sets; {@code ringfence.replica} at least, unless
+     * @param overrides the application's settings; {@code ringfence.replica} at least, unless
      *     {@code application.conf} has it
      * @throws com.typesafe.config.ConfigException when a setting is missing or wrong; the message
      *     says which
@@ -96,11 +95,11 @@ public final class RingfenceConfig {
     }
 
     /**
-     * Refuses settings that would lose a guarantee, or leave a group without a leader for long.
+     * Rejects settings that would break a guarantee, or leave a group without a leader for long.
      * {@link Ringfence#get} calls it. You can call it earlier, before there is an actor system.
      *
      * @param config of the actor system
-     * @throws IllegalArgumentException which says of each such setting why, and what to do
+     * @throws IllegalArgumentException with the reason and the remedy for each such setting
      */
     public static void check(Config config) {
         List<String> dangers = ConfigValidator.in(config);
@@ -132,7 +131,7 @@ public final class RingfenceConfig {
         if (replica.isEmpty()) {
             throw new IllegalArgumentException(
                     "ringfence.replica is not set: set it to the id of the replica on this node,"
-                        + " for example with the JVM option -Dringfence.replica=r1");
+                            + " for example with the JVM option -Dringfence.replica=r1");
         }
         List<String> roles = new ArrayList<>(config.getStringList(ROLES));
         List<String> ours =

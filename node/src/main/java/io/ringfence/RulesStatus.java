@@ -4,11 +4,12 @@ import io.ringfence.api.StateMachine;
 import java.util.Optional;
 
 /**
- * The versions of a state machine's rules on one replica: {@link StateMachine#version}.
+ * The state machine versions of one replica: {@link StateMachine#version}.
  *
  * @param known the version that its release knows
- * @param version by which new commands count, as its log says; 0 while some members told none yet
- * @param oldest the lowest version by which a command in its log counts
+ * @param version the active version according to its log; 0 until all members have reported a
+ *     version
+ * @param oldest the lowest version of a command in its log
  * @param halted why it applies nothing more, when it met an entry that it cannot apply
  * @param knownFormat the highest data format that the replica reports. It is 0 for a build that is
  *     older than data formats, and for a built-in state machine

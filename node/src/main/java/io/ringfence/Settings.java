@@ -18,13 +18,14 @@ import java.time.Duration;
  *     for a group without lease reads
  * @param tick how often time passes for leaders and replicas
  * @param clockOffset added to this machine's wall clock: for tests of clocks that are wrong
- * @param drain how long a leader that is asked to stop may take to answer what it accepted
+ * @param drain how long a leader that is asked to stop may take to complete the requests that it
+ *     has accepted
  * @param replyBytesMax of one reply or answer to a query
  * @param reserveAhead for how long a leader reserves what it gives out of its memory, such as
  *     timestamps
- * @param statusTimeout how long a replica may take to say how it is
+ * @param statusTimeout how long a replica may take to report its status
  * @param requestsMax of this node's clients without an outcome yet
- * @param stashCapacity messages that a replica keeps while a write is under way
+ * @param stashCapacity messages that a replica keeps while a write is in flight
  * @param restartMin the shortest pause before a replica starts again after its journal failed
  * @param restartMax the longest such pause
  */

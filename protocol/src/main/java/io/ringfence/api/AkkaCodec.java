@@ -11,22 +11,21 @@ import java.util.Arrays;
 import scala.util.Try;
 
 /**
- * The codec of who has Akka serializers for his commands and replies already. Whatever {@code
- * akka.actor.serialization-bindings} says of a class is what it is written by, with the
- * serializer's identifier and manifest before it, so that it can be found again.
+ * A codec that uses your existing Akka serializers. Each value is written by the serializer that
+ * {@code akka.actor.serialization-bindings} binds to its class, preceded by the serializer's
+ * identifier and the manifest.
  *
- * <p>What goes through it is not a message that is read once, a moment later. Commands are read for
- * as long as the group's log has them, which is years, and every replica computes with what it
- * reads. So
+ * <p>Unlike messages, commands are read for as long as the log contains them, possibly for years,
+ * and every replica derives its state from them. Therefore:
  *
  * <ul>
  *   <li>keep the serializer, its identifier and its manifests for ever, able to read what they once
  *       wrote, as for persisted events: Jackson with migrations or Protocol Buffers, say, and never
  *       Java's own serialization;
  *   <li>configure the same serializers and bindings on all nodes and services. A replica that
- *       cannot read a command takes it for one that failed, and its state differs from then on. So
- *       a new class, or a new field that changes what a command does, comes to every node first,
- *       and is used after that;
+ *       cannot read a command treats it as failed, and its state differs from then on. So a new
+ *       class, or a new field that changes what a command does, comes to every node first, and is
+ *       used after that;
  *   <li>let equal replies give equal bytes on every JVM: the replies of sessions are a part of what
  *       replicas compare. A {@code HashMap} in a reply does not;
  *   <li>put no {@code ActorRef} into them: the actor is gone when they are read again.
@@ -56,8 +55,8 @@ public final class AkkaCodec<C, R> implements Codec<C, R> {
 
     /**
      * @param system whose serializers are used
-     * @param commands the common type of all commands and queries. Others are refused, also when
-     *     they are read
+     * @param commands the common type of all commands and queries. Other types are rejected, also
+     *     when they are decoded
      * @param replies the common type of all replies
      */
     public static <C, R> AkkaCodec<C, R> of(

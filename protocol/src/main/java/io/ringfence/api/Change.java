@@ -3,9 +3,9 @@ package io.ringfence.api;
 import io.ringfence.protocol.EntryId;
 
 /**
- * A change that one command made, as watches tell it.
+ * A change that one command made, as a watch delivers it.
  *
- * @param at the command's entry: of a watch, each is told once, and its index only grows
- * @param what as the state machine tells it
+ * @param at the command's entry: a watch delivers each entry once, in ascending order
+ * @param what the change, as the state machine describes it
  */
 public record Change<R>(EntryId at, R what) {}

@@ -7,7 +7,8 @@ import java.util.List;
  * The next changes of a watch.
  *
  * @param changes in the order of the log; none, when there was nothing new for a while
- * @param next from where to go on, at any node: all before it is told, or not of this watch
+ * @param next the index from which to continue, at any node; all earlier changes of this watch have
+ *     been delivered
  */
 public record Changes<R>(List<Change<R>> changes, Index next) {
     public Changes {

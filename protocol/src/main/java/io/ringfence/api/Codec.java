@@ -13,23 +13,23 @@ public interface Codec<C, R> {
     byte[] encodeCommand(C command);
 
     /**
-     * @throws IllegalArgumentException when the bytes are no command; the message says why
+     * @throws IllegalArgumentException when the bytes are not a valid command; the message says why
      */
     C decodeCommand(byte[] bytes);
 
     byte[] encodeReply(R reply);
 
     /**
-     * The same in a group whose commands count by that version of the rules. Replicas remember the
-     * replies to commands of sessions, and have to remember the same bytes: a codec that writes
-     * others with a later release goes by the version. 0 in a group with replicas that know none.
+     * Encodes a reply for the given state machine version. Sessions store replies, and all replicas
+     * must store the same bytes, so a codec may change its encoding only with a new version. The
+     * version is 0 while some replicas run a build without versions.
      */
     default byte[] encodeReply(R reply, int version) {
         return encodeReply(reply);
     }
 
     /**
-     * @throws IllegalArgumentException when the bytes are no reply; the message says why
+     * @throws IllegalArgumentException when the bytes are not a valid reply; the message says why
      */
     R decodeReply(byte[] bytes);
 }

@@ -5,7 +5,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Term;
 
 /**
- * How new the state must be that a read sees. Every answer names the entry of its state, and an
+ * How new the state must be that a read sees. Every response names the entry of its state, and an
  * upper bound on how stale that is: {@link Outcome.Done#at} and {@link Outcome.Done#ageMillis}.
  *
  * @param epoch of the entry that a read by {@link Kind#AT_LEAST} has to see; zero when only its
@@ -49,8 +49,8 @@ public record Consistency(Kind kind, Term epoch, Index index) {
     }
 
     /**
-     * With the entry of an earlier answer, {@link Outcome.Done#at}, a client sees its own writes at
-     * every node, and never goes back in time.
+     * With the entry of an earlier response, {@link Outcome.Done#at}, a client sees its own writes
+     * at every node, and never goes back in time.
      */
     public static Consistency atLeast(EntryId entry) {
         return new Consistency(Kind.AT_LEAST, entry.epoch(), entry.index());
@@ -70,7 +70,7 @@ public record Consistency(Kind kind, Term epoch, Index index) {
         return kind == Kind.LEASE;
     }
 
-    /** Whether the asked node's own replica answers. */
+    /** Whether the replica of the contacted node serves the read. */
     public boolean isByReplica() {
         return kind == Kind.AT_LEAST || kind == Kind.LOCAL;
     }

@@ -7,14 +7,15 @@ import java.time.Instant;
  * The log position and the time of a command. They are the same on every replica.
  *
  * @param entryId of the command: grows with every command for ever
- * @param timeMillis the replicated clock, in milliseconds since the Unix epoch; never falls. A
+ * @param timeMillis the replicated clock, in milliseconds since the Unix epoch; never decreases. A
  *     query has no entry: it gets the time of the last applied entry in an {@link EventSourced}
  *     state machine, however old that is, and 0 in a {@link StateMachine}
- * @param version of the state machine's rules by which the command counts: the highest one that all
- *     members knew when the leader took it, {@link StateMachine#version}. It never falls
+ * @param version the state machine version that applies to the command: the highest {@link
+ *     StateMachine#version} that all members supported when the leader accepted it. It never
+ *     decreases
  */
 public record Context(EntryId entryId, long timeMillis, int version) {
-    /** Of version 1 of the rules. */
+    /** Creates a context for state machine version 1. */
     public Context(EntryId entryId, long timeMillis) {
         this(entryId, timeMillis, 1);
     }

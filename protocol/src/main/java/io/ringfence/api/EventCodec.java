@@ -12,7 +12,7 @@ public interface EventCodec<E> {
     byte[] encode(E event);
 
     /**
-     * @throws IllegalArgumentException when the bytes are no event; the message says why
+     * @throws IllegalArgumentException when the bytes are not a valid event; the message says why
      */
     E decode(byte[] bytes);
 }

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A state machine whose log has events. The leader decides on each command, once; every replica
- * applies the events that were decided. So {@link #decide} may change with any release, and what
- * was decided before stays as it is.
+ * An event-sourced state machine. The leader handles each command once, and produces events and a
+ * reply. Every replica applies the events. {@link #decide} may therefore change in any release
+ * without affecting earlier decisions.
  *
  * <p>Called on actor threads, one call at a time for each replica or leader. Must not block: while
- * {@code decide} runs, the leader does nothing else, and one that is silent for too long is
- * replaced.
+ * {@code decide} runs, the leader does nothing else, and a leader that is unresponsive for too long
+ * is replaced.
  *
  * @param <S> state: immutable, best a persistent collection
  * @param <C> commands and queries
@@ -23,22 +23,23 @@ public interface EventSourced<S, C, E, R> {
     S empty();
 
     /**
-     * Decides on a command. Only the leader calls it, before the command is durable: nobody sees
-     * anything of the decision until a majority has it on disk. It may read a clock or draw a
-     * random number, and must have no effect outside, because a leader that is replaced leaves
-     * decisions behind that never count.
+     * Decides on a command. Only the leader calls it, before the command is durable: no client sees
+     * the decision until a majority has it on disk. It may read a clock or draw a random number,
+     * but must have no side effects, because the decisions of a replaced leader may never be
+     * committed.
      *
      * <p>Anything that it throws, errors included, rejects the command: the caller gets {@code
      * Rejected(Failed(message))}, and nothing changes. So does an event that its codec does not
      * read back as it was, and a reply that cannot be encoded.
      *
-     * @param state after everything that was decided before, be it durable yet or not
+     * @param state the state after all earlier decisions, including those that are not committed
+     *     yet
      */
     Decision<E, R> decide(S state, Context context, C command);
 
     /**
      * The state after an event. Every replica calls it with the same events in the same order, and
-     * again when it recovers, so it may look at nothing but its arguments. An event that was once
+     * again when it recovers, so it must depend only on its arguments. An event that was once
      * written keeps its meaning in every later release. It gets each event as the codec decodes it,
      * on the leader too. An exception or a null state on the leader rejects the command; an
      * exception on another replica halts that replica.
@@ -58,7 +59,7 @@ public interface EventSourced<S, C, E, R> {
 
     /**
      * The answer to a query; an exception becomes {@code Rejected(Failed(message))}. By default it
-     * is what {@link #decide} replies, and a command that has events or effects is refused.
+     * is what {@link #decide} replies, and a command that has events or effects is rejected.
      *
      * @param context of the last entry that was applied here. Its time is not the current time: it
      *     stands still while the group has no writes

@@ -9,44 +9,45 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A group, for any service in the same cluster: {@link RingfenceClient} gives it to one with or
- * without a replica, and a {@code GroupHandle} is one as well. Safe for use by any thread. Its
- * callbacks run one at a time, outside the group's actors. A callback may {@code join} another
- * stage; run other blocking work by {@code …Async} with an executor of your own.
+ * A client of a group, for any service in the same cluster, with or without a replica. Get it from
+ * {@link RingfenceClient}. A {@code GroupHandle} also implements this interface. Safe for use by
+ * any thread. Its callbacks run one at a time, outside the group's actors. A callback may {@code
+ * join} another stage; run other blocking work by {@code …Async} with an executor of your own.
  *
  * @param <C> commands and queries
  * @param <R> replies
  */
 public interface GroupClient<C, R> {
     /**
-     * Has a command applied once. Waits up to {@code within} for a node that hosts the group, and
-     * for the group to serve, so that a change of leader shows as a pause. {@code Done} means
-     * durable on a quorum; after {@code Unknown} the command may be applied once, now or later.
-     * Never completes exceptionally; at the latest one second after {@code within}.
+     * Submits a command, which is applied at most once. Waits up to {@code within} for a node that
+     * hosts the group, and for the group to serve, so that a leader change appears as a pause.
+     * {@code Done} means durable on a quorum; after {@code Unknown} the command may be applied
+     * once, now or later. Completes at most one second after {@code within}, and never
+     * exceptionally.
      *
      * @param within at most a day
      */
     CompletionStage<Outcome<R>> submit(C command, Duration within);
 
     /**
-     * Answers from a state that holds everything that was {@code Done} before the call
-     * (linearizable); nothing is written. Never completes exceptionally; at the latest one second
-     * after {@code within}.
+     * Runs a query on a state that includes everything that was {@code Done} before the call
+     * (linearizable); nothing is written. Completes at most one second after {@code within}, and
+     * never exceptionally.
      */
     CompletionStage<Outcome<R>> query(C query, Duration within);
 
     /**
-     * Answers from a state that is as new as {@code consistency} says, which may cost less. What a
-     * replica answers by itself is answered by that of the node which this client asks. An entry of
-     * another history is {@code Rejected(BadRequest)}. Completes as {@link #query(Object,
-     * Duration)}.
+     * Runs a query with the given consistency, which may cost less than a linearizable read. A read
+     * that needs no leader is served by the replica of the node that this client uses. An entry id
+     * from another history results in {@code Rejected(BadRequest)}. Completes as {@link
+     * #query(Object, Duration)}.
      */
     CompletionStage<Outcome<R>> query(C query, Consistency consistency, Duration within);
 
     /**
      * A new session, for commands that are applied exactly once. Nothing is sent yet.
      *
-     * <p>One is enough for a process: a group has room for 1,000 if not set otherwise. It is not
+     * <p>One is enough for a process: a group has room for 1,000 sessions by default. It is not
      * part of {@link #ref}. Give the same one to each actor that needs it.
      */
     GroupSession<C, R> session();
@@ -54,25 +55,25 @@ public interface GroupClient<C, R> {
     /**
      * The next changes that the query watches, from that index on: committed, each once, in the
      * order of the log. Completes as soon as there are any, or without any when {@code within} is
-     * over. Ask again from {@link Changes#next} on, and you miss none, also when the leader or a
-     * node is lost. To read the state first, list, and start after the listing's entry, at {@code
+     * over. Continue from {@link Changes#next} to miss no change, also when the leader or a node is
+     * lost. To read the state first, list, and start after the listing's entry, at {@code
      * at.index().next()}.
      *
      * <p>{@code Rejected(ChangesGone)}: they are no longer kept. Start again with the state. {@code
      * Rejected(Failed)}: the state machine cannot watch that query. {@code Rejected(NotServing)}:
-     * the replica that was asked has failed or halted, or no node answered; ask another node. Never
+     * the contacted replica has failed or halted, or no node responded; use another node. Never
      * completes exceptionally.
      *
-     * @param query what it shows is watched, as the state machine says
+     * @param query selects the changes, as the state machine defines
      * @param within at most 30 s
      */
     CompletionStage<Outcome<Changes<R>>> changes(C query, Index from, Duration within);
 
     /**
      * All changes from that index on, as a stream. It waits while no node can be reached. A slow
-     * consumer delays nobody. The stream fails with {@link WatchEnded} when the changes are no
-     * longer kept, or when that query cannot be watched. The stream of a {@code GroupHandle} also
-     * fails when the replica on its node has failed or halted.
+     * consumer does not delay other clients. The stream fails with {@link WatchEnded} when the
+     * changes are no longer kept, or when that query cannot be watched. The stream of a {@code
+     * GroupHandle} also fails when the replica on its node has failed or halted.
      */
     Source<Change<R>, NotUsed> watch(C query, Index from);
 
@@ -83,6 +84,6 @@ public interface GroupClient<C, R> {
      */
     void subscribeServing(ActorRef<ServingState> subscriber);
 
-    /** The same as an actor, for {@code ask} and for other actors of this JVM. */
+    /** Returns this client as an actor, for {@code ask} and for other actors of this JVM. */
     ActorRef<GroupMessage<C, R>> ref();
 }

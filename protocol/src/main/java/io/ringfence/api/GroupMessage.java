@@ -21,7 +21,7 @@ public sealed interface GroupMessage<C, R> {
     record Query<C, R>(
             C query, Consistency consistency, Duration within, ActorRef<Outcome<R>> replyTo)
             implements GroupMessage<C, R> {
-        /** A linearizable one. */
+        /** Creates a linearizable query. */
         public Query(C query, Duration within, ActorRef<Outcome<R>> replyTo) {
             this(query, Consistency.LINEARIZABLE, within, replyTo);
         }

@@ -9,9 +9,9 @@ import io.ringfence.api.internal.codec.JsonCommands;
  * but not with {@code ringfence-protocol}.
  *
  * <p>What was once written must stay readable. So keep the names of the records and of their
- * components. A component can be added: in what was written before it is null, 0 or false, and as
- * long as it is, nothing of it is written. Upgrade every node and service before one of them uses
- * it, since others refuse what they do not know.
+ * fields. A field can be added: in what was written before it is null, 0 or false, and as long as
+ * it is, nothing of it is written. Upgrade every node and service before one of them uses it,
+ * because earlier releases reject unknown fields.
  *
  * <p>Each command and reply is read back when it is encoded. The manual's page on types lists the
  * types that work; {@link JsonMapping} adds Jackson modules for others.

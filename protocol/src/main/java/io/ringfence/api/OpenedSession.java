@@ -4,7 +4,7 @@ import io.ringfence.protocol.EntryId;
 import java.time.Duration;
 
 /**
- * A session of a group's, open for whoever numbers its commands himself.
+ * An open session, for a client that numbers its commands itself.
  *
  * @param id names it in each of its commands
  * @param timeToLive without a command, on the group's replicated clock, until it expires

@@ -26,10 +26,12 @@ public sealed interface Outcome<R> {
     /** Certainly not applied. */
     record Rejected<R>(Rejection rejection) implements Outcome<R> {}
 
-    /** May or may not be applied, now or later: leadership or the answer was lost meanwhile. */
+    /** May or may not be applied, now or later: leadership or the response was lost meanwhile. */
     record Unknown<R>(String reason) implements Outcome<R> {}
 
-    /** The same with another result; {@code Rejected} and {@code Unknown} stay as they are. */
+    /**
+     * Transforms the result of {@code Done}; {@code Rejected} and {@code Unknown} stay as they are.
+     */
     default <T> Outcome<T> map(Function<? super R, ? extends T> mapping) {
         if (this instanceof Rejected<R> o) return new Rejected<>(o.rejection());
         if (this instanceof Unknown<R> o) return new Unknown<>(o.reason());
@@ -40,14 +42,17 @@ public sealed interface Outcome<R> {
     /**
      * The result of {@code Done}.
      *
-     * @throws NotDone for the other two: it tells which of them, and why
+     * @throws NotDone for {@code Rejected} and {@code Unknown}, with the outcome and its reason
      */
     default R orElseThrow() {
         if (this instanceof Done<R> done) return done.result();
         throw new NotDone(this);
     }
 
-    /** The result of {@code Done}, or what the function makes of the other two. */
+    /**
+     * The result of {@code Done}, or the function's result for {@code Rejected} and {@code
+     * Unknown}.
+     */
     default R orElseGet(Function<? super Outcome<R>, ? extends R> other) {
         return this instanceof Done<R> done ? done.result() : other.apply(this);
     }

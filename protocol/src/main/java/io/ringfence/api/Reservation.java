@@ -21,8 +21,8 @@ public interface Reservation<S, C, R> {
      *
      * <p>By now a majority has confirmed the leader's epoch, in a round that began after the query
      * arrived, or the leader's read lease has, for {@link Consistency#LEASE}. The reservation is
-     * good only while the state says that nobody has reserved or taken any since, because commands
-     * of clients do not pass here.
+     * good only while the state shows no later reservation or use, because the commands of clients
+     * bypass this method.
      *
      * @param state includes everything that was done before the query arrived
      * @param timeMillis the leader's clock, in milliseconds since the Unix epoch. 0 for a query
@@ -30,7 +30,10 @@ public interface Reservation<S, C, R> {
      */
     Optional<Use<S, C, R>> use(S state, long timeMillis, C query);
 
-    /** The same and what a command of {@link Use#reserve} was answered, right after it was. */
+    /**
+     * Returns this reservation, extended by the reply to the command of {@link Use#reserve}. It is
+     * called right after that command was applied.
+     */
     Reservation<S, C, R> plus(R reserved);
 
     /**

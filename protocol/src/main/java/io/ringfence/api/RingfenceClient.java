@@ -61,7 +61,7 @@ public final class RingfenceClient implements Extension {
     }
 
     /**
-     * The client of that actor system, whose provider must be {@code cluster}. It refuses commands
+     * The client of that actor system, whose provider must be {@code cluster}. It rejects commands
      * that its network frames cannot hold.
      */
     public static RingfenceClient get(ActorSystem<?> system) {

@@ -24,22 +24,25 @@ public interface SnapshotCodec<S> {
     }
 
     /**
-     * The records of a state, each at most some megabytes, made when they are asked for, so that
-     * the state is never whole in memory a second time. Equal states give equal records in the same
-     * order, on every JVM: replicas compare their digests.
+     * The records of a state, each at most some megabytes, created on demand, so that the heap
+     * never holds a second copy of the state. Equal states give equal records in the same order, on
+     * every JVM: replicas compare their digests.
      */
     Iterator<byte[]> encode(S state);
 
-    /** The same by the version of the rules, as {@link Codec#encodeReply(Object, int)}. */
+    /**
+     * Encodes the state for the given state machine version, like {@link Codec#encodeReply(Object,
+     * int)}.
+     */
     default Iterator<byte[]> encode(S state, int version) {
         return encode(state);
     }
 
     /**
-     * The state of these records. They may turn out to be damaged on the way: what the iterator
-     * throws goes through.
+     * The state of these records. The iterator throws if the records are damaged; let that
+     * exception propagate.
      *
-     * @throws IllegalArgumentException when the records are no state; the message says why
+     * @throws IllegalArgumentException when the records are not a valid state; the message says why
      */
     S decode(Iterator<byte[]> records);
 

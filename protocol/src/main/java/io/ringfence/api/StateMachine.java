@@ -26,7 +26,7 @@ public interface StateMachine<S, C, R> {
     S empty();
 
     /**
-     * The state after the command, and the reply to it. An exception is an answer too: the caller
+     * The state after the command, and the reply to it. An exception is a result too: the caller
      * gets {@code Rejected(Failed(message))} and the state stays as it was, on every replica alike.
      * That includes checked exceptions and {@link AssertionError}. A {@link VirtualMachineError} or
      * {@link LinkageError}, such as a stack overflow, may not happen on every node, and halts the
@@ -35,9 +35,9 @@ public interface StateMachine<S, C, R> {
     Applied<S, R> apply(S state, Context context, C command);
 
     /**
-     * The version of the rules that this release knows. Raised with a release in which {@link
-     * #apply} comes to something else for the same arguments; the old rule stays for commands of an
-     * earlier {@link Context#version}, because replicas apply these again when they recover:
+     * The highest state machine version that this release supports. Raise it in a release in which
+     * {@link #apply} returns another result for the same arguments; the old rule stays for commands
+     * of an earlier {@link Context#version}, because replicas apply these again when they recover:
      *
      * <pre>{@code
      * if (context.version() >= 2 && state.isBlocked(sku)) {
@@ -45,7 +45,7 @@ public interface StateMachine<S, C, R> {
      * }
      * }</pre>
      *
-     * A version counts once all members of the group know it. At least 1.
+     * A version becomes active once all members of the group support it. At least 1.
      */
     default int version() {
         return 1;
@@ -53,11 +53,10 @@ public interface StateMachine<S, C, R> {
 
     /**
      * The answer to a query; an exception becomes {@code Rejected(Failed(message))}. By default it
-     * is what {@link #apply} replies, and a command that would change the state is refused. That
+     * is what {@link #apply} replies, and a command that would change the state is rejected. That
      * call has no entry: its {@link Context#timeMillis} is 0, its entry id is {@link EntryId#ZERO},
-     * and its version is {@link #version}. A query that needs the time must contain it. A machine
-     * with an answer of its own should refuse commands too: otherwise their callers take them for
-     * applied.
+     * and its version is {@link #version}. A query that needs the time must contain it. An override
+     * should reject commands too, or their callers will assume that the commands were applied.
      */
     default R query(S state, C query) {
         Applied<S, R> applied = apply(state, new Context(EntryId.ZERO, 0, version()), query);

@@ -10,9 +10,9 @@ import scala.concurrent.duration.Duration;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Leaves it to the nodes with a replica who is downed: what a quorum of the voters cannot reach.
- * Akka lets only nodes with equal downing into one cluster, so a service without a replica names
- * this class too, and downs nobody.
+ * A downing provider that downs the nodes that a quorum of the voters cannot reach. Akka requires
+ * the same provider on all cluster members, so a service without a replica also configures this
+ * class, but never downs a node.
  */
 public final class VotersDowning extends DowningProvider {
     private static final String ROLE = "ringfence";

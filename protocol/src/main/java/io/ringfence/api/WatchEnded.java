@@ -5,8 +5,8 @@ import io.ringfence.protocol.Rejection;
 
 /**
  * A watch cannot continue, mostly because it fell behind the changes that are kept ({@code
- * ChangesGone}). No change is left out silently. To go on, read the state and watch from the entry
- * behind it.
+ * ChangesGone}). No change is left out silently. To continue, read the state, and watch from the
+ * following entry.
  */
 public final class WatchEnded extends RuntimeException {
     private static final long serialVersionUID = 1L;
