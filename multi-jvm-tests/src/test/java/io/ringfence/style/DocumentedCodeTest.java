@@ -150,9 +150,10 @@ class DocumentedCodeTest {
     private List<String> runTickets() throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String jar = Pages.ROOT.resolve("node/target/ringfence.jar").toAbsolutePath().toString();
+        String logging = Pages.found("java (-Dlogback\\S+)", Pages.text("README.md")).get(0);
         Path output = root.resolve("output");
         Process process =
-                new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-cp", jar, "Tickets.java")
+                new ProcessBuilder(java, logging, "-cp", jar, "Tickets.java")
                         .directory(root.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile())

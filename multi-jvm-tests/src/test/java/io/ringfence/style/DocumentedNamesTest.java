@@ -103,7 +103,7 @@ class DocumentedNamesTest {
     void methodsAndTestsAreThere() {
         assertThat(
                         found(
-                                "`((?!Math|System|Actor|ClusterSingleton|Routers)"
+                                "`((?!Math|Tickets|System|Actor|ClusterSingleton|Routers)"
                                         + "[A-Z][a-z]\\w+\\.\\w+)[`(]",
                                 MANUAL))
                 .hasSizeGreaterThan(50)

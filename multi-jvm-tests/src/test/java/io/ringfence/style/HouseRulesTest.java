@@ -82,7 +82,7 @@ class HouseRulesTest {
 
     @Test
     void scenariosThatTestsNameAreExplained() throws IOException {
-        String explained = Files.readString(Path.of("..", "docs", "internals/testing.md"));
+        String explained = Files.readString(Path.of("SCENARIOS.md"));
         Pattern name = Pattern.compile("@DisplayName\\(\\s*\"([A-Z]\\d{1,2})\\b");
         Set<String> ids = new TreeSet<>();
         for (Path source : HERE.sources()) {

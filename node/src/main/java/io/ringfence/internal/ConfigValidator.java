@@ -78,7 +78,7 @@ public final class ConfigValidator {
         refuse(
                 !config.getBoolean("akka.cluster.run-coordinated-shutdown-when-down"),
                 "akka.cluster.run-coordinated-shutdown-when-down is off: a node that was downed"
-                    + " would neither stop nor rejoin");
+                        + " would neither stop nor rejoin");
     }
 
     /** Checks the template, and the section of each replica. */
@@ -143,7 +143,8 @@ public final class ConfigValidator {
         long frame = config.getBytes(GuestConfig.FRAME);
         refuse(
                 bytes + GuestConfig.ENVELOPE_BYTES > frame,
-                "%s (%d bytes) plus %d bytes of overhead exceeds %s (%d bytes); Akka would drop such messages"
+                ("%s (%d bytes) plus %d bytes of overhead exceeds %s (%d bytes);"
+                                + " Akka would drop such messages")
                         .formatted(
                                 path, bytes, GuestConfig.ENVELOPE_BYTES, GuestConfig.FRAME, frame));
     }

@@ -128,9 +128,9 @@ class CommandLineTest {
             textBlock =
                     """
                     ''                                     | --seeds or by --contact-points
-                    --contact-points h:8081,127.0.0.1:8082 | must include this node's HTTP: 127.0.0.1:8081
+                    --contact-points h:8081,127.0.0.1:8082 | node's HTTP address: 127.0.0.1:8081
                     --contact-points 127.0.0.1:8081        | a majority of the nodes, 2 at least
-                    --contact-points 127.0.0.1:8081,h:1 --http-host 0.0.0.0 --host h | HTTP: h:8081
+                    --contact-points 127.0.0.1:8081,h:1 --http-host 0.0.0.0 --host h | : h:8081
                     """)
     void aNodeWithoutSeedsHasToFindTheOthers(String options, String sentence, @TempDir Path dir) {
         String rest = "node --replica r1 --voters r1,r2,r3 --data-dir " + dir.resolve("data");

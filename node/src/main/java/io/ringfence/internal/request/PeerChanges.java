@@ -80,7 +80,8 @@ final class PeerChanges {
 
     private Outcome<Payload> silent(String address) {
         String reason =
-                "%s did not report within %d ms whether it has these changes, which this node no longer keeps"
+                ("%s did not report within %d ms whether it has these changes,"
+                                + " which this node no longer keeps")
                         .formatted(address, shared.settings().statusTimeout().toMillis());
         return new Outcome.Rejected<>(new Rejection.NotServing(reason));
     }
