@@ -213,7 +213,7 @@ class GuestReplicaTest {
         assertThatThrownBy(() -> registry(guest))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining(
-                        "maximum-frame-size is 262144 bytes, and r1 of group registry has pieces");
+                        "maximum-frame-size is 262144 bytes, and r1 of group registry has entries");
         try (var registry = registry(guest + larger + "320 KiB")) {
             assertThat(
                             registry.query(new RegistryCommand.Get("k"), PATIENCE)

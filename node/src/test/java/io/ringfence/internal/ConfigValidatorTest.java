@@ -44,15 +44,15 @@ class ConfigValidatorTest {
                 "ringfence.leader.heartbeat = 10 ms | shorter than ringfence.tick, 50 ms",
                 "ringfence.read-lease = 499 ms | has to be 0, or from 500 ms to 60000 ms",
                 "ringfence.read-lease = 61 s | ringfence.read-lease is 61000 ms",
-                "ringfence.leader.batch-size = 2 MiB | ringfence.leader.batch-size, 2097152 bytes",
-                "ringfence.reply-size = 2 MiB | ringfence.reply-size, 2097152 bytes",
-                "ringfence.chunk-store.chunk-bytes = 2 MiB | chunk-bytes is 2097152, and has to be",
+                "ringfence.leader.batch-size = 2 MiB | ringfence.leader.batch-size (2097152 bytes)",
+                "ringfence.reply-size = 2 MiB | ringfence.reply-size (2097152 bytes)",
+                "ringfence.chunk-store.chunk-bytes = 2 MiB | chunk-bytes is 2097152, but must be",
                 "akka.actor.provider = cluster,"
                         + " akka.remote.artery.advanced.maximum-frame-size = 64 KiB, ringfence {"
                         + " actor-system = guest, reply-size = 0, leader { batch-size = 0,"
-                        + " command-size = 0 } } | chunk-bytes, 32768 bytes, with 65536 around",
+                        + " command-size = 0 } } | chunk-bytes (32768 bytes) plus 65536 bytes",
                 "ringfence.chunk-store.connections = 0 | connections is 0, but must be from 1",
-                "ringfence.chunk-store.connection-timeout = 9 ms | timeout in ms is 9, and has",
+                "ringfence.chunk-store.connection-timeout = 9 ms | timeout in ms is 9, but must",
                 "ringfence.chunk-store.piece-chunks = many | piece-chunks has type STRING",
                 "ringfence.chunk-store.provider = nowhere.Chunks | names no provider"
             })
