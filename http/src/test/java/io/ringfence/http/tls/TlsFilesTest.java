@@ -86,7 +86,7 @@ class TlsFilesTest {
         assertRefused(new PemFiles(node.certificate(), second.key()), "is not that of");
         assertRefused(new PemFiles(node.certificate(), curved.key()), "is not that of");
         Tls.context(Optional.of(curved), Optional.empty());
-        assertRefused(() -> PeerIdentity.check(curved, authority.certificate()), "one of EC");
+        assertRefused(() -> PeerIdentity.check(curved, authority.certificate()), "is EC");
     }
 
     @Test
