@@ -124,7 +124,7 @@ class PromoteTest {
                         new Outcome.Rejected<>(
                                 new Rejection.Failed(
                                         "r1 is the only replica of the group: no other replica can"
-                                            + " lead")));
+                                                + " lead")));
         assertThat(node.done("2")).isEqualTo(3);
     }
 }

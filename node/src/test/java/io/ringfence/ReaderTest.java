@@ -47,7 +47,7 @@ class ReaderTest {
                             new Outcome.Rejected<>(
                                     new Rejection.Failed(
                                             "r2 was started as a read-only replica, and never"
-                                                + " votes")));
+                                                    + " votes")));
             assertThat(Cluster.get(second.system()).selfMember().getRoles())
                     .doesNotContain(RingfenceConfig.ROLE);
         }

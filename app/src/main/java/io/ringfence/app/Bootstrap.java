@@ -64,7 +64,7 @@ final class Bootstrap {
         if (!contactPoints.contains(own)) {
             throw new IllegalArgumentException(
                     "--contact-points must be the same list on every node, and must include this"
-                        + " node's HTTP address: "
+                            + " node's HTTP address: "
                             + own
                             + " (see --http-host)");
         }
@@ -133,7 +133,7 @@ final class Bootstrap {
     Peers begin() {
         LOG.info(
                 "looking for the cluster at {}; if there is none, {} of these nodes will bootstrap"
-                    + " it",
+                        + " it",
                 settings.contactPoints(),
                 settings.founders());
         HttpsConnectionContext tls = ConnectionContext.httpsClient(this::engine);

@@ -26,7 +26,7 @@ record Guard(Optional<CurrentTokens> tokens) {
                                 () ->
                                         unauthorized(
                                                 "this node requires a bearer token: Authorization:"
-                                                    + " Bearer TOKEN"));
+                                                        + " Bearer TOKEN"));
         Account account =
                 current.account(shown)
                         .orElseThrow(

@@ -34,8 +34,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Saves the whole state of the running group, as it is right after one entry.",
             "An existing file is replaced when the new one is complete, and keeps its owner and"
-                + " mode; only you can read a new file. A pipe or device is written to. See"
-                + " restore."
+                    + " mode; only you can read a new file. A pipe or device is written to. See"
+                    + " restore."
         })
 final class BackupCommand extends ClientCommand {
     private static final Duration SILENCE = Duration.ofSeconds(60);

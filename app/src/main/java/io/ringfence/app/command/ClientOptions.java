@@ -54,7 +54,7 @@ final class ClientOptions {
             paramLabel = "FILE",
             description =
                     "CA that signed the node's certificate, for https (PEM; default: the JVM's"
-                        + " trust store).")
+                            + " trust store).")
     private Path authority;
 
     @Option(

@@ -95,9 +95,9 @@ final class LeaseCommands {
             name = "acquire",
             description = {
                 "Acquires a lease, and prints its token. Exit code 1 while another client holds"
-                    + " it.",
+                        + " it.",
                 "A holder that acquires its lease again gets a new token, and the old token is"
-                    + " rejected."
+                        + " rejected."
             })
     static final class Acquire extends Writing {
         @Parameters(paramLabel = "NAME", description = "1 to 256 bytes of UTF-8.")
@@ -155,7 +155,7 @@ final class LeaseCommands {
             description = {
                 "Renews a lease, and keeps its token.",
                 "Exit code 1 when it has expired or another client holds it. In that case, acquire"
-                    + " it again."
+                        + " it again."
             })
     static final class Renew extends OfHolder {
         @Option(

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         showEndOfOptionsDelimiterInUsageHelp = true,
         description = {
             "Holds a lease while a command runs, so that only one instance of the command runs at a"
-                + " time.",
+                    + " time.",
             "It waits until the lease is free, and releases it when the command and all that it"
                     + " started have ended. If the lease is lost, it ends them.",
             "The command has the lease's token in the variable RINGFENCE_LOCK_TOKEN."
@@ -78,7 +78,7 @@ final class LockCommand extends ClientCommand {
             paramLabel = "H",
             description =
                     "The name of the holder (default: user@host). A unique suffix is added for each"
-                        + " run.")
+                            + " run.")
     private String holder;
 
     private final CompletableFuture<Void> stopAsked = new CompletableFuture<>();

@@ -143,7 +143,7 @@ final class MemberCommands {
             description = {
                 "Replaces a voter with a new replica, in one membership change.",
                 "The new replica is added first if necessary, and votes as soon as it has caught"
-                    + " up."
+                        + " up."
             })
     static final class Replace extends Changing {
         @Parameters(paramLabel = "REPLICA", description = "The voter that leaves.")

@@ -55,21 +55,21 @@ final class NodeCommand implements Callable<Integer> {
             split = ",",
             description =
                     "The initial voters of the group, the same list on every node: r1,r2,r3."
-                        + " Required without --join.")
+                            + " Required without --join.")
     private List<String> voters = List.of();
 
     @Option(
             names = "--join",
             description =
                     "Join an existing group. The replica need not be among --voters, and joins once"
-                        + " it is added as a member.")
+                            + " it is added as a member.")
     private boolean join;
 
     @Option(
             names = "--reader",
             description =
                     "Like --join, for a read-only replica: it never votes, and no leader is placed"
-                        + " on its node.")
+                            + " on its node.")
     private boolean reader;
 
     @Option(
@@ -235,7 +235,7 @@ final class NodeCommand implements Callable<Integer> {
                 paramLabel = "FILE",
                 description =
                         "File with the bearer token that HTTP requires, except for health and"
-                            + " metrics.")
+                                + " metrics.")
         private Path tokenFile;
 
         @Option(
@@ -252,7 +252,7 @@ final class NodeCommand implements Callable<Integer> {
                 paramLabel = "FILE",
                 description =
                         "CA of all nodes' certificates (PEM). Nodes then use mutual TLS, and reject"
-                            + " other connections.")
+                                + " other connections.")
         private Path authority;
 
         @Option(

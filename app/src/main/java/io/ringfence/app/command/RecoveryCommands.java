@@ -261,7 +261,7 @@ final class RecoveryCommands {
             return List.of(
                     "",
                     ("Replica %s is now the recovery source. Start all nodes, the others with empty"
-                         + " disks: the")
+                                    + " disks: the")
                             .formatted(state.replica()),
                     "group begins again once all of its voters are there.");
         }
@@ -271,7 +271,7 @@ final class RecoveryCommands {
             name = "restore",
             description = {
                 "Bootstraps a new group from a backup, in the empty data directory of one of its"
-                    + " replicas.",
+                        + " replicas.",
                 "Then start all nodes, the others with empty data directories. Epochs, timestamps"
                     + " and fencing tokens continue above those of the old group, which must not"
                     + " run any more."

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Prints each change of the keys that begin with a prefix, as it comes, until Ctrl-C.",
             "When a node is unreachable, the watch continues at another node. No change is missing"
-                + " or printed twice."
+                    + " or printed twice."
         },
         footerHeading = "%nA line is the change's index, put or delete, the key, and its value:%n",
         footer = {

@@ -74,7 +74,7 @@ class CommandProcessTest extends ServedCommands {
         assertThat(ended.said())
                 .isEqualTo(
                         "ringfence: the output could not be written completely: is its disk"
-                            + " full?\n");
+                                + " full?\n");
         assertThat(ended.exit()).isEqualTo(Exit.UNKNOWN);
     }
 

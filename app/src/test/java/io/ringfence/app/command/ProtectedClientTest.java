@@ -100,7 +100,7 @@ class ProtectedClientTest {
             assertThat(said())
                     .isEqualTo(
                             "ringfence: access denied: this node requires a bearer token:"
-                                + " Authorization: Bearer TOKEN (see --http-token-file)\n");
+                                    + " Authorization: Bearer TOKEN (see --http-token-file)\n");
         }
         assertThat(run("get", "k", "--tls-ca", ca, "--http-token", "another")).isEqualTo(1);
         assertThat(said()).contains("access denied: the bearer token is not the one");

@@ -20,6 +20,6 @@ public final class FailoverGauges {
                         .tags(Tags.of("leader", leader))
                         .description(
                                 "Longest time to replace a leader that crashed or became"
-                                    + " unresponsive, when nothing else is slow or lost."));
+                                        + " unresponsive, when nothing else is slow or lost."));
     }
 }

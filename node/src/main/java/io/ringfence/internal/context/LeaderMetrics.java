@@ -66,7 +66,7 @@ public final class LeaderMetrics {
                         "ringfence.late.answers",
                         tags,
                         "Responses that were ignored, because they belong to an older campaign,"
-                            + " stream or epoch.");
+                                + " stream or epoch.");
         this.retries =
                 meterFactory.counter(
                         "ringfence.leader.retries",
@@ -77,7 +77,7 @@ public final class LeaderMetrics {
                         "ringfence.reads.by.lease",
                         tags,
                         "Reads that the leader served under its read lease, without a quorum"
-                            + " round.");
+                                + " round.");
         this.fencedTokens =
                 meterFactory.counter(
                         "ringfence.fenced.tokens",
@@ -149,7 +149,7 @@ public final class LeaderMetrics {
                             "ringfence.member",
                             of.and(member(peer, membership.members())),
                             "1 for each member, labelled with its current role and its target"
-                                + " role.",
+                                    + " role.",
                             () -> 1));
             ofReplicas.add(
                     meterFactory.gauge(

@@ -186,7 +186,7 @@ public final class ReplicaMetrics {
         if (took < SLOW_DECISION_NANOS) return;
         LOG.warn(
                 "the state machine took {} ms to decide on the command of entry {}. The leader"
-                    + " handled no other requests meanwhile: decide must not block",
+                        + " handled no other requests meanwhile: decide must not block",
                 TimeUnit.NANOSECONDS.toMillis(took),
                 command);
     }

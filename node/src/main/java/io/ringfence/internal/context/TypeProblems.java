@@ -84,7 +84,7 @@ public final class TypeProblems {
         } catch (CompletionException e) {
             LOG.warn(
                     "the journal is not readable yet, so it is unknown whether the group {} is new:"
-                        + " {}",
+                            + " {}",
                     group,
                     e.getCause().toString());
             return false;

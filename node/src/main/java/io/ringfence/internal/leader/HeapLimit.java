@@ -70,8 +70,8 @@ final class HeapLimit {
         loggedAt = now;
         LOG.warn(
                 "{} of {} MiB of heap are in use after a garbage collection: until there is more"
-                    + " room, a leader on this node rejects writes as overloaded. If this"
-                    + " continues, give the JVM more memory (-Xmx)",
+                        + " room, a leader on this node rejects writes as overloaded. If this"
+                        + " continues, give the JVM more memory (-Xmx)",
                 usedBytes / MIB,
                 maxBytes / MIB);
     }

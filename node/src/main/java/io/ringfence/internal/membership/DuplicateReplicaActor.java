@@ -164,7 +164,7 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
                     .getLog()
                     .warn(
                             "replica {} runs at {} and at {}: both are ignored until one of them"
-                                + " stops",
+                                    + " stops",
                             shared.replica(),
                             cluster.selfMember().address(),
                             m.other().address());

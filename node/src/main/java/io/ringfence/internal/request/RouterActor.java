@@ -109,7 +109,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
             new Outcome.Rejected<>(
                     new Rejection.Failed(
                             "the leader runs a release that does not support membership changes:"
-                                + " upgrade it"));
+                                    + " upgrade it"));
 
     private final GroupContext shared;
     private final TimerScheduler<RouterMessage> timers;

@@ -154,7 +154,7 @@ final class ActorSystemRun {
         if (reason.filter(STRANGER::equals).isPresent()) {
             LOG.error(
                     "the cluster at {} rejected this node, because its settings differ; the log of"
-                        + " the node there names these settings, with both values",
+                            + " the node there names these settings, with both values",
                     program.nodes());
         }
         return Ringfence.afterwards(system);

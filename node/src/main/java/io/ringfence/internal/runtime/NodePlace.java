@@ -37,7 +37,7 @@ public record NodePlace(
         if (!others.isEmpty()) return others;
         throw new IllegalArgumentException(
                 "a read-only replica cannot bootstrap a cluster: the seeds have to name another"
-                    + " node than "
+                        + " node than "
                         + own);
     }
 }

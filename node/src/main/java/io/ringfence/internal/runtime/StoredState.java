@@ -73,7 +73,7 @@ public final class StoredState {
         if (needed <= frame) return;
         throw new StartupException(
                 ("%s is %d bytes, and %s of group %s has entries or snapshot chunks that need %d:"
-                     + " set it to at least that size on every member")
+                                + " set it to at least that size on every member")
                         .formatted(GuestConfig.FRAME, frame, replica, group, needed));
     }
 

@@ -73,7 +73,7 @@ class NoSuccessorTest {
                                 hosting("r4", 4, 4)))
                 .isEqualTo(
                         "no other replica can lead: the node of r2 runs an earlier release that"
-                            + " does not support leadership transfer: upgrade it first; r3: its"
-                            + " node is unreachable; the leader does not serve yet");
+                                + " does not support leadership transfer: upgrade it first; r3: its"
+                                + " node is unreachable; the leader does not serve yet");
     }
 }

@@ -181,7 +181,7 @@ class TransfersTest {
         Transfers transfers = new Transfers(shared, kit.system());
         String reason =
                 "the node of r1 runs an earlier release that does not support leadership transfer:"
-                    + " upgrade it first";
+                        + " upgrade it first";
         transfers.forward(transfer(R1, asker));
         assertThat(refusal(asker)).isEqualTo(reason);
         transfers.add(transfer(R2, asker));

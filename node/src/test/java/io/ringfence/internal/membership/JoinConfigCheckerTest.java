@@ -42,9 +42,9 @@ class JoinConfigCheckerTest {
         assertThat(CollectionConverters.asJava(((Invalid) found).errorMessages()))
                 .containsExactly(
                         "ringfence.profile is 'fast' there and 'default' here, but must be the same"
-                            + " on every node",
+                                + " on every node",
                         "ringfence.snapshots.tail-size is '5 MiB' there and '4 MiB' here, but must"
-                            + " be the same on every node");
+                                + " be the same on every node");
     }
 
     @Test

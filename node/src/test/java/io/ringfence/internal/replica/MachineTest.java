@@ -198,7 +198,7 @@ class MachineTest {
         assertThatThrownBy(() -> sum.apply(raised(6, 3)))
                 .hasMessageContaining(
                         "the group uses version 3 of the state machine's rules, and this release"
-                            + " knows up to version 2");
+                                + " knows up to version 2");
     }
 
     @Test

@@ -92,7 +92,7 @@ record ChunkRows(ChunkSql sql, ChunkFiles files, long claim) {
             if (!DiskDamage.causes(e)) throw e;
             LOG.warn(
                     "{}: chunk {} at {} could not be deleted and is orphaned; the disk may be"
-                        + " failing: {}",
+                            + " failing: {}",
                     sql.persistenceId(),
                     number,
                     key.entryId(),

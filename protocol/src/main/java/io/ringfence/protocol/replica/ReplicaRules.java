@@ -359,7 +359,7 @@ public final class ReplicaRules {
         if (changed && !changes) {
             return Optional.of(
                     "the members of this group have changed, and the candidate runs a release that"
-                        + " does not support membership changes: upgrade it");
+                            + " does not support membership changes: upgrade it");
         }
         boolean founds = s.founding().isEmpty() && !roster.isJoining() && !asked.isJoining();
         boolean sameName = asked.group().equals(roster.group());
@@ -378,7 +378,7 @@ public final class ReplicaRules {
         if (!rules.acceptsFounding(s, m)) {
             String reason =
                     "a bootstrap is accepted only in the term of its vote, by the incarnation it"
-                        + " names, on an empty log or its origin";
+                            + " names, on an empty log or its origin";
             return refuse(s, m.leader(), Boundary.FOUNDING, reason);
         }
         boolean known = s.founding().equals(Optional.of(m.founding()));

@@ -182,7 +182,7 @@ class LeaderProbeTest {
         assertThat(leader.reason())
                 .startsWith(
                         "no quorum: too few responding replicas hold this group's data: r1 is a"
-                            + " voter")
+                                + " voter")
                 .contains(", r2 is a recovering replica", ", r3 is a recovering replica");
         assertThat(leader.state().term()).isEqualTo(Term.ZERO);
     }
@@ -347,7 +347,7 @@ class LeaderProbeTest {
         assertThat(leader.reason())
                 .startsWith(
                         "no quorum: too few responding replicas hold this group's data: r2 is a"
-                            + " voter");
+                                + " voter");
     }
 
     @Test
