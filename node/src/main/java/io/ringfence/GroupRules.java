@@ -80,7 +80,7 @@ public record GroupRules(
         if (next <= 1) return Optional.empty();
         if (next > version) {
             return Optional.of(
-                    ("state machine version %d is active; version %d is waiting for %s")
+                    "state machine version %d is active; version %d is waiting for %s"
                             .formatted(version, next, all(missing)));
         }
         String still =
