@@ -23,9 +23,8 @@ import scala.util.Try;
  *       wrote, as for persisted events: Jackson with migrations or Protocol Buffers, say, and never
  *       Java's own serialization;
  *   <li>configure the same serializers and bindings on all nodes and services. A replica that
- *       cannot read a command treats it as failed, and its state differs from then on. So a new
- *       class, or a new field that changes what a command does, comes to every node first, and is
- *       used after that;
+ *       cannot read a command treats it as failed, and its state differs from then on. Deploy a new
+ *       class, or a new field that changes what a command does, to every node before you use it;
  *   <li>let equal replies give equal bytes on every JVM: the replies of sessions are a part of what
  *       replicas compare. A {@code HashMap} in a reply does not;
  *   <li>put no {@code ActorRef} into them: the actor is gone when they are read again.

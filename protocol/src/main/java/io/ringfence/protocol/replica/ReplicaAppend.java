@@ -54,8 +54,8 @@ final class ReplicaAppend {
 
     /**
      * Entries that a majority has need not wait for a write here, because the state machine's state
-     * is not durable. They are applied up to the next snapshot. Whoever applies them keeps the
-     * digests that are due on the way, until {@link Action.TakeFingerprint} asks for them.
+     * is not durable. They are applied up to the next snapshot. The caller keeps the digests that
+     * are due on the way, until {@link Action.TakeFingerprint} asks for them.
      *
      * @param ahead the state with everything that is being written or waits
      */
