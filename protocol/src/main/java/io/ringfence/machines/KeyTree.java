@@ -17,22 +17,26 @@ import java.util.TreeMap;
 
 /**
  * The keys of a registry with their values, as an immutable map in the order of the keys. It is a
- * B+tree: a write copies one small array on each of a few levels, and shares all else.
+ * B+tree: a write copies one small array on each of a few levels, and shares all else. Consecutive
+ * writes are applied to the tree together, at the latest when the map is read.
  */
 public final class KeyTree extends AbstractMap<String, Value> {
-    static final KeyTree EMPTY = new KeyTree(new Object[] {PackedKeys.NONE}, 1, 0);
+    /** A tree, possibly with writes that are not applied to it yet. */
+    sealed interface Content permits KeyRoot, KeyWrites {
+        /** The tree with all writes. */
+        KeyRoot root();
+    }
+
+    static final KeyTree EMPTY = new KeyTree(KeyRoot.EMPTY);
 
     /** A value up to this size is one array, together with its version. */
     private static final int INLINE_BYTES_MAX = 1_024;
 
-    private final Object[] root;
-    private final int height;
-    private final int size;
+    /** Only replaced by an equal tree, so threads need no lock to do so. */
+    private volatile Content content;
 
-    private KeyTree(Object[] root, int height, int size) {
-        this.root = root;
-        this.height = height;
-        this.size = size;
+    private KeyTree(Content content) {
+        this.content = content;
     }
 
     static KeyTree of(SortedMap<String, Value> all) {
@@ -56,76 +60,40 @@ public final class KeyTree extends AbstractMap<String, Value> {
         return new Value(Index.of(ByteBuffer.wrap(bytes).getLong(0)), payload);
     }
 
+    private KeyRoot root() {
+        Content before = content;
+        KeyRoot root = before.root();
+        if (root != before) content = root;
+        return root;
+    }
+
     @Override
     public int size() {
-        return size;
+        return root().size;
     }
 
     int height() {
-        return height;
+        return root().height;
     }
 
     @Override
     public boolean containsKey(Object key) {
-        return get(key) != null;
+        return key instanceof String name && root().get(name) != null;
     }
 
     @Override
     public Value get(Object key) {
-        if (!(key instanceof String name)) return null;
-        Object[] node = root;
-        for (int level = height; level > 1; level--)
-            node = (Object[]) node[KeyNodes.child(node, name)];
-        int found = PackedKeys.find(KeyNodes.keys(node), name);
-        return found < 0 ? null : value(node[found + 1]);
+        Object stored = key instanceof String name ? root().get(name) : null;
+        return stored == null ? null : value(stored);
     }
 
     KeyTree plus(String key, Value value) {
-        int[] newSize = {size};
-        return balanced(plus(root, height, key, stored(value), newSize), height, newSize[0]);
-    }
-
-    private static Object[] plus(Object[] node, int level, String key, Object stored, int[] size) {
-        if (level > 1) {
-            int slot = KeyNodes.child(node, key);
-            return KeyNodes.withChild(
-                    node,
-                    slot,
-                    plus((Object[]) node[slot], level - 1, key, stored, size),
-                    level - 1);
-        }
-        int found = PackedKeys.find(KeyNodes.keys(node), key);
-        if (found >= 0) return KeyNodes.replaced(node, found + 1, stored);
-        size[0]++;
-        return KeyNodes.inserted(node, -found - 1, key, -found, stored);
+        KeyWrites writes = new KeyWrites(content, key, stored(value));
+        return new KeyTree(writes.isFull() ? writes.root() : writes);
     }
 
     KeyTree minus(String key) {
-        return containsKey(key) ? balanced(minus(root, height, key), height, size - 1) : this;
-    }
-
-    private static Object[] minus(Object[] node, int level, String key) {
-        if (level == 1) {
-            int found = PackedKeys.find(KeyNodes.keys(node), key);
-            return KeyNodes.removed(node, found, found + 1);
-        }
-        int slot = KeyNodes.child(node, key);
-        Object[] child = minus((Object[]) node[slot], level - 1, key);
-        Object[] parent = KeyNodes.replaced(node, slot, child);
-        return KeyNodes.count(child) < KeyNodes.KEYS_MIN
-                ? KeyNodes.merged(parent, slot, level - 1)
-                : parent;
-    }
-
-    /** The tree gets another level when its root is too full, and loses one with an only child. */
-    private static KeyTree balanced(Object[] root, int height, int size) {
-        if (KeyNodes.count(root) > KeyNodes.KEYS_MAX) {
-            Object[] above = {PackedKeys.NONE, root};
-            return new KeyTree(KeyNodes.withChild(above, 1, root, height), height + 1, size);
-        }
-        if (height > 1 && KeyNodes.count(root) == 0)
-            return new KeyTree((Object[]) root[1], height - 1, size);
-        return new KeyTree(root, height, size);
+        return containsKey(key) ? new KeyTree(root().minus(key)) : this;
     }
 
     @Override
@@ -133,29 +101,33 @@ public final class KeyTree extends AbstractMap<String, Value> {
         return new AbstractSet<>() {
             @Override
             public Iterator<Map.Entry<String, Value>> iterator() {
-                return new Cursor("", true);
+                return new Cursor(root(), "", true);
             }
 
             @Override
             public int size() {
-                return size;
+                return KeyTree.this.size();
             }
         };
     }
 
     /** The entries from that key on, in order. */
     Iterable<Map.Entry<String, Value>> from(String key, boolean inclusive) {
-        return () -> new Cursor(key, inclusive);
+        return () -> new Cursor(root(), key, inclusive);
     }
 
-    private final class Cursor implements Iterator<Map.Entry<String, Value>> {
+    private static final class Cursor implements Iterator<Map.Entry<String, Value>> {
         /** The path to the next entry, from its leaf upwards. */
-        private final Object[][] nodes = new Object[height][];
+        private final Object[][] nodes;
 
-        private final int[] slots = new int[height];
+        private final int[] slots;
+        private final int height;
 
-        Cursor(String key, boolean inclusive) {
-            Object[] node = root;
+        Cursor(KeyRoot root, String key, boolean inclusive) {
+            height = root.height;
+            nodes = new Object[height][];
+            slots = new int[height];
+            Object[] node = root.node;
             for (int depth = height - 1; depth > 0; depth--) {
                 nodes[depth] = node;
                 slots[depth] = KeyNodes.child(node, key);
@@ -177,6 +149,7 @@ public final class KeyTree extends AbstractMap<String, Value> {
                 nodes[depth - 1] = (Object[]) nodes[depth][slots[depth]];
                 slots[depth - 1] = 1;
             }
+            Prefetch.values(nodes[0]);
             return true;
         }
 
@@ -227,7 +200,7 @@ public final class KeyTree extends AbstractMap<String, Value> {
 
         /** Spreads the nodes of a level evenly, so that each has a sibling. */
         private KeyTree above(List<String> first, List<Object[]> nodes, int level) {
-            if (nodes.size() == 1) return new KeyTree(nodes.get(0), level, size);
+            if (nodes.size() == 1) return new KeyTree(new KeyRoot(nodes.get(0), level, size));
             List<String> parentKeys = new ArrayList<>();
             List<Object[]> parents = new ArrayList<>();
             long count = ((long) nodes.size() + KeyNodes.KEYS_MAX) / (KeyNodes.KEYS_MAX + 1);

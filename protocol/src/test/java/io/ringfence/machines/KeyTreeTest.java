@@ -66,6 +66,39 @@ class KeyTreeTest {
         versions.forEach(each -> assertSame(each.getKey(), each.getValue()));
     }
 
+    @Test
+    void writesWithoutReadsBetweenThemKeepTheirOrderAndEveryEarlierVersion() {
+        KeyTree tree = KeyTree.EMPTY;
+        TreeMap<String, Value> model = new TreeMap<>();
+        List<Map.Entry<KeyTree, TreeMap<String, Value>>> versions = new ArrayList<>();
+        String key = anyKey();
+        for (int step = 1; step <= 30_000; step++) {
+            if (chance.nextInt(4) > 0) key = anyKey();
+            model.put(key, anyValue(step));
+            tree = tree.plus(key, model.get(key));
+            if (chance.nextInt(3 * KeyWrites.WRITES_MAX) == 0)
+                assertThat(tree).hasSize(model.size());
+            if (step % 499 == 0) versions.add(Map.entry(tree, new TreeMap<>(model)));
+        }
+        assertThat(tree.height()).isGreaterThan(2);
+        versions.forEach(each -> assertSame(each.getKey(), each.getValue()));
+    }
+
+    @Test
+    void twoWritesToOneVersionDoNotSeeEachOther() {
+        Value first = anyValue(1);
+        Value left = anyValue(2);
+        Value right = anyValue(3);
+        KeyTree stored = KeyTree.of(new TreeMap<>(Map.of("a", first, "b", first)));
+        assertThat(stored).hasSize(2);
+        KeyTree shared = stored.plus("c", first);
+
+        assertThat(shared.plus("a", left)).isEqualTo(Map.of("a", left, "b", first, "c", first));
+        assertThat(shared.plus("b", right)).isEqualTo(Map.of("a", first, "b", right, "c", first));
+        assertThat(shared).isEqualTo(Map.of("a", first, "b", first, "c", first));
+        assertThat(stored).isEqualTo(Map.of("a", first, "b", first));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 24, 25, 600, 601, 15_001})
     void aBuiltTreeHasItsKeysAndShrinksWhenTheyAreDeleted(int size) {
