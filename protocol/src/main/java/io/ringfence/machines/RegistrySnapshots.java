@@ -19,7 +19,18 @@ final class RegistrySnapshots<S extends Map<String, Value>> implements SnapshotC
 
     @Override
     public Iterator<byte[]> encode(S state) {
-        return state.entrySet().stream().map(RegistrySnapshots::record).iterator();
+        Iterator<Map.Entry<String, Value>> entries = state.entrySet().iterator();
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return entries.hasNext();
+            }
+
+            @Override
+            public byte[] next() {
+                return record(entries.next());
+            }
+        };
     }
 
     private static byte[] record(Map.Entry<String, Value> entry) {

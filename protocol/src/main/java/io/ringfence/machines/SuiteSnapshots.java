@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.pcollections.TreePMap;
 
 /**
@@ -31,7 +30,7 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
 
     @Override
     public Iterator<byte[]> encode(Suite.State state) {
-        Iterable<byte[]> keys = () -> SuiteMachine.REGISTRY.snapshots().encode(state.keys());
+        Iterator<byte[]> keys = SuiteMachine.REGISTRY.snapshots().encode(state.keys());
         Stream<byte[]> leases = state.leases().entrySet().stream().map(SuiteSnapshots::record);
         Stream<byte[]> timestamps =
                 Stream.of(state.nextTimestamp()).filter(t -> t > 0).map(SuiteSnapshots::record);
@@ -39,11 +38,23 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
                 state.ephemeral().all().entrySet().stream().map(SuiteSnapshots::ephemeral);
         Stream<byte[]> transacts =
                 Stream.of(TRANSACTS).filter(record -> state.transacts()).map(byte[]::clone);
-        Stream<byte[]> ofRegistry = StreamSupport.stream(keys.spliterator(), false);
         Stream<byte[]> last = Stream.concat(ephemeral, transacts);
         // Other ways to join streams hold all of the first one in memory.
-        return Stream.concat(ofRegistry, Stream.concat(leases, Stream.concat(timestamps, last)))
-                .iterator();
+        return new Joined(keys, Stream.concat(leases, Stream.concat(timestamps, last)).iterator());
+    }
+
+    /** The keys are most of a large state, and a stream would add to the cost of each. */
+    private record Joined(Iterator<byte[]> keys, Iterator<byte[]> others)
+            implements Iterator<byte[]> {
+        @Override
+        public boolean hasNext() {
+            return keys.hasNext() || others.hasNext();
+        }
+
+        @Override
+        public byte[] next() {
+            return keys.hasNext() ? keys.next() : others.next();
+        }
     }
 
     private static byte[] ephemeral(Map.Entry<String, String> keyAndLease) {

@@ -66,6 +66,17 @@ public record ChunkFiles(Optional<Path> folder) {
         return folder.get().getFileName() + "/" + file.getFileName();
     }
 
+    /** Empty if this process cannot read the file. PostgreSQL then reports what is wrong. */
+    Optional<byte[]> read(String name) {
+        if (folder.isEmpty()) return Optional.empty();
+        try {
+            return Optional.of(Files.readAllBytes(folder.get().resolveSibling(name)));
+        } catch (IOException e) {
+            LOG.debug("the file of a chunk could not be read directly: {}", e.toString());
+            return Optional.empty();
+        }
+    }
+
     /** After their rows. One that cannot be removed stays as rubbish until the next start. */
     void remove(Collection<String> names) {
         if (folder.isEmpty()) return;

@@ -165,13 +165,21 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
     }
 
     public Optional<Stored> read(Connection connection, Key key, int number) throws SQLException {
+        return read(connection, key, number, new ChunkFiles(Optional.empty()));
+    }
+
+    /** Reads the chunk's file directly if this process can, and otherwise through PostgreSQL. */
+    Optional<Stored> read(Connection connection, Key key, int number, ChunkFiles files)
+            throws SQLException {
         String query = READ.formatted(knowsFiles ? "file" : "NULL");
         try (PreparedStatement read = connection.prepareStatement(query)) {
             read.setInt(setKey(read, 1, key), number);
             try (ResultSet row = read.executeQuery()) {
                 if (!row.next()) return Optional.empty();
                 String file = row.getString(3);
-                byte[] payload = file == null ? row.getBytes(2) : readFile(connection, file);
+                if (file == null) return Optional.of(new Stored(row.getInt(1), row.getBytes(2)));
+                Optional<byte[]> direct = files.read(file);
+                byte[] payload = direct.isPresent() ? direct.get() : readFile(connection, file);
                 return Optional.of(new Stored(row.getInt(1), payload));
             }
         }

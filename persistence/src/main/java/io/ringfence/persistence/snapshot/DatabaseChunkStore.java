@@ -151,7 +151,8 @@ public final class DatabaseChunkStore implements ChunkStore {
         return connections.run(
                 "reading chunk " + number,
                 connection -> {
-                    Optional<Stored> found = sql.read(connection, Key.of(snapshot), number);
+                    Optional<Stored> found =
+                            sql.read(connection, Key.of(snapshot), number, rows.files());
                     if (found.isEmpty()) throw new ChunkFailure.Missing(snapshot, number);
                     return checked(snapshot, number, found.get());
                 });

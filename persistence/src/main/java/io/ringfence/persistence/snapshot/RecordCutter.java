@@ -5,9 +5,11 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Iterator;
+import java.util.Queue;
 
 /**
  * Cuts records into chunks of one size, and sums them up. Holds one record and one chunk. For one
@@ -17,24 +19,31 @@ public final class RecordCutter {
     private final Iterator<byte[]> records;
     private final int chunkBytes;
     private final MessageDigest digest = RecordStream.sha256();
-    private ByteBuffer piece;
-    private byte[] record = new byte[0];
-    private boolean recordLeft;
+
+    /** What did not fit into the previous chunk. */
+    private final Queue<ByteBuffer> rest = new ArrayDeque<>();
+
     private long bytes;
 
     public RecordCutter(SnapshotRecords records, int chunkBytes) {
         this.records = records.all();
-        this.piece = ByteBuffer.wrap(RecordStream.bytes(records.word()));
+        rest.add(ByteBuffer.wrap(RecordStream.bytes(records.word())));
         this.chunkBytes = chunkBytes;
     }
 
     /** The next chunk; an empty one at the end. */
     public Payload next() {
         ByteBuffer chunk = ByteBuffer.allocate(chunkBytes);
-        while (chunk.hasRemaining() && morePieces()) {
-            int size = Math.min(chunk.remaining(), piece.remaining());
-            chunk.put(piece.slice().limit(size));
-            piece.position(piece.position() + size);
+        putRest(chunk);
+        while (chunk.hasRemaining() && records.hasNext()) {
+            byte[] record = records.next();
+            if (record.length <= chunk.remaining() - RecordStream.LENGTH_BYTES) {
+                chunk.putInt(record.length).put(record);
+            } else {
+                rest.add(ByteBuffer.allocate(RecordStream.LENGTH_BYTES).putInt(0, record.length));
+                rest.add(ByteBuffer.wrap(record));
+                putRest(chunk);
+            }
         }
         byte[] array = chunk.array();
         if (chunk.hasRemaining()) array = Arrays.copyOf(array, chunk.position());
@@ -43,22 +52,13 @@ public final class RecordCutter {
         return Payload.wrap(array);
     }
 
-    /** Sees to it that {@link #piece} has bytes: of a length, then of its record. */
-    private boolean morePieces() {
-        while (!piece.hasRemaining()) {
-            if (recordLeft) {
-                recordLeft = false;
-                piece = ByteBuffer.wrap(record);
-            } else if (records.hasNext()) {
-                record = records.next();
-                recordLeft = true;
-                piece = ByteBuffer.allocate(RecordStream.LENGTH_BYTES);
-                piece.putInt(record.length).flip();
-            } else {
-                return false;
-            }
+    private void putRest(ByteBuffer chunk) {
+        while (chunk.hasRemaining() && !rest.isEmpty()) {
+            ByteBuffer piece = rest.element();
+            int size = Math.min(chunk.remaining(), piece.remaining());
+            chunk.put(piece.slice().limit(size));
+            if (!piece.position(piece.position() + size).hasRemaining()) rest.remove();
         }
-        return true;
     }
 
     /** Digest and sizes of the chunks so far. Called once, after the last. */

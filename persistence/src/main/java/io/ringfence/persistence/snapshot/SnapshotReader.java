@@ -144,8 +144,14 @@ public final class SnapshotReader implements Iterator<byte[]> {
     @Override
     public byte[] next() {
         if (!hasNext()) throw new NoSuchElementException("all of " + snapshot + " is read");
-        int size = ByteBuffer.wrap(take(RecordStream.LENGTH_BYTES)).getInt();
-        return take(size);
+        return take(takeLength());
+    }
+
+    private int takeLength() {
+        if (chunk.remaining() < RecordStream.LENGTH_BYTES)
+            return ByteBuffer.wrap(take(RecordStream.LENGTH_BYTES)).getInt();
+        left -= RecordStream.LENGTH_BYTES;
+        return chunk.getInt();
     }
 
     /** Returns the version of the snapshot. */
