@@ -16,6 +16,9 @@ public record SnapshotSkipping(long spacingBytesMax, long busyMillis) {
     /** Every snapshot is taken. */
     public static final SnapshotSkipping NONE = new SnapshotSkipping(0, 0);
 
+    /** The entries between two snapshots are at most this many times as large as the state. */
+    private static final int STATES_MAX = 3;
+
     /**
      * The newest position in {@code (from, to]} that is not skipped; zero without one.
      *
@@ -36,13 +39,16 @@ public record SnapshotSkipping(long spacingBytesMax, long busyMillis) {
 
     /**
      * The bytes of entries between two positions by size, for a state of that size. It is the
-     * largest of 1, 2, 3, 4, 6, 8, 12, 16 … times {@code every-size} that is at most twice the
-     * state.
+     * largest of 1, 2, 3, 4, 6, 8, 12, 16 … times {@code every-size} that is at most three times
+     * the state.
      */
     public long spacing(SnapshotSettings settings, long stateBytes) {
         long every = settings.everyBytes();
         if (every == 0) return 0;
-        long most = stateBytes > spacingBytesMax / 2 ? spacingBytesMax : 2 * stateBytes;
+        long most =
+                stateBytes > spacingBytesMax / STATES_MAX
+                        ? spacingBytesMax
+                        : STATES_MAX * stateBytes;
         long times = Math.max(1, most / every);
         long power = Long.highestOneBit(times);
         return every * (power + (times & power / 2));

@@ -60,11 +60,11 @@ class SnapshotSkippingTest {
     }
 
     @Test
-    void theSpacingGrowsToAtMostTwiceTheState() {
-        assertThat(positions(SKIPPING, SETTINGS, log(200), 2_501))
+    void theSpacingGrowsToAtMostThreeTimesTheState() {
+        assertThat(positions(SKIPPING, SETTINGS, log(200), 1_667))
                 .containsExactly(50L, 100L, 150L, 200L);
-        assertThat(positions(SKIPPING, SETTINGS, log(200), 3_750)).containsExactly(75L, 150L);
-        assertThat(positions(SKIPPING, SETTINGS, log(200), 5_001)).containsExactly(100L, 200L);
+        assertThat(positions(SKIPPING, SETTINGS, log(200), 2_500)).containsExactly(75L, 150L);
+        assertThat(positions(SKIPPING, SETTINGS, log(200), 3_334)).containsExactly(100L, 200L);
     }
 
     @Test
@@ -72,7 +72,7 @@ class SnapshotSkippingTest {
         SnapshotSkipping unlimited = new SnapshotSkipping(Long.MAX_VALUE, 1_000);
         for (long state = SETTINGS.everyBytes(); state < 1L << 40; state += state / 7) {
             long wider = unlimited.spacing(SETTINGS, state);
-            assertThat(wider).isBetween(state * 4 / 3, state * 2);
+            assertThat(wider).isBetween(state * 2, state * 3);
             for (long smaller = state; smaller > 0; smaller = smaller * 2 / 3) {
                 long narrower = unlimited.spacing(SETTINGS, smaller);
                 assertThat(List.of(2 * wider % narrower, 3 * wider % narrower)).contains(0L);
