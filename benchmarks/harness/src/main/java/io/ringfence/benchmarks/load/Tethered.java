@@ -34,7 +34,7 @@ public final class Tethered {
         return words;
     }
 
-    /** The collector and the heap that {@code ./ringfence node} chooses on this machine. */
+    /** The collector and the initial heap that {@code ./ringfence node} chooses on this machine. */
     public static List<String> memoryOptions() {
         if (Runtime.getRuntime().availableProcessors() > 2) return List.of("-Xmx1g");
         return List.of(

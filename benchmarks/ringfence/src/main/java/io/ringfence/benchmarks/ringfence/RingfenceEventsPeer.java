@@ -22,7 +22,9 @@ public final class RingfenceEventsPeer implements Peer {
                     "-XX:Tier4CompileThreshold=4500",
                     "-XX:FreqInlineSize=150",
                     "-XX:InlineSmallCode=1000",
-                    "-XX:MaxInlineLevel=9");
+                    "-XX:MaxInlineLevel=9",
+                    "-XX:MaxTenuringThreshold=0",
+                    "-XX:MinHeapFreeRatio=60");
 
     private ActorSystem<Void> system;
 
