@@ -54,9 +54,9 @@ class ChangingPageTest {
         DocumentedRelease stock = first.changed(block("tutorial.md", "The second release", "diff"));
         add("rule", stock, stock, "Another rule");
         add("command", stock, stock, "A new command");
-        DocumentedRelease second = stock.changed(block(PAGE, "When all members know it", "diff"));
-        add("event-component", stock, second, "A component of an event");
-        add("reply-component", stock, second, "A component of a reply");
+        DocumentedRelease second = stock.changed(block(PAGE, "Raising the version", "diff"));
+        add("event-component", stock, second, "A field of an event");
+        add("reply-component", stock, second, "A field of a reply");
         add("event", stock, second, "A new event");
         String imports = "import io.ringfence.api.*;\n\n";
         DocumentedRelease counter =

@@ -47,7 +47,7 @@ class SettingsPageTest {
         if (System.getProperty("rewrite") != null)
             Files.writeString(Pages.ROOT.resolve(PAGE), made);
         assertThat(Pages.text(PAGE))
-                .contains("(`fast`: 800 ms) | A leader that said")
+                .contains("(`fast`: 800 ms) | When a leader has sent nothing")
                 .isEqualTo(made.toString());
     }
 
