@@ -33,10 +33,10 @@ public final class ClientSettings {
     }
 
     /**
-     * With a timeout of 5 s.
+     * Creates settings with a timeout of 5 s.
      *
      * @param nodes addresses of one or more nodes of a group, such as {@code http://10.0.0.1:8081}
-     * @throws IllegalArgumentException when there is none, or one is no such address
+     * @throws IllegalArgumentException if there is no address, or an address is invalid
      */
     public static ClientSettings of(String... nodes) {
         if (nodes.length == 0) throw new IllegalArgumentException("no address of a node");
@@ -44,7 +44,7 @@ public final class ClientSettings {
         return new ClientSettings(all, Optional.empty(), Optional.empty(), TIMEOUT, true);
     }
 
-    /** The token that the nodes ask for. */
+    /** Sets the bearer token that the nodes require. */
     public ClientSettings withToken(String word) {
         if (!word.matches("[\\x21-\\x7e]+")) {
             throw new IllegalArgumentException("a token is one word of visible ASCII characters");
@@ -53,23 +53,22 @@ public final class ClientSettings {
     }
 
     /**
-     * For nodes at {@code https} addresses: trusts the certificates that this authority signed, and
-     * no others.
+     * For {@code https} addresses, trusts only the certificates that this CA signed.
      *
      * @param authority a file with one or more certificates (PEM)
-     * @throws IllegalArgumentException when the file is of no use
+     * @throws IllegalArgumentException if the file cannot be read or contains no certificate
      */
     public ClientSettings withAuthority(Path authority) {
         return withTls(Authorities.trusting(authority));
     }
 
-    /** The same in full, for example with a certificate of the client's own. */
+    /** Sets the complete TLS configuration, for example with a client certificate. */
     public ClientSettings withTls(SSLContext context) {
         return new ClientSettings(nodes, token, Optional.of(context), timeout, discovery);
     }
 
     /**
-     * How long a request may take.
+     * Sets how long a request may take.
      *
      * @param within at least a millisecond
      */

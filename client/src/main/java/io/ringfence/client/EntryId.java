@@ -3,19 +3,19 @@ package io.ringfence.client;
 import java.util.Comparator;
 
 /**
- * The id of an entry of the group's log: an ever-growing token that an outside resource can check.
+ * The id of a log entry. Ids strictly increase, so they serve as fencing tokens.
  *
  * @param epoch of the leader that appended the entry
- * @param index the entry's place in the log; of a key that it wrote, the version
+ * @param index the entry's position in the log, and the version of each key that it wrote
  */
 public record EntryId(long epoch, long index) implements Comparable<EntryId> {
     private static final Comparator<EntryId> ORDER =
             Comparator.comparingLong(EntryId::epoch).thenComparingLong(EntryId::index);
 
     /**
-     * The id in the form of {@link #toString}.
+     * Parses the format of {@link #toString}.
      *
-     * @throws IllegalArgumentException when the text is none
+     * @throws IllegalArgumentException if the text is not an entry id
      */
     public static EntryId parse(String text) {
         String[] parts = text.split("/", -1);

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /**
  * A lease that renews itself until it is closed or lost. It fails closed: there is a {@link #token}
- * only as long as this process can tell, by its own clock, that nobody else may hold the lease.
+ * only as long as this process can tell, by its own clock, that no other client can hold the lease.
  * Safe for use by any thread.
  */
 public final class HeldLease implements AutoCloseable {
@@ -63,22 +63,21 @@ public final class HeldLease implements AutoCloseable {
         return new Term(lease, new Deadline(askedNanos + lease.expiresIn().toNanos()));
     }
 
-    /** The token to act with, at once; empty when this process may not act now. */
+    /** Returns the fencing token, or empty if this process must not act now. Does not block. */
     public Optional<EntryId> token() {
         Term now = term;
         return isOver(now) ? Optional.empty() : Optional.of(now.lease().token());
     }
 
     /**
-     * For how long nobody else can have the lease, even if it is not renewed again: the time to
-     * clean up in before another holder begins. Zero when there is no token.
+     * Returns how long the lease is certainly held without another renewal, which is the time available for cleanup. Zero if there is no token.
      */
     public Duration left() {
         Term now = term;
         return isOver(now) ? Duration.ZERO : now.end().left();
     }
 
-    /** Why the last renewal failed, a sentence for people; empty when it did not. */
+    /** Returns why the last renewal failed, or empty if it succeeded. */
     public Optional<String> failure() {
         return failure;
     }

@@ -3,9 +3,9 @@ package io.ringfence.client;
 import java.time.Duration;
 
 /**
- * A lease as the group told it.
+ * A lease, as the group reported it.
  *
  * @param token to send with each write to the resource that the lease protects
- * @param expiresIn from when the group answered; it is counted from before the request to be safe
+ * @param expiresIn the remaining time when the group responded. To be safe, measure it from before the request
  */
 public record Lease(String name, String holder, EntryId token, Duration expiresIn) {}

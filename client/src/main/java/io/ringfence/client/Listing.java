@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Keys in order, without their values.
  *
- * @param more whether there are further ones, after the last of these
+ * @param more whether more keys follow
  * @param at the newest entry whose effects it shows; a watch from the next index on continues it
  */
 public record Listing(List<Item> items, boolean more, EntryId at) {

@@ -1,6 +1,6 @@
 package io.ringfence.client;
 
-/** What a write depends on. */
+/** A condition for a write. */
 public final class PutOption {
     private final String header;
     private final String value;
@@ -23,8 +23,7 @@ public final class PutOption {
     }
 
     /**
-     * Only while the lease is held by that token. The key lives as long: it is removed when the
-     * lease expires, is released, or is acquired again.
+     * Writes only if that token holds the lease, and attaches the key to the lease. The key is removed when the lease expires, is released, or is acquired again.
      */
     public static PutOption underLease(String lease, EntryId token) {
         return new PutOption("", "", "lease=" + Request.escaped(lease) + "&token=" + token);

@@ -13,13 +13,10 @@ import java.util.Optional;
 /**
  * Keys, transactions, leases and timestamps of a group. Safe for use by any thread.
  *
- * <p>Each method waits for its outcome, at most about a second longer than the timeout. While
- * nobody leads, requests wait for the next leader. Reads see everything that was done before them.
- * A write is sent again only when it was certainly not applied; in a {@link Session} always.
+ * <p>Each method waits for its outcome, at most about a second longer than the timeout. During a failover, requests wait for the next leader. Reads are linearizable. Outside a {@link Session}, a write is retried only if it was certainly not applied.
  *
  * <p>An interrupted thread stops waiting at once, with {@link Outcome.Unknown}, and stays
- * interrupted. Only what frees something is done all the same: {@link #release}, and to close a
- * session, a held lease or the client.
+ * interrupted. {@link #release}, and closing a session, a held lease or the client, still complete.
  */
 public class Registry {
     private static final String KEYS = "/v1/registry/";
@@ -33,7 +30,7 @@ public class Registry {
         this.timeout = timeout;
     }
 
-    /** The same with another timeout. */
+    /** Returns a view of this registry with another timeout. */
     public Registry withTimeout(Duration within) {
         return new Registry(sender, ClientSettings.checked(within));
     }
@@ -88,12 +85,12 @@ public class Registry {
         return send(request).map(answer -> !answer.isMissing());
     }
 
-    /** The first 1,000 keys that begin with a prefix, which may be empty. */
+    /** Lists the first 1,000 keys that start with a prefix, which may be empty. */
     public Outcome<Listing> list(String prefix) {
         return list(prefix, "");
     }
 
-    /** The same of the keys after that one. */
+    /** Lists the next 1,000 keys after the given key. */
     public Outcome<Listing> list(String prefix, String after) {
         String query = "?prefix=" + Request.escaped(prefix) + "&after=" + Request.escaped(after);
         return send(Request.read("/v1/registry" + query + "&limit=" + LISTING))
@@ -112,7 +109,7 @@ public class Registry {
         return new Listing(items, json.path("more").asBoolean(), Response.entryId(json));
     }
 
-    /** Carries out a transaction. Checks that do not hold are an answer, and no rejection. */
+    /** Executes a transaction. A failed check is reported in the result, and is not a rejection. */
     public Outcome<TransactionResult> submit(Transaction transaction) {
         return send(Request.write("POST", "/v1/transactions", transaction.json()))
                 .map(answer -> result(answer.json()));
@@ -147,8 +144,7 @@ public class Registry {
     // Leases.
 
     /**
-     * Acquires a lease, or says who has it: {@code Rejected(Held)}. Its holder gets another token,
-     * and the earlier one is refused from then on.
+     * Acquires a lease. If another client holds it, the outcome is {@code Rejected(Held)}. A holder that acquires its lease again gets a new token, which fences the earlier one.
      *
      * @param holder a name that no other process has
      * @param lasting a millisecond to a day
@@ -159,13 +155,13 @@ public class Registry {
         return send(lease("POST", name, body)).map(answer -> lease(name, holder, answer.json()));
     }
 
-    /** Has a lease last as long as at first, from now on. {@code Rejected(Fenced)}: it is over. */
+    /** Renews a lease for its original TTL. The outcome is {@code Rejected(Fenced)} if the token no longer holds the lease. */
     public Outcome<Lease> renew(Lease lease) {
         return send(lease("PUT", lease.name(), token(lease)).asRepeatable())
                 .map(answer -> lease(lease.name(), lease.holder(), answer.json()));
     }
 
-    /** Releases a lease, also on an interrupted thread. False when it was over already. */
+    /** Releases a lease, also on an interrupted thread. The result is false if the token no longer held the lease. */
     public Outcome<Boolean> release(Lease lease) {
         Request request = lease("DELETE", lease.name(), token(lease)).asRepeatable();
         Outcome<Response> outcome = Freeing.send(sender, request, timeout);
@@ -175,7 +171,7 @@ public class Registry {
         return over ? new Outcome.Done<>(false) : outcome.map(answer -> true);
     }
 
-    /** Who holds a lease; empty when nobody does. */
+    /** Returns the current holder of a lease, or empty if the lease is free. */
     public Outcome<Optional<Lease>> holder(String name) {
         return send(Request.read("/v1/leases?limit=1&prefix=" + Request.escaped(name)))
                 .map(answer -> answer.json().path("items").path(0))
@@ -207,13 +203,13 @@ public class Registry {
 
     // Timestamps.
 
-    /** A number that is higher than all that were given before this call. */
+    /** Returns a timestamp that is higher than all that were issued before this call. */
     public Outcome<Long> timestamp() {
         return timestamps(1).map(Timestamps::first);
     }
 
     /**
-     * Several of them.
+     * Returns several consecutive timestamps.
      *
      * @param count 1 to 1,000,000
      */

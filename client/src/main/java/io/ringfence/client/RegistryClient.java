@@ -18,8 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * }
  * }</pre>
  *
- * <p>It learns the addresses of the group's other nodes from those that it was given, and goes to
- * another node when one is away or cannot answer.
+ * <p>The client discovers the group's other nodes, and switches to another node when one is down or unavailable.
  */
 public final class RegistryClient extends Registry implements AutoCloseable {
     private static final Duration LASTING_MIN = Duration.ofMillis(100);
@@ -40,7 +39,7 @@ public final class RegistryClient extends Registry implements AutoCloseable {
     }
 
     /**
-     * Nothing is sent yet, and a node that is away is noticed by the first request.
+     * Creates a client. It does not contact a node until the first request.
      *
      * @param nodes addresses of one or more nodes, such as {@code http://10.0.0.1:8081}
      */
@@ -48,7 +47,7 @@ public final class RegistryClient extends Registry implements AutoCloseable {
         return connect(ClientSettings.of(nodes));
     }
 
-    /** The same with a token, TLS, or another timeout. */
+    /** Creates a client with a token, TLS, or another timeout. */
     public static RegistryClient connect(ClientSettings settings) {
         Transport transport = new Transport(settings);
         Nodes nodes = new Nodes(settings.nodes());
@@ -57,12 +56,12 @@ public final class RegistryClient extends Registry implements AutoCloseable {
         return new RegistryClient(transport, nodes, requester, settings.timeout());
     }
 
-    /** The nodes that the client knows by now. */
+    /** Returns the addresses of the nodes that the client has discovered so far. */
     public List<URI> nodes() {
         return nodes.all();
     }
 
-    /** A new session, for writes that are applied once. One is enough. Nothing is sent yet. */
+    /** Creates a session, in which each write is applied exactly once. One session is enough for a process. It is opened by its first write. */
     public Session session() {
         Session session = new Session(new SessionSender(requester), timeout(), open::remove);
         open.put(session, session::close);
@@ -80,8 +79,7 @@ public final class RegistryClient extends Registry implements AutoCloseable {
     }
 
     /**
-     * The same from an index on. After a listing it is the one after {@link Listing#at}, and after
-     * a restart the last {@link Watch#position}. Nothing is sent yet.
+     * Watches the keys that start with a prefix, starting at a log index. After a listing, pass the index after {@link Listing#at}; after a restart, pass the last {@link Watch#position}. The watch connects when it is first read.
      */
     public Watch watch(String prefix, long from) {
         Watch watch = new Watch(transport, nodes, prefix, from, open::remove);
@@ -90,12 +88,11 @@ public final class RegistryClient extends Registry implements AutoCloseable {
     }
 
     /**
-     * Acquires a lease and keeps it. {@code Rejected(Held)} says who has it.
+     * Acquires a lease, and renews it until it is closed. If another client holds it, the outcome is {@code Rejected(Held)}.
      *
      * @param holder a name that no other process has
-     * @param lasting how long others have to wait after this process was lost: 100 ms to a day
-     * @param onLost called once, on a thread of the lease's own, when there is no token any more
-     *     though nobody closed the lease
+     * @param lasting the TTL, which is how long other clients wait after this process fails: 100 ms to a day
+     * @param onLost called once, on the lease's own thread, if the lease is lost before it is closed
      */
     public Outcome<HeldLease> hold(String name, String holder, Duration lasting, Runnable onLost) {
         if (lasting.compareTo(LASTING_MIN) < 0) {

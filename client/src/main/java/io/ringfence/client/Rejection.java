@@ -6,19 +6,19 @@ import java.util.OptionalLong;
 
 /** The reason why a request was certainly not applied. */
 public sealed interface Rejection {
-    /** A sentence for people. */
+    /** Returns a human-readable reason. */
     String reason();
 
-    /** No node that answers serves now; ask again later. */
+    /** No reachable node is serving. Retry later. */
     record NotServing(String reason) implements Rejection {}
 
-    /** Too much is pending, or too many sessions are open; ask again after that time. */
+    /** Too many requests are pending, or too many sessions are open. Retry after the given time. */
     record Overloaded(String reason, Duration retryAfter) implements Rejection {}
 
-    /** The key has another version than the write was for; empty when there is no such key. */
+    /** The key does not have the expected version. The current version is empty if the key does not exist. */
     record ConditionFailed(String reason, OptionalLong current) implements Rejection {}
 
-    /** Another one holds the lease. */
+    /** Another client holds the lease. */
     record Held(String reason, String holder, Duration expiresIn) implements Rejection {}
 
     /**
@@ -28,13 +28,13 @@ public sealed interface Rejection {
      */
     record Fenced(String reason, Optional<EntryId> current) implements Rejection {}
 
-    /** The state machine refused the command. */
+    /** The state machine rejected the command. */
     record Failed(String reason) implements Rejection {}
 
-    /** The session is no more: open another one. */
+    /** The session has expired or was closed. Open a new one. */
     record SessionExpired(String reason) implements Rejection {}
 
-    /** The changes are no longer kept. They start at {@code first}: list again, and watch anew. */
+    /** The changes are no longer kept. They start at {@code first}: list again, and start a new watch. */
     record ChangesGone(String reason, long first) implements Rejection {}
 
     /** The token is missing or unknown, or lacks a right, which the reason names. */
@@ -43,6 +43,6 @@ public sealed interface Rejection {
     /** The value, or the command, is too large. */
     record TooLarge(String reason) implements Rejection {}
 
-    /** The request itself makes no sense. */
+    /** The request is invalid. */
     record BadRequest(String reason) implements Rejection {}
 }

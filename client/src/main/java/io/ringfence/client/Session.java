@@ -4,14 +4,9 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * The same methods with writes that are applied once, however often they have to be sent. When an
- * answer is lost, the write is sent again until the timeout is over; if it was applied before, the
- * first answer comes back. {@link Outcome.Unknown} comes only after the timeout.
+ * A registry whose writes are applied exactly once. If a response is lost, the write is retried until the timeout, and a write that was already applied returns its original result. The outcome is {@link Outcome.Unknown} only after the timeout.
  *
- * <p>Opened at its first write. Keep it for as long as you write, and share it among all threads:
- * each session takes room on every replica, and there are 1,000 at most if not set otherwise.
- * {@code Rejected(SessionExpired)}: it was silent for too long, two hours if not set otherwise, and
- * applies nothing more; open another one.
+ * <p>The first write opens the session. Share one session among all threads, because each session takes memory on every replica, and a group allows 1,000 by default. A session expires after two idle hours by default. Its writes then get {@code Rejected(SessionExpired)}, and you must open a new one.
  */
 public final class Session extends Registry implements AutoCloseable {
     private static final Duration CLOSING = Duration.ofSeconds(1);
@@ -25,7 +20,7 @@ public final class Session extends Registry implements AutoCloseable {
         this.onClose = onClose;
     }
 
-    /** Frees its room at once. Call it after the last write has its outcome. */
+    /** Closes the session, which frees its memory on the replicas. Call it after the last write has its outcome. */
     @Override
     public void close() {
         sender.close(CLOSING);

@@ -1,4 +1,4 @@
 package io.ringfence.client;
 
-/** Numbers that only this caller has: {@code first} and the {@code count} - 1 ones after it. */
+/** A range of {@code count} consecutive timestamps, starting at {@code first}, that only this caller has. */
 public record Timestamps(long first, int count) {}

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Checks several keys and leases, and changes several keys, as one: all of it is done or nothing.
+ * Checks several keys and leases, and changes several keys atomically.
  * Immutable.
  *
  * <pre>{@code
@@ -26,17 +26,17 @@ public final class Transaction {
         this.otherwise = otherwise;
     }
 
-    /** All of which have to hold; without any, they do. */
+    /** Starts a transaction with these checks. Without checks, the transaction always succeeds. */
     public static Transaction when(Check... checks) {
         return new Transaction(List.of(checks), List.of(), List.of());
     }
 
-    /** What is carried out when all checks hold. */
+    /** Sets the operations to execute if all checks hold. */
     public Transaction then(Operation... operations) {
         return new Transaction(checks, List.of(operations), otherwise);
     }
 
-    /** What is carried out when one does not. */
+    /** Sets the operations to execute if a check fails. */
     public Transaction otherwise(Operation... operations) {
         return new Transaction(checks, then, List.of(operations));
     }

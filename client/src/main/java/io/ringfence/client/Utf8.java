@@ -20,7 +20,7 @@ final class Utf8 {
             return bytes;
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException(
-                    "a text has one half of a surrogate pair, which is no character", e);
+                    "a text has one half of a surrogate pair, which is not a valid character", e);
         }
     }
 }

@@ -13,8 +13,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * The changes of the keys that begin with a prefix: each once, and in the order of the log. When a
- * node is lost, it goes on at another one. Read by one thread; any may close it.
+ * The changes of the keys that begin with a prefix: each once, and in the order of the log. If a node fails, the watch resumes at another node. Only one thread may read a watch, but any thread may close it.
  */
 public final class Watch implements AutoCloseable {
     private static final Rejection CLOSED = new Rejection.BadRequest("the watch is closed");
@@ -34,12 +33,9 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Waits for the next changes: all that one command made. Without any when the time is over,
-     * also when no node could be reached; ask again then. Takes up to a second longer when it has
-     * to connect.
+     * Waits for the changes of the next command. The list is empty after the timeout, also if no node was reachable; call this method again then. Connecting can take up to one more second.
      *
-     * <p>{@code Rejected(ChangesGone)}: they are no longer kept. List again, and watch from there.
-     * {@code Unknown}: the thread was interrupted, which it stays.
+     * <p>{@code Rejected(ChangesGone)}: the changes are no longer kept, so list again and watch from there. {@code Unknown}: the thread was interrupted, and keeps its interrupt status.
      */
     public Outcome<List<Change>> next(Duration within) {
         try {
@@ -68,12 +64,12 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** The index from which another watch would go on, for example after a restart. */
+    /** Returns the index at which a new watch would resume, for example after a restart. */
     public long position() {
         return changes.position().orElseThrow();
     }
 
-    /** Ends the connection. A thread in {@link #next} returns at once. */
+    /** Closes the connection. A thread in {@link #next} returns at once. */
     @Override
     public void close() {
         changes.close();

@@ -7,11 +7,11 @@ import java.util.Optional;
  * The address of HTTP, and who may use it.
  *
  * @param port 0 for any
- * @param token that whoever asks has to show, if any
+ * @param token the bearer token that clients must send, if any
  * @param tls empty for plain HTTP
  */
 public record HttpListening(String host, int port, Optional<Token> token, Optional<ServerTls> tls) {
-    /** Plain HTTP, to all. */
+    /** Listens with plain HTTP, without a token. */
     public static HttpListening at(String host, int port) {
         return new HttpListening(host, port, Optional.empty(), Optional.empty());
     }

@@ -9,17 +9,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * HTTP for the operators of a program's own groups: the status page, health, metrics, backups,
- * members and the leader, on a port of its own. The commands of {@code ./ringfence} that ask a node
- * for that work with it.
+ * An HTTP server for the operators of an application's groups. It offers the status page, health checks, metrics, backups, membership changes and leadership transfer, so the corresponding {@code ./ringfence} commands work with it.
  *
  * <pre>{@code
  * var host = setup.start();
  * var http = OperatorHttp.start(host, "127.0.0.1", 8081);
  * }</pre>
  *
- * <p>With several groups, {@code /groups/NAME/} is before the paths of each: {@code ./ringfence
- * status --url http://127.0.0.1:8081/groups/orders}. Without it they are those of the first group.
+ * <p>With several groups, prefix each path with {@code /groups/NAME/}: {@code ./ringfence
+ * status --url http://127.0.0.1:8081/groups/orders}. Paths without a prefix refer to the first group.
  */
 public final class OperatorHttp implements AutoCloseable {
     private final HttpServer server;
@@ -32,18 +30,18 @@ public final class OperatorHttp implements AutoCloseable {
     }
 
     /**
-     * Answers from then on, also while the host replaces its actor system. Waits until bound.
+     * Starts the server, and waits until its port is bound. The server keeps running while the host replaces its actor system.
      *
-     * @param address of this machine. Whoever reaches it may do all that operators do: see {@link
+     * @param address the local address to listen on. Any client that reaches it can operate the groups; to prevent that, use {@link
      *     #start(ReplicaHost, HttpListening)}
      * @param port 0 for any
-     * @throws HttpException when that is taken, say; with a sentence for people
+     * @throws HttpException if the server cannot listen, for example because the port is in use
      */
     public static OperatorHttp start(ReplicaHost<?, ?> host, String address, int port) {
         return start(host, HttpListening.at(address, port));
     }
 
-    /** The same with TLS, or for those who have a token. */
+    /** Starts the server with TLS, a token, or both. */
     public static OperatorHttp start(ReplicaHost<?, ?> host, HttpListening listening) {
         PrometheusMeterRegistry registry =
                 host.metrics()
@@ -73,7 +71,7 @@ public final class OperatorHttp implements AutoCloseable {
         return watch(WatchRoute.of(name, group, parameters -> query).withOrigins(origins));
     }
 
-    /** The same with a query for each request, or with another text than JSON. */
+    /** Streams a watch whose query depends on the request, or whose events are not the default JSON. */
     public OperatorHttp watch(WatchRoute<?, ?> route) {
         watches.add(route);
         return this;
@@ -83,7 +81,7 @@ public final class OperatorHttp implements AutoCloseable {
         return server.address().getPort();
     }
 
-    /** Ends the requests under way first, some seconds at most. */
+    /** Stops the server, after waiting a few seconds at most for the requests in flight. */
     @Override
     public void close() {
         server.close();

@@ -37,7 +37,7 @@ public final class Utf8 {
             return exactly;
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException(
-                    what + " has one half of a surrogate pair, which is no character", e);
+                    what + " has one half of a surrogate pair, which is not a valid character", e);
         }
     }
 }

@@ -41,8 +41,8 @@ class PercentEncodingTest {
     @CsvSource({
         "%FF,not UTF-8",
         "%C3,not UTF-8",
-        "%,stands alone",
-        "a%2,stands alone",
+        "%,two hex digits",
+        "a%2,two hex digits",
         "%zz,alone"
     })
     void aKeyThatIsNotPercentEncodedUtf8IsRefused(String key, String sentence) {

@@ -16,15 +16,13 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * The directory of one replica: locked for this process, and known to be that replica's.
+ * The data directory of one replica, locked for this process.
  *
- * <p>The node opens it before anything else, and keeps it for the life of the process: the lock is
- * what keeps a second process from being the same replica, also when the first was stopped for a
- * while and continues. It holds
+ * <p>The node opens it before anything else, and keeps it for the life of the process: the lock prevents a second process from running the same replica, even while the first one is paused. The directory contains
  *
  * <ul>
  *   <li>{@code lock}, see {@link DirectoryLock};
- *   <li>{@code replica.properties}, whose directory this is, written once;
+ *   <li>{@code replica.properties}, the identity of the replica, written once;
  *   <li>{@code store.properties}, where the journal is, see {@link StoreRecord};
  *   <li>{@code postgres}, the embedded database, if there is one.
  * </ul>
@@ -52,8 +50,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * The same for a node with replicas of several groups. The directory may be that of any of
-     * them.
+     * Opens the directory for a node with replicas of several groups. The directory may belong to any of these groups.
      *
      * @param groups at least one; a new directory belongs to the first
      */
@@ -80,7 +77,7 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Opens a data directory with an embedded database, of any replica. For tools. Creates nothing.
      *
-     * @throws StartupException when a living process has it, or it is none of a replica
+     * @throws StartupException if a running process holds the lock, or it is not a data directory
      */
     public static DataDirectory reopen(Path directory) {
         requirePart(directory, directory.resolve(IDENTITY));
@@ -134,8 +131,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Gives the lock up: for tests and tools. A node just ends; it stops its embedded database
-     * before.
+     * Releases the lock, for tests and tools. A node keeps the lock until its process exits.
      */
     @Override
     public void close() {

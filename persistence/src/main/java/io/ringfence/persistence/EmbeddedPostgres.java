@@ -18,13 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A PostgreSQL server of a node's own, with its data in the node's data directory.
+ * The embedded PostgreSQL server of a node, with its data in the node's data directory.
  *
- * <p>It is a process, or several, beside the JVM and not under it: a JVM that is killed leaves it
- * running with all that was committed, a Ctrl-C in the terminal does not reach it, and no shutdown
- * hook of ours stops it. The node stops it with {@link #stop}, after its actor system has ended,
- * for until then actors may write. There is never more than one on a directory: who starts one
- * holds the directory's lock, and takes over or stops what an earlier process left behind.
+ * <p>The server is detached from the JVM: it keeps running if the JVM is killed, and Ctrl-C does not reach it. The node calls {@link #stop} after its actor system has terminated, because actors may write until then. Only one server runs on a directory, because the caller holds the directory's lock, and takes over or stops a server that an earlier process left running.
  */
 public final class EmbeddedPostgres {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedPostgres.class);
@@ -60,7 +56,7 @@ public final class EmbeddedPostgres {
      * may block. Usually takes 1 s, and longer while PostgreSQL recovers. After an interrupt or an
      * error a server may keep running; the next start finds it.
      *
-     * @throws StartupException when there is none in the end, with the reason
+     * @throws StartupException if the server cannot be started
      */
     public static EmbeddedPostgres start(DataDirectory directory, Config config)
             throws InterruptedException {
@@ -85,7 +81,7 @@ public final class EmbeddedPostgres {
         return adopted;
     }
 
-    /** Whether the server's first process lives; it may hang, though. Does not wait. */
+    /** Whether the server's main process is running, though it may hang. Does not block. */
     public boolean alive() {
         OptionalLong known = postmaster;
         if (known.isPresent() && dataDirectory.isRunBy(known.getAsLong())) return true;
@@ -94,11 +90,7 @@ public final class EmbeddedPostgres {
     }
 
     /**
-     * Ends all sessions and stops the server; what is not committed is rolled back. Returns how
-     * long it took, when no process of it is left. One that does not obey within {@code
-     * stop-timeout} is killed, which loses nothing but time at the next start. Called by the node
-     * when its actor system has ended, on any thread that may wait; an interrupt does not cut it
-     * short. Does nothing when the server is not running.
+     * Stops the server, which rolls back uncommitted transactions, and returns how long that took. A server that does not stop within {@code stop-timeout} is killed, which only delays the next start. Call it after the actor system has terminated, on a thread that may block; it ignores interrupts. It does nothing if the server is not running.
      */
     public Duration stop() {
         return stop(dataDirectory, stopLimit);
@@ -109,7 +101,7 @@ public final class EmbeddedPostgres {
      * without one.
      *
      * @param directory the node's data directory, as for {@link DataDirectory#open}
-     * @throws StartupException when a living process has the directory
+     * @throws StartupException if a running process holds the directory's lock
      */
     public static Optional<Duration> stopLeftover(Path directory) {
         if (!Files.isDirectory(directory)) return Optional.empty();

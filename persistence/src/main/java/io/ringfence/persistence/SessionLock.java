@@ -20,12 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this process the only one that is a replica in a database to which others can connect: an
- * advisory lock of PostgreSQL, which a session has until it ends. The server ends it also without
- * this process's knowing (its connection broke, an operator ended it, the server was restarted), so
- * whoever relies on it asks the session itself, by {@link #prove}.
+ * Ensures that only this process runs a replica in a shared database. It is a PostgreSQL advisory lock, which a database session holds until it is closed. The server can close the session without this process noticing, after a network failure or a restart, so callers confirm the lock with {@link #prove}.
  *
- * <p>One object is one session: lost, it stays so, and what it was asked for is never done. Safe
+ * <p>One object is one session. Once the lock is lost, all later operations fail. Safe
  * for use by any thread.
  */
 public final class SessionLock implements Ownership, AutoCloseable {
@@ -46,13 +43,11 @@ public final class SessionLock implements Ownership, AutoCloseable {
     }
 
     /**
-     * Takes the lock. While another session has it, waits for that one's end, but {@code
-     * ringfence.session-lock.wait} at most. Called by the node after {@link
-     * DatabaseReadiness#await}, before anything of the replica is read, on a thread that may wait.
+     * Takes the lock, and waits at most {@code ringfence.session-lock.wait} if another session holds it. Call it after {@link DatabaseReadiness#await} and before the replica's data is read, on a thread that may block.
      *
      * @param config with the reference configuration
-     * @throws ReplicaTaken when another process has it, with who that is and what to do
-     * @throws StartupException when the database does not answer
+     * @throws ReplicaTaken if another process holds the lock; the message names that process
+     * @throws StartupException when the database is unavailable
      */
     public static SessionLock take(
             Database database, Config config, String group, ReplicaId replica)
@@ -61,7 +56,7 @@ public final class SessionLock implements Ownership, AutoCloseable {
     }
 
     /**
-     * The same for the replicas of several groups on one node, in one session.
+     * Takes the locks for the replicas of several groups on one node, in one session.
      *
      * @param groups at least one
      */
@@ -151,7 +146,7 @@ public final class SessionLock implements Ownership, AutoCloseable {
             Thread.currentThread().interrupt();
             lose("interrupted");
         } finally {
-            lose("nobody asks its session any more");
+            lose("the lock's connection is no longer checked");
         }
     }
 
@@ -184,7 +179,7 @@ public final class SessionLock implements Ownership, AutoCloseable {
     }
 
     /**
-     * Does something in the session that has the lock, or not at all; waits.
+     * Runs the work in the session that holds the lock, and waits for it.
      *
      * @throws ChunkFailure.Unavailable when it was not done, or that is not known
      */
@@ -200,8 +195,7 @@ public final class SessionLock implements Ownership, AutoCloseable {
     }
 
     /**
-     * Gives the lock up, which is no loss: the actor system has ended. The server releases it
-     * within a moment.
+     * Releases the lock. Call it after the actor system has terminated.
      */
     @Override
     public void close() {

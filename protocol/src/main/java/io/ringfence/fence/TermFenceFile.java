@@ -14,10 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A {@link TermFence} for any service at its own boundary, whose term a file keeps: a newer term is
- * in the file, flushed to the disk with its directory, before it is answered, so the fence outlives
- * the process and a loss of power. Safe for use by several threads of one process; two processes
- * must not share a file.
+ * A {@link TermFence} that stores its term in a file. A newer term is flushed to disk before {@code admit} returns, so the fence survives a crash or a power loss. The threads of one process may share an instance, but two processes must not share a file.
  */
 public final class TermFenceFile {
     private static final Pattern TEXT = Pattern.compile("ringfence-term-fence 1\nterm (\\d+)\n");
@@ -35,7 +32,7 @@ public final class TermFenceFile {
      *
      * @param file in a directory that exists
      * @throws IOException when it cannot be read or created, or is damaged. Nothing is admitted
-     *     then, because nobody knows which terms the fence had seen
+     *     then, because the highest earlier term is unknown
      */
     public static TermFenceFile open(Path file) throws IOException {
         if (Files.exists(file)) return new TermFenceFile(file, read(file));

@@ -13,13 +13,9 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 
 /**
- * A {@link TermFence} for any service at its own boundary, whose term a row in PostgreSQL keeps: a
- * newer term is committed, and flushed to the server's disk, before it is answered. Any number of
- * threads and processes may share a fence; its term never falls. For leases there is {@link
- * TokenFenceTable}.
+ * A {@link TermFence} that stores its term in a PostgreSQL row. A newer term is committed durably before {@code admit} returns. Any number of threads and processes may share a fence, and its term never decreases. For leases, use {@link TokenFenceTable}.
  *
- * <p>The table, {@code ringfence_term_fence}, is in the schema that the connections are in; a row
- * of it is removed by hand, or never.
+ * <p>The table, {@code ringfence_term_fence}, is in the connections' default schema. Its rows are never deleted automatically.
  */
 public final class TermFenceTable {
     private static final String TABLE = "ringfence_term_fence";
@@ -40,7 +36,7 @@ public final class TermFenceTable {
      *
      * @param database each call borrows one connection at a time
      * @param name 1 to 255 characters
-     * @throws SQLException when the database does not answer, or the user lacks permissions
+     * @throws SQLException when the database is unavailable, or the user lacks permissions
      */
     public static TermFenceTable open(DataSource database, String name) throws SQLException {
         String column = "term BIGINT NOT NULL CHECK (term >= 0)";
@@ -53,7 +49,7 @@ public final class TermFenceTable {
      * Checks a term. An {@code Adopted} term is durable when this returns. Waits for the database:
      * one statement for a term that is not newer, and one more transaction for a newer one.
      *
-     * @throws SQLException when the database does not answer, or the fence's row is gone. The term
+     * @throws SQLException when the database is unavailable, or the fence's row is gone. The term
      *     is not admitted then, though the row may already have it
      */
     public Verdict admit(Boundary boundary, Term term) throws SQLException {
@@ -66,7 +62,7 @@ public final class TermFenceTable {
         }
     }
 
-    /** The highest term admitted so far, by whomever. */
+    /** The highest term admitted so far by any process. */
     public Term current() throws SQLException {
         try (Connection connection = table.database().getConnection();
                 PreparedStatement current = connection.prepareStatement(CURRENT)) {

@@ -12,8 +12,7 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 
 /**
- * A {@link TokenFence} for what a lease guards in PostgreSQL. It compares whole tokens, and is
- * asked in the transaction that writes, so that nothing comes between the check and the write:
+ * A {@link TokenFence} for data in PostgreSQL that a lease protects. Call it in the transaction that writes the data, so that the check and the write are atomic:
  *
  * <pre>{@code
  * connection.setAutoCommit(false);
@@ -26,11 +25,9 @@ import javax.sql.DataSource;
  * }</pre>
  *
  * <p>Any number of threads and processes may share a fence. Several transactions with the same
- * token write at the same time. One with a newer token waits for them, and then shuts out the older
- * one.
+ * token write at the same time. One with a newer token waits for them, and then fences the older token.
  *
- * <p>The table, {@code ringfence_token_fence}, is in the schema that the connections are in; a row
- * of it is removed by hand, or never.
+ * <p>The table, {@code ringfence_token_fence}, is in the connections' default schema. Its rows are never deleted automatically.
  */
 public final class TokenFenceTable {
     private static final String TABLE = "ringfence_token_fence";
@@ -54,7 +51,7 @@ public final class TokenFenceTable {
      *
      * @param database where the guarded data is
      * @param name 1 to 255 characters, such as the lease's name
-     * @throws SQLException when the database does not answer, or the user lacks permissions
+     * @throws SQLException when the database is unavailable, or the user lacks permissions
      */
     public static TokenFenceTable open(DataSource database, String name) throws SQLException {
         String columns = "epoch BIGINT NOT NULL, idx BIGINT NOT NULL";
@@ -63,19 +60,18 @@ public final class TokenFenceTable {
     }
 
     /**
-     * Checks a token. What it says holds until the transaction ends.
+     * Checks a token. The verdict is valid until the transaction ends.
      *
      * @param connection in the transaction that writes what the lease guards
-     * @throws IllegalStateException when the connection commits each statement by itself
-     * @throws SQLException when the database does not answer, or the fence's row is gone; also when
+     * @throws IllegalStateException if the connection is in auto-commit mode
+     * @throws SQLException when the database is unavailable, or the fence's row is gone; also when
      *     the transaction is {@code REPEATABLE READ} or stricter, and a newer token came meanwhile.
      *     The token is not admitted then
      */
     public Verdict admit(Connection connection, EntryId token) throws SQLException {
         if (connection.getAutoCommit()) {
             throw new IllegalStateException(
-                    "the check and the write have to be one transaction: call setAutoCommit(false)"
-                            + " before, and commit() after the write");
+                    "the check and the write must be in one transaction: call setAutoCommit(false) before, and commit() after the write");
         }
         if (raise(connection, token)) return new Adopted(token);
         return new TokenFence(highest(connection)).classify(token);

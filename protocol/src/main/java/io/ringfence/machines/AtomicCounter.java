@@ -4,8 +4,7 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
 
 /**
- * One number, of 64 bits with a sign, that begins at 0; a group of its own for each. A sum that
- * would not fit is refused as {@code Failed}, and changes nothing.
+ * A signed 64-bit counter that starts at 0. Each counter needs its own group. An addition that would overflow is rejected as {@code Failed}, and changes nothing.
  *
  * <pre>{@code
  * var visits = Ringfence.get(system)

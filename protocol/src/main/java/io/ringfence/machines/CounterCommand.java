@@ -2,12 +2,12 @@ package io.ringfence.machines;
 
 /** A command or query of an atomic counter. */
 public sealed interface CounterCommand {
-    /** Adds, or takes away: answered by {@code Value}, the sum. */
+    /** Adds an amount, which may be negative. The reply is {@code Value} with the sum. */
     record Add(long delta) implements CounterCommand {}
 
-    /** A query: answered by {@code Value}. */
+    /** A query. The reply is {@code Value}. */
     record Get() implements CounterCommand {}
 
-    /** Sets it if it is as expected: answered by {@code Value}, or else by {@code Mismatch}. */
+    /** Sets the counter if it has the expected value. The reply is {@code Value}, or {@code Mismatch}. */
     record CompareAndSet(long expected, long value) implements CounterCommand {}
 }

@@ -5,6 +5,6 @@ public sealed interface CounterReply {
     /** The value after the command. */
     record Value(long value) implements CounterReply {}
 
-    /** It held something else than was expected, this, and holds it still. */
+    /** The counter did not have the expected value, and still has this one. */
     record Mismatch(long value) implements CounterReply {}
 }

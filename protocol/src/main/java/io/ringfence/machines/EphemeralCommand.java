@@ -4,15 +4,13 @@ import io.ringfence.machines.RegistryCommand.Put;
 import io.ringfence.protocol.EntryId;
 import java.util.Objects;
 
-/** A command about keys that live by a lease. */
+/** A command about keys that are attached to a lease. */
 public sealed interface EphemeralCommand extends SuiteCommand {
-    /** The most keys that live by one lease. */
+    /** The maximum number of keys that are attached to one lease. */
     int KEYS_MAX = 10_000;
 
     /**
-     * Stores a value for as long as the lease is held under that token: answered as {@code Put} is,
-     * or by {@code Fenced} when it is not held so now. A later {@code Put} makes the key an
-     * ordinary one.
+     * Stores a value, and attaches its key to the lease. The reply is that of a {@code Put}, or {@code Fenced} if the token does not hold the lease. A later {@code Put} detaches the key.
      */
     record PutEphemeral(Put put, String lease, EntryId token) implements EphemeralCommand {
         public PutEphemeral {

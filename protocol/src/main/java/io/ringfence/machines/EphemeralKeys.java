@@ -11,8 +11,8 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * Which keys of the registry live by which lease. A key exists as long as its lease is held under
- * the token that the key was put with. When the lease expires, is released or is acquired anew, the
+ * The keys that are attached to leases. A key exists as long as its lease is held under
+ * the token that the key was put with. When the lease expires, is released or is acquired again, the
  * next entry removes the key.
  */
 public final class EphemeralKeys {

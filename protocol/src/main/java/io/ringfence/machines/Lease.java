@@ -3,10 +3,10 @@ package io.ringfence.machines;
 import io.ringfence.protocol.EntryId;
 
 /**
- * A lease that somebody holds, or held last.
+ * A lease with its current or last holder.
  *
  * @param token the id of the entry that acquired it
- * @param ttlMillis that was asked for last
+ * @param ttlMillis the TTL that was requested last
  * @param expiresAtMillis on the replicated clock: at that time it has expired
  */
 public record Lease(String holder, EntryId token, long ttlMillis, long expiresAtMillis) {

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 /**
  * A command of writer leases. Times are on the replicated clock, which only entries move. So all of
  * these are commands, {@code Check} too. The constructors throw {@link IllegalArgumentException},
- * with a sentence for people, when an argument is not allowed.
+ * if an argument is invalid.
  */
 public sealed interface LeaseCommand extends SuiteCommand {
     /** The longest name of a lease, in bytes of UTF-8; the shortest has one. */
@@ -22,7 +22,7 @@ public sealed interface LeaseCommand extends SuiteCommand {
     /** The name of the lease. */
     String name();
 
-    /** Takes the lease: answered by {@code Granted}, {@code Held} or {@code Full}. */
+    /** Acquires the lease. The reply is {@code Granted}, {@code Held} or {@code Full}. */
     record Acquire(String name, String holder, long ttlMillis) implements LeaseCommand {
         public Acquire {
             Names.check("lease's name", name, NAME_BYTES_MAX);
@@ -32,10 +32,10 @@ public sealed interface LeaseCommand extends SuiteCommand {
     }
 
     /**
-     * Keeps the lease for longer, under the same token: answered by {@code Granted} or {@code
+     * Extends the lease under the same token. The reply is {@code Granted} or {@code
      * Fenced}.
      *
-     * @param ttlMillis from now on; empty for what was asked for last
+     * @param ttlMillis from now on; empty for the previous TTL
      */
     record Renew(String name, EntryId token, OptionalLong ttlMillis) implements LeaseCommand {
         public Renew {
@@ -45,7 +45,7 @@ public sealed interface LeaseCommand extends SuiteCommand {
         }
     }
 
-    /** Gives the lease back: answered by {@code Released} or {@code Fenced}. */
+    /** Releases the lease. The reply is {@code Released} or {@code Fenced}. */
     record Release(String name, EntryId token) implements LeaseCommand {
         public Release {
             Names.check("lease's name", name, NAME_BYTES_MAX);
@@ -53,7 +53,7 @@ public sealed interface LeaseCommand extends SuiteCommand {
         }
     }
 
-    /** Whether the token holds the lease now: {@code Granted} or {@code Fenced}. */
+    /** Checks whether the token holds the lease now. The reply is {@code Granted} or {@code Fenced}. */
     record Check(String name, EntryId token) implements LeaseCommand {
         public Check {
             Names.check("lease's name", name, NAME_BYTES_MAX);

@@ -17,9 +17,7 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /**
- * A lease as one that wants it sees it. It fails closed: {@link #token} is there only as long as
- * this process can tell, by its own clock, that nobody else may hold the lease; after an outcome
- * that is unknown, and when time has run out while it was paused, there is none.
+ * The client's side of a lease. It fails closed: {@link #token} is present only while this process can tell by its own clock that no other client can hold the lease. There is no token after an unknown outcome, or after a pause beyond the TTL.
  *
  * <pre>{@code
  * var lease = LeaseHolder.of(group::submit, new Acquire("jobs", "worker-7", 10_000));
@@ -28,10 +26,10 @@ import java.util.function.LongSupplier;
  * lease.token().ifPresent(token -> file.append(token, line));   // the file checks the token
  * }</pre>
  *
- * <p>Without {@link #keep} the lease ends by its time, unless you {@link #renew} it. Safe for use
+ * <p>Without {@link #keep} the lease expires, unless you {@link #renew} it. Safe for use
  * by any thread.
  *
- * @param <R> what the group answers
+ * @param <R> the group's replies
  */
 public final class LeaseHolder<R> {
     private final BiFunction<LeaseCommand, Duration, CompletionStage<Outcome<R>>> submit;
@@ -66,7 +64,7 @@ public final class LeaseHolder<R> {
     }
 
     /**
-     * The same by another clock.
+     * Creates a holder that uses another clock.
      *
      * @param nanoClock never goes back, and is read by any thread
      */
@@ -85,7 +83,7 @@ public final class LeaseHolder<R> {
         return new LeaseHolder<>(submit, wanted, nanoClock, timer);
     }
 
-    /** The token to act with, at once; empty when this process may not act now. */
+    /** Returns the fencing token, or empty if this process must not act now. Does not block. */
     public synchronized Optional<EntryId> token() {
         return term.filter(t -> !t.isOver(nanoClock.getAsLong())).map(LeaseTerm::token);
     }
@@ -98,18 +96,16 @@ public final class LeaseHolder<R> {
                 .orElse(Duration.ZERO);
     }
 
-    /** Takes the lease, or says who has it; again for a new token, which fences the old one. */
+    /** Acquires the lease, or reports its holder. Acquiring it again gives a new token, which fences the old one. */
     public CompletionStage<Outcome<R>> acquire(Duration within) {
         return send(wanted, within);
     }
 
     /**
-     * Renews the lease every third of its time from now on, until it is released or lost. Ends with
-     * the process, and not with this object.
+     * Renews the lease after each third of its TTL, until it is released or lost. The renewals continue even if this object is no longer referenced.
      *
-     * @param onLost called once, on a thread of its own, when there is no {@link #token} any more
-     *     though nobody released the lease
-     * @throws IllegalStateException when there is nothing to keep
+     * @param onLost called once, on a thread of its own, if the lease is lost before it is released
+     * @throws IllegalStateException if the lease has not been acquired
      */
     public void keep(Runnable onLost) {
         LeaseKeeping begun;
@@ -123,10 +119,9 @@ public final class LeaseHolder<R> {
     }
 
     /**
-     * Has the lease last for as long as it was wanted for, from now on, once. Rejects nothing by
-     * itself: whether it has expired is for the group to say.
+     * Renews the lease once, for its original TTL. The group decides whether the lease has already expired.
      *
-     * @throws IllegalStateException when there is nothing to keep
+     * @throws IllegalStateException if the lease has not been acquired
      */
     public CompletionStage<Outcome<R>> renew(Duration within) {
         return renew(known(), within);

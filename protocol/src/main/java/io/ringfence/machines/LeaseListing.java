@@ -7,7 +7,7 @@ import java.util.Map;
 import org.pcollections.TreePMap;
 
 /**
- * The leases that are held, in the order of their names: answers {@link ListLeases}.
+ * The leases that are held, in the order of their names. It is the reply to {@link ListLeases}.
  *
  * @param more whether there are further ones
  */

@@ -8,12 +8,11 @@ public sealed interface LeaseReply extends SuiteReply {
     /**
      * The lease is held under this token.
      *
-     * @param expiresInMillis counted from the entry that this answers, so from no earlier than the
-     *     request was sent: see {@link LeaseTerm}
+     * @param expiresInMillis measured from the command's entry, which is later than the sending of the request: see {@link LeaseTerm}
      */
     record Granted(EntryId token, long expiresInMillis) implements LeaseReply {}
 
-    /** Somebody else holds the lease; nothing changed. */
+    /** Another client holds the lease; nothing changed. */
     record Held(String holder, long expiresInMillis) implements LeaseReply {}
 
     /**
@@ -23,7 +22,7 @@ public sealed interface LeaseReply extends SuiteReply {
      *     lease was released or forgotten
      */
     record Fenced(Optional<EntryId> current) implements LeaseReply {
-        /** Whether that token was the last one, so its lease has expired and nobody took it. */
+        /** Whether that token was the last one, so its lease has expired and no other client has acquired it. */
         public boolean isExpired(EntryId token) {
             return current.filter(token::equals).isPresent();
         }
@@ -32,6 +31,6 @@ public sealed interface LeaseReply extends SuiteReply {
     /** The lease is free. */
     record Released(EntryId token) implements LeaseReply {}
 
-    /** There are as many leases as can be, and all are held. */
+    /** The group has reached its limit of leases, and all are held. */
     record Full(int leasesMax) implements LeaseReply {}
 }

@@ -4,19 +4,16 @@ import io.ringfence.protocol.EntryId;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Until when a holder may act under its lease, on its own monotonic clock. It is counted from
- * before the request was sent. The lease begins later, with its entry, so a slow answer only
+ * Until when a holder may act under its lease, on its own monotonic clock. The time is measured from before the request was sent. The lease starts later, with its entry, so a slow response only
  * shortens the holder's time.
  *
- * <p>It is a courtesy of the holder to the next one, not a proof: between a look at it and what is
- * done then, a process can be paused for any time, a clock can run slow, and a leader's that is
- * ahead ends the lease early. The resource has to check the token.
+ * <p>This is not a guarantee: a process can be paused between the check and its action, its clock can run slow, and a leader whose clock is ahead expires the lease early. The resource must check the token.
  *
- * @param untilNanos as {@link System#nanoTime} tells it
+ * @param untilNanos on the scale of {@link System#nanoTime}
  */
 public record LeaseTerm(EntryId token, long untilNanos) {
     /**
-     * @param sentNanos when the request had not been sent yet
+     * @param sentNanos a time before the request was sent
      */
     public static LeaseTerm of(long sentNanos, LeaseReply.Granted granted) {
         long nanos = TimeUnit.MILLISECONDS.toNanos(granted.expiresInMillis());

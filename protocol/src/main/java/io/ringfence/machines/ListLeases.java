@@ -1,12 +1,11 @@
 package io.ringfence.machines;
 
 /**
- * Asks a group of {@link Suite} who holds which leases: a linearizable query, answered by {@link
- * LeaseListing}. As a command it is refused.
+ * A linearizable query for the held leases of a {@link Suite} group. The reply is {@link LeaseListing}. It is rejected if it is submitted as a command.
  *
  * @param prefix with which the names begin; empty for all
  * @param after only names after this one; empty for the first page
- * @param limit the most leases in the answer, 1 to {@link #LIMIT_MAX}
+ * @param limit the maximum number of leases in the reply, 1 to {@link #LIMIT_MAX}
  */
 public record ListLeases(String prefix, String after, int limit) implements SuiteCommand {
     public static final int LIMIT_MAX = 1_000;

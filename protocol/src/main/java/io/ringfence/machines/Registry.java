@@ -6,11 +6,9 @@ import io.ringfence.machines.RegistryReply.Value;
 import org.pcollections.TreePMap;
 
 /**
- * Keys with values, each write of which can be made to depend on what it replaces.
+ * A key-value store with conditional writes.
  *
- * <p>A key's version is the index of the entry that wrote it, etcd's {@code mod_revision}: it grows
- * with every write of the key, and no version ever comes back, not even when the key is deleted and
- * made anew. Who writes "if the version is still 7" overwrites what was read and nothing else.
+ * <p>A key's version is the index of the entry that wrote it, like etcd's {@code mod_revision}. It increases with every write, and is never reused, even after the key is deleted. So a write that is conditional on a version replaces exactly the value that the client has read.
  *
  * <p>Keys are ordered by UTF-16 code units.
  */

@@ -4,8 +4,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 
 /**
- * A command or query of a registry. The constructors throw {@link IllegalArgumentException}, with a
- * sentence for people, when a key or value is not allowed.
+ * A command or query of a registry. The constructors throw {@link IllegalArgumentException}, if a key or value is invalid.
  */
 public sealed interface RegistryCommand extends SuiteCommand {
     /** The longest key, in bytes of UTF-8; the shortest has one. */
@@ -14,7 +13,7 @@ public sealed interface RegistryCommand extends SuiteCommand {
     /** The most keys in one listing. */
     int LISTING_MAX = 1_000;
 
-    /** Stores a value: answered by {@code Stored} or {@code ConditionFailed}. */
+    /** Stores a value. The reply is {@code Stored} or {@code ConditionFailed}. */
     record Put(String key, Payload value, Condition condition) implements RegistryCommand {
         public Put {
             checkKey(key);
@@ -25,14 +24,14 @@ public sealed interface RegistryCommand extends SuiteCommand {
         }
     }
 
-    /** Removes a key: answered by {@code Deleted}, {@code NotFound} or {@code ConditionFailed}. */
+    /** Removes a key. The reply is {@code Deleted}, {@code NotFound} or {@code ConditionFailed}. */
     record Delete(String key, Condition condition) implements RegistryCommand {
         public Delete {
             checkKey(key);
         }
     }
 
-    /** A query: answered by {@code Value} or {@code NotFound}. */
+    /** A query for one key. The reply is {@code Value} or {@code NotFound}. */
     record Get(String key) implements RegistryCommand {
         public Get {
             checkKey(key);
@@ -40,11 +39,11 @@ public sealed interface RegistryCommand extends SuiteCommand {
     }
 
     /**
-     * A query for keys in order. The answer is {@code Listing}.
+     * A query for keys in order. The reply is {@code Listing}.
      *
      * @param prefix of the keys; empty for all
      * @param after only keys after this one; empty for the first page
-     * @param limit the most keys in the answer, 1 to {@link #LISTING_MAX}
+     * @param limit the maximum number of keys in the reply, 1 to {@link #LISTING_MAX}
      */
     record ListKeys(String prefix, String after, int limit) implements RegistryCommand {
         public ListKeys {
@@ -70,7 +69,7 @@ public sealed interface RegistryCommand extends SuiteCommand {
     }
 
     /**
-     * @throws IllegalArgumentException with a sentence for people when it cannot be a key
+     * @throws IllegalArgumentException if the key is invalid
      */
     static void checkKey(String key) {
         Names.check("key", key, KEY_BYTES_MAX);

@@ -9,13 +9,10 @@ import java.util.function.ObjLongConsumer;
 import org.pcollections.TreePMap;
 
 /**
- * The registry, the writer leases and the timestamp oracle as one machine: what the application
- * hosts, in one group, with one log and one leader. Commands, replies and snapshots of the registry
- * are the very bytes that {@link Registry} alone makes: a log that it wrote goes on here, and a
- * client with its codec asks here.
+ * The registry, the leases and the timestamp oracle as one state machine, which {@code ./ringfence} hosts in one group. It encodes the registry's commands, replies and snapshots exactly like {@link Registry}, so it can continue a registry's log, and serves clients that use the registry's codec.
  */
 public final class Suite {
-    /** Why a group refuses a command that not all of its replicas know. */
+    /** Why a group rejects a command that not all of its replicas know. */
     public static final String UNKNOWN_COMMAND =
             "a command of a machine that this version does not know";
 
@@ -93,7 +90,7 @@ public final class Suite {
     }
 
     /**
-     * The same machine, of which somebody in this process sees each state that a replica comes to.
+     * Returns the same state machine with an observer, which receives each new state of a local replica.
      *
      * @param seen called by the replica's threads; must not block
      */
@@ -102,8 +99,7 @@ public final class Suite {
     }
 
     /**
-     * The same, with the replicated time at which the state came to be; 0 of one that was read from
-     * a snapshot.
+     * Like {@link #seenBy}, but the observer also receives the replicated time of each state, or 0 for a state from a snapshot.
      *
      * @param seen called by the replica's threads; must not block
      */
@@ -112,7 +108,7 @@ public final class Suite {
         return new SuiteMachine(seen);
     }
 
-    /** Whether that is this machine, by whomever it is seen. */
+    /** Whether that is this state machine, with or without an observer. */
     public static boolean isMachine(StateMachine<?, ?, ?> machine) {
         return machine instanceof SuiteMachine;
     }
@@ -123,8 +119,7 @@ public final class Suite {
     }
 
     /**
-     * A transaction as a leader appends it that saw every replica on a version that knows
-     * transactions.
+     * Marks a transaction as supported by every replica. A leader appends it in this form once it has checked the replicas' versions.
      *
      * @param transaction as the codec encoded it
      */
@@ -138,14 +133,13 @@ public final class Suite {
     }
 
     /**
-     * The same for leases alone. {@link WriterLease#codec} is for groups of leases only: here its
-     * commands would be taken for the registry's, whose codec is {@link Registry#codec}.
+     * The codec for the lease commands of such a group. Do not use {@link WriterLease#codec} with it, because the group would decode those commands as registry commands.
      */
     public static Codec<LeaseCommand, LeaseReply> leases() {
         return LEASES;
     }
 
-    /** The same for timestamps alone. */
+    /** The codec for the timestamp commands of such a group. */
     public static Codec<TimestampCommand, TimestampReply> timestamps() {
         return TIMESTAMPS;
     }

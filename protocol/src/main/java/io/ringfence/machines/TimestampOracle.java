@@ -4,18 +4,12 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
 
 /**
- * Gives timestamps that strictly increase for ever, across leaders: one that was asked for after
- * another was given is greater.
+ * Issues timestamps that strictly increase, also across leaders. A request that starts after another one has completed gets a higher timestamp.
  *
- * <p>A timestamp is the replicated clock in microseconds since the Unix epoch, or one more than the
- * last one that was given or reserved, whichever is greater: so it tells the time, to the second
- * that a leader reserves, as long as no more than a million a second are taken and no leader's
- * clock was ahead, and it increases in any case. Until the year 2255 it is below 2^53, and exact in
+ * <p>A timestamp is the replicated clock in microseconds since the Unix epoch, or the last issued or reserved timestamp plus one, whichever is higher. It is accurate to about a second, as long as at most a million are taken per second and no leader's clock was ahead. Until the year 2255 it is below 2^53, and exact in
  * languages that have no integers.
  *
- * <p>Asked by a query, the leader gives them out of what it reserved, and nothing is written;
- * submitted, they are taken by a committed command. Both together increase. The state is the lowest
- * timestamp that nobody has and no leader has reserved.
+ * <p>For a query, the leader issues timestamps from a reserved range, and writes nothing. A submitted command takes them with a log entry. Both can be mixed. The state is the lowest timestamp that is neither issued nor reserved.
  */
 public final class TimestampOracle {
     private static final StateMachine<Long, TimestampCommand, TimestampReply> MACHINE =

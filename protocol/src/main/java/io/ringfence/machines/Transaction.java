@@ -15,9 +15,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Several operations on keys as one command of a group of {@link Suite}: answered by {@link
- * TransactionReply}. When all checks hold, the operations of {@code then} are carried out,
- * otherwise those of {@code otherwise}: all of them or none, and nothing comes between.
+ * Several operations on keys as one atomic command of a {@link Suite} group. If all checks hold, the operations of {@code then} are executed, and otherwise those of {@code otherwise}. The reply is {@link TransactionReply}.
  *
  * <pre>{@code
  * Transaction.when(new Check.Version("stock", Index.of(12)), new Check.Absent("order/9"))
@@ -25,7 +23,7 @@ import java.util.stream.Stream;
  *         .otherwise(new Get("stock"));
  * }</pre>
  *
- * @param checks none for operations that are always carried out
+ * @param checks none for operations that are always executed
  * @param then {@code Put}, {@code Delete} and {@code Get}, without conditions of their own; each
  *     key is changed once at most
  * @param otherwise likewise
@@ -36,7 +34,7 @@ public record Transaction(
     /** The most checks, and the most operations of either kind. */
     public static final int SIZE_MAX = 128;
 
-    /** What has to hold. */
+    /** A condition of a transaction. */
     public sealed interface Check {
         /** The key has exactly this version. */
         record Version(String key, Index version) implements Check {
@@ -82,7 +80,7 @@ public record Transaction(
         checkOperations(otherwise);
     }
 
-    /** One that does nothing yet: go on with {@link #then}. */
+    /** Starts a transaction with these checks. Continue with {@link #then}. */
     public static Unfinished when(Check... checks) {
         return new Unfinished(List.of(checks));
     }
@@ -94,7 +92,7 @@ public record Transaction(
         }
     }
 
-    /** The same with what is to be done when a check does not hold. */
+    /** Returns this transaction with the operations to execute if a check fails. */
     public Transaction otherwise(RegistryCommand... operations) {
         return new Transaction(checks, then, List.of(operations));
     }
@@ -131,7 +129,7 @@ public record Transaction(
                         + operation);
     }
 
-    /** The operations that were carried out, with the answer to each. */
+    /** The operations that were executed, each with its reply. */
     public List<Carried> carried(TransactionReply reply) {
         List<RegistryCommand> operations = reply.succeeded() ? then : otherwise;
         List<Carried> all = new ArrayList<>();
@@ -141,6 +139,6 @@ public record Transaction(
         return all;
     }
 
-    /** An operation that was carried out. */
+    /** An operation that was executed. */
     public record Carried(RegistryCommand operation, RegistryReply reply) {}
 }

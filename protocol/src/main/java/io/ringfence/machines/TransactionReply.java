@@ -3,10 +3,10 @@ package io.ringfence.machines;
 import java.util.List;
 
 /**
- * What became of a {@link Transaction}.
+ * The result of a {@link Transaction}.
  *
  * @param succeeded whether all checks held
- * @param replies to the operations that were carried out, in their order: to {@code Put} its {@code
+ * @param replies to the operations that were executed, in their order: to {@code Put} its {@code
  *     Stored}, to {@code Delete} its {@code Deleted} or {@code NotFound}, to {@code Get} its {@code
  *     Value} or {@code NotFound}
  */

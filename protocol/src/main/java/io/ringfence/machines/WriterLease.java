@@ -5,18 +5,11 @@ import io.ringfence.api.StateMachine;
 import org.pcollections.TreePMap;
 
 /**
- * Named leases, each held by one at a time, under a token that grows from holder to holder.
+ * Named leases with fencing tokens. Each lease has at most one holder.
  *
- * <p>A token is the id of the entry that acquired the lease, so a later acquisition has a greater
- * one, for ever and across leaders, also when the lease was released or forgotten meanwhile. Times
- * to live run on the replicated clock. They say when somebody else may have the lease, and no more:
- * whoever was paused may act on a lease that is over, and only the resource that it guards can
- * refuse that, by the token ({@link io.ringfence.protocol.TokenFence}).
+ * <p>A token is the id of the entry that acquired the lease, so a later acquisition always has a higher token, across leaders and after the lease was released or dropped. TTLs use the replicated clock, and determine only when another client may acquire the lease. A paused holder may still act on an expired lease, so the protected resource must check the token ({@link io.ringfence.protocol.TokenFence}).
  *
- * <p>Whoever holds a lease and acquires it again gets a new token, and the old one is fenced: a
- * holder that was restarted fences its former self, and need not wait until that has expired. What
- * has expired is over, though nobody else took it: a renewal is fenced, and the lease has to be
- * acquired anew.
+ * <p>A holder that acquires its lease again gets a new token, so a restarted process fences its previous instance without waiting. An expired lease cannot be renewed, even if no other client has acquired it.
  */
 public final class WriterLease {
     /** The most leases. Expired ones are remembered while there is room. */

@@ -1,11 +1,10 @@
 package io.ringfence.protocol;
 
 /**
- * Names one entry for ever: the epoch it was written in, and its index. Ordered by epoch first, so
- * that the last entry ids of two logs say which log is the better one (Raft §5.4.1).
+ * The id of a log entry: its epoch and its index. Ids are ordered by epoch first, so the last ids of two logs determine which log is more up to date (Raft §5.4.1).
  */
 public record EntryId(Term epoch, Index index) implements Comparable<EntryId> {
-    /** Stands before the first entry. */
+    /** The position before the first entry. */
     public static final EntryId ZERO = new EntryId(Term.ZERO, Index.ZERO);
 
     public EntryId {

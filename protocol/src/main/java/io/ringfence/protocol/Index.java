@@ -1,7 +1,7 @@
 package io.ringfence.protocol;
 
 /**
- * The place of an entry in the log; the first entry is at 1, and 0 stands before it.
+ * The position of an entry in the log. The first entry has index 1, and 0 is the position before it.
  *
  * @param value at least 0
  */

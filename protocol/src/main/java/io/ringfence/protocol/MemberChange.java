@@ -6,8 +6,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A change of a group's members, as an operator asks for it. Asked for again, it is done at once
- * and changes nothing.
+ * A membership change that an operator requests. Repeating a completed change succeeds at once, and changes nothing.
  */
 public sealed interface MemberChange {
     /** These replicas receive the log from now on, and do not vote. */
@@ -17,7 +16,7 @@ public sealed interface MemberChange {
         }
     }
 
-    /** These learners become voters as soon as they have the whole log. */
+    /** These learners become voters as soon as they have caught up. */
     record Promote(SortedSet<ReplicaId> replicas) implements MemberChange {
         public Promote {
             replicas = some(replicas);
@@ -32,8 +31,7 @@ public sealed interface MemberChange {
     }
 
     /**
-     * One replica votes in the place of another, which leaves in the same change. It becomes a
-     * learner first, if it is none yet.
+     * Replaces a voter with another replica in one change. The new replica first becomes a learner, if it is not one yet.
      */
     record Replace(ReplicaId voter, ReplicaId with) implements MemberChange {
         public Replace {

@@ -15,14 +15,14 @@ import java.util.TreeSet;
  * @param voters the voters; while they change, those after the change
  * @param before while the voters change, those before the change: a quorum is then a majority of
  *     both. Empty otherwise
- * @param learners with what each of them is to become
+ * @param learners each with its target role
  */
 public record Members(
         SortedMap<ReplicaId, Incarnation> voters,
         SortedMap<ReplicaId, Incarnation> before,
         SortedMap<ReplicaId, Aim> learners) {
     /**
-     * What a learner becomes as soon as it has the whole log.
+     * The target role of a learner, which it takes as soon as it has caught up.
      *
      * @param votes whether it becomes a voter
      * @param inPlaceOf the voter that leaves in the same change
@@ -56,12 +56,12 @@ public record Members(
         }
     }
 
-    /** Those of a group whose voters never changed. */
+    /** The members of a group that has had no membership change. */
     public static Members of(Founding founding) {
         return new Members(founding.voters(), new TreeMap<>(), new TreeMap<>());
     }
 
-    /** Whether the voters are changing, so that those before still count. */
+    /** Whether the voters are changing, so that a quorum also needs a majority of the old voters. */
     public boolean areChanging() {
         return !before.isEmpty();
     }
@@ -86,7 +86,7 @@ public record Members(
         return all;
     }
 
-    /** The same after voters were readmitted as these incarnations. */
+    /** Returns these members after voters were readmitted as the given incarnations. */
     public Members readmitted(Map<ReplicaId, Incarnation> incarnations) {
         if (incarnations.isEmpty()) return this;
         return new Members(newer(voters, incarnations), newer(before, incarnations), learners);

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** Bytes that nobody changes: a command as its state machine encoded it. */
+/** Immutable bytes, such as an encoded command. */
 public final class Payload {
     public static final Payload EMPTY = new Payload(new byte[0], 0, 0);
 

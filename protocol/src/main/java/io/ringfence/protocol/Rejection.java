@@ -2,13 +2,13 @@ package io.ringfence.protocol;
 
 /** The reason why a request was certainly not applied. */
 public sealed interface Rejection {
-    /** The same as a sentence for people. */
+    /** Returns a human-readable reason. */
     String reason();
 
-    /** No leader serves here now; ask again. */
+    /** No leader is serving. Retry later. */
     record NotServing(String reason) implements Rejection {}
 
-    /** Too much is pending; ask again after that time. */
+    /** Too many requests are pending. Retry after the given time. */
     record Overloaded(long retryAfterMillis) implements Rejection {
         @Override
         public String reason() {
@@ -16,7 +16,7 @@ public sealed interface Rejection {
         }
     }
 
-    /** The command is larger than a command may be. */
+    /** The command exceeds the size limit. */
     record TooLarge(int bytes, int bytesMax) implements Rejection {
         @Override
         public String reason() {
@@ -28,7 +28,7 @@ public sealed interface Rejection {
         }
     }
 
-    /** The state machine threw on the command: its answer, on every replica alike. */
+    /** The state machine rejected the command with an exception. All replicas have the same result. */
     record Failed(String message) implements Rejection {
         @Override
         public String reason() {
@@ -36,7 +36,7 @@ public sealed interface Rejection {
         }
     }
 
-    /** The session is no more, or never was: nothing of it is executed again. */
+    /** The session has expired, was closed, or never existed. Its commands are not applied. */
     record SessionExpired(EntryId session) implements Rejection {
         @Override
         public String reason() {
@@ -44,7 +44,7 @@ public sealed interface Rejection {
         }
     }
 
-    /** There is no room: too many sessions, or too many replies without an acknowledgement. */
+    /** Too many sessions are open, or this session has too many unacknowledged replies. */
     record SessionsFull(String reason, long retryAfterMillis) implements Rejection {}
 
     /** The changes are no longer kept. They start at {@code first}. */
@@ -57,6 +57,6 @@ public sealed interface Rejection {
         }
     }
 
-    /** The request itself makes no sense; a sentence for people. */
+    /** The request is invalid. */
     record BadRequest(String reason) implements Rejection {}
 }

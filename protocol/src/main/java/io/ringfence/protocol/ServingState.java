@@ -1,11 +1,11 @@
 package io.ringfence.protocol;
 
-/** Whether a group serves, as its leader tells it. */
+/** Whether a group is serving, as its leader reports it. */
 public sealed interface ServingState {
-    /** Takes no request now; why, as a sentence for people. */
+    /** The group accepts no requests now, for the given reason. */
     record NotServing(String reason) implements ServingState {}
 
-    /** Takes requests, in that epoch; published only after its fence entry is committed. */
+    /** The group accepts requests in that epoch. This is published only after the leader's no-op entry is committed. */
     record Serving(Term epoch) implements ServingState {
         /** Whether a log that ends with that entry has nothing of this epoch yet. */
         public boolean isAheadOf(EntryId last) {
@@ -13,7 +13,7 @@ public sealed interface ServingState {
         }
     }
 
-    /** Serves nothing more on this node until the process is replaced. */
+    /** The replica on this node has failed, and serves nothing until the process is restarted. */
     record Poisoned(String cause) implements ServingState {}
 
     /** The state as other nodes see it. A failed leader is only a missing leader to them. */

@@ -34,7 +34,7 @@ public record SnapshotSettings(
             throw new IllegalArgumentException("what stays of the log is not negative");
         }
         if (chunksInFlightMax < 1 || retransmitMillis < 1) {
-            throw new IllegalArgumentException("at least one piece travels, and takes its time");
+            throw new IllegalArgumentException("the chunks in flight and the retransmit interval must be positive");
         }
     }
 

@@ -1,9 +1,9 @@
 package io.ringfence.protocol;
 
 /**
- * A number that orders leaders; a replica's term never falls.
+ * A Raft term. A replica's term never decreases.
  *
- * @param value at least 0; 0 stands before the first election
+ * @param value at least 0; 0 is the term before the first election
  */
 public record Term(long value) implements Comparable<Term> {
     public static final Term ZERO = new Term(0);

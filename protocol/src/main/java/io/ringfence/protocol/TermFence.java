@@ -1,12 +1,9 @@
 package io.ringfence.protocol;
 
 /**
- * The fence as a value: one current term, and what it says of a term that arrives. Classifying is
- * pure; whoever adopts makes the new fence durable before it answers. Usable by any service at its
- * own boundary, where each term has one writer, as with leaders that a majority elects.
+ * An immutable fence that stores the highest term, and rejects lower ones. The caller must make an adopted term durable before it responds. Use it where each term has one writer, as with leaders that a majority elects.
  *
- * <p>No guard for leases: two that held one after the other under the same leader have the same
- * term. {@link TokenFence} tells them apart.
+ * <p>It does not protect a lease, because successive holders under one leader have the same term. Use {@link TokenFence} for leases.
  *
  * @param current the highest term admitted so far; never falls
  */
@@ -23,7 +20,7 @@ public record TermFence(Term current) {
     /** The term is older. Nothing changes, and the sender learns the current term. */
     public record Fenced(Boundary boundary, Term stale, Term current) implements Verdict {}
 
-    /** Changes nothing, however often it is asked. */
+    /** Compares a term with the fence, and changes nothing. */
     public Verdict classify(Boundary boundary, Term term) {
         if (term.isBefore(current)) return new Fenced(boundary, term, current);
         if (term.isAfter(current)) return new Adopted(boundary, term);

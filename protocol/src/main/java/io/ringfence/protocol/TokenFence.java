@@ -1,14 +1,9 @@
 package io.ringfence.protocol;
 
 /**
- * The fence of a resource that a lease guards, as a value: the highest token that it was ever used
- * with, and what it says of one that arrives. It asks nobody, no clock and no leader: so it also
- * refuses a holder that was paused past the end of its lease, and knows nothing of it.
+ * An immutable fence for a resource that a lease protects. It stores the highest token that the resource has seen, and rejects lower ones. It needs no clock and no leader, so it also rejects a holder that was paused beyond the expiry of its lease.
  *
- * <p>Classifying is pure. Whoever lets a token in makes the new fence durable together with, or
- * before, what it lets in: in the same transaction as the write, where the resource is a database,
- * as {@link io.ringfence.fence.TokenFenceTable} does. A fence for each lease: tokens of two leases
- * have nothing to do with one another.
+ * <p>The caller must make the new fence durable before or together with the write that it admits. In a database, use the same transaction, as {@link io.ringfence.fence.TokenFenceTable} does. Use a separate fence for each lease.
  *
  * @param highest of the tokens admitted so far; never falls
  */
@@ -28,7 +23,7 @@ public record TokenFence(EntryId highest) {
     /** The token is older: the resource is not touched. */
     public record Fenced(EntryId stale, EntryId highest) implements Verdict {}
 
-    /** Changes nothing, however often it is asked. */
+    /** Compares a token with the fence, and changes nothing. */
     public Verdict classify(EntryId token) {
         int order = token.compareTo(highest);
         if (order < 0) return new Fenced(token, highest);

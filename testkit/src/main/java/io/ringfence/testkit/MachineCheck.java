@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Finds out whether a state machine may be replicated, in one line of a test:
+ * Checks that a state machine can be replicated safely, in one line of a test:
  *
  * <pre>{@code
  * @Test
@@ -17,22 +17,18 @@ import java.util.random.RandomGenerator;
  * }
  * }</pre>
  *
- * <p>Groups of the real protocol are simulated, with crashes, partitions, lost messages, wiped
- * disks and snapshots; each replica has a copy of the machine. On what they applied it is checked
- * that
+ * <p>The check simulates groups with the real protocol, with crashes, partitions, lost messages, wiped disks and snapshots. Each replica has its own instance of the state machine. The check verifies that
  *
  * <ul>
- *   <li>commands, replies and states come back from their bytes as they were;
- *   <li>the same commands come to the same state and replies: again, later, on every replica, and
- *       in JVMs of their own with other hash codes, locale, time zone and charset;
- *   <li>a state that was restored from a snapshot, at whatever entry, goes on like the original;
+ *   <li>commands, replies and states are decoded as they were encoded;
+ *   <li>the same commands result in the same state and replies on every replica, at a later time, and in separate JVMs with other hash codes, locale, time zone and charset;
+ *   <li>a state that was restored from a snapshot, at any entry, behaves like the original;
  *   <li>neither a command, nor one that fails, nor a query changes the state it was given, and
  *       nothing is kept outside of the state.
  * </ul>
  *
  * <p>An {@link io.ringfence.api.EventSourced} state machine decides on each command once, as it
- * does on a leader, and may read a clock for that. All of the above is checked of what it makes of
- * the events. Its timers fire too: the clock jumps to the next one now and then, and the check
+ * does on a leader, and may read a clock for that. The checks above then apply to its events. Its timers fire too: the clock jumps to the next one now and then, and the check
  * fails if {@code onTimer} throws.
  *
  * <p>The generator need not produce unusual values. The check first reports types that the JSON
@@ -130,7 +126,7 @@ public final class MachineCheck<S, C, R> {
     }
 
     /**
-     * The same check, which asks a query after each command as well.
+     * Returns a check that also runs a query after each command.
      *
      * @param queries as for {@link Draft#commands}
      */
@@ -139,26 +135,24 @@ public final class MachineCheck<S, C, R> {
                 machine, new Clients<>(clients.commands(), Optional.of(queries)), seeds, history);
     }
 
-    /** The same check in so many worlds, where it is usually 10. */
+    /** Returns a check with this many simulation runs. The default is 10. */
     public MachineCheck<S, C, R> seeds(int count) {
         return new MachineCheck<>(machine, clients, count, history);
     }
 
     /**
-     * The same check, which also compares this release with the ones before:
+     * Returns a check that also compares this release with the earlier ones:
      *
      * <pre>{@code
      * MachineCheck.of(Shop::new).commands(Shop::any).history(Path.of("src/test/history")).run();
      * }</pre>
      *
-     * <p>The first run writes into that folder what 100 commands came to. Commit the file. Every
-     * later run applies the same commands again, and fails when one comes to another state or
-     * reply, or cannot be read any more. A {@link io.ringfence.api.StateMachine} has a file for
+     * <p>The first run records the results of 100 commands in that directory. Commit the file. Every
+     * later run applies the same commands again, and fails if one results in another state or reply, or cannot be read any more. A {@link io.ringfence.api.StateMachine} has a file for
      * each {@link io.ringfence.api.StateMachine#version}, such as {@code Shop-1.jsonl}; an {@link
      * io.ringfence.api.EventSourced} one has {@code Shop-events.jsonl}, with its events.
      *
-     * <p>What stands in a file never changes. The next run adds to it when there are new commands
-     * or events, or when a new component of them is in use. If you rename the class, rename its
+     * <p>Existing lines never change. A run appends to the file when there are new kinds of commands or events, or new fields. If you rename the class, rename its
      * files.
      *
      * <p>On a build server, where {@code CI} is set in the environment, and where the sources are
@@ -175,9 +169,7 @@ public final class MachineCheck<S, C, R> {
     }
 
     /**
-     * Runs it. Takes some seconds, on the calling thread, on one other thread, and in processes
-     * that have ended when it returns. {@code -Dringfence.seeds=1000} runs so many worlds, {@code
-     * -Dringfence.seed=7} that one.
+     * Runs the check, which takes a few seconds. It uses the calling thread, one other thread, and child processes that have exited when it returns. {@code -Dringfence.seeds=1000} sets the number of simulation runs, and {@code -Dringfence.seed=7} runs only that seed.
      *
      * @throws AssertionError when a property does not hold: the message names it, the seed, the
      *     entry, what differed, and how to run that again

@@ -140,8 +140,7 @@ final class ClientOptions {
         if (text != null && file != null) {
             throw new CommandFailure(
                     Exit.USAGE,
-                    "both --http-token and --http-token-file are given (variables and "
-                            + "settings count): leave one out");
+                    "both --http-token and --http-token-file are given (possibly in a variable or a setting): remove one");
         }
         try {
             if (file != null) return Optional.of(Token.read(file));

@@ -70,7 +70,7 @@ final class LockCommand extends ClientCommand {
     @Option(
             names = "--wait",
             paramLabel = "T",
-            description = "How long to wait for the lease; 0s: not at all (default: for ever).")
+            description = "How long to wait for the lease; 0s: not at all (default: no limit).")
     private String wait;
 
     @Option(

@@ -55,7 +55,7 @@ final class PutCommand extends ClientCommand {
                 names = "--lease",
                 paramLabel = "NAME",
                 required = true,
-                description = "Remove the key when this lease ends.")
+                description = "Remove the key when this lease expires or is released.")
         String lease;
 
         @Option(

@@ -51,7 +51,7 @@ final class RecoveryCommands {
                 paramLabel = "NAME",
                 defaultValue = NodeSettings.GROUP,
                 description =
-                        "Its group. Needed for a program of your own (default: ${DEFAULT-VALUE}).")
+                        "Its group. Needed for your own application (default: ${DEFAULT-VALUE}).")
         private String group;
 
         /**
@@ -68,10 +68,7 @@ final class RecoveryCommands {
             description = {
                 "Recovers a group that lost a majority of its disks, from the log of "
                         + "this stopped replica. The group gets a new id.",
-                "Whatever other replicas committed beyond that log is lost for ever, "
-                        + "though clients were told that it was done. Without --yes, the "
-                        + "command changes nothing, prints what would be lost and how to "
-                        + "continue, and ends with 1."
+                "Whatever other replicas committed beyond that log is lost permanently, though clients were told that it was done. Without --yes, the command changes nothing, prints what would be lost and how to continue, and ends with 1."
             })
     static final class RecoverGroup implements Callable<Integer> {
         private final Console console;
@@ -194,7 +191,7 @@ final class RecoveryCommands {
             lines.add("");
             lines.add("To recover the group from it means:");
             lines.add(
-                    "- Whatever other replicas committed beyond %s is lost for ever."
+                    "- Whatever other replicas committed beyond %s is lost permanently."
                             .formatted(last));
             lines.add("  Clients were told that it was done.");
             lines.add(kept(last.index()));

@@ -102,7 +102,7 @@ final class DemoGuide {
             """
               ./ringfence put greeting again --url %s
 
-            The kill ends the leader. Another node leads soon, in a higher epoch, and everything
-            that was stored is there. The demo starts the killed node again.
+            The kill stops the leader. Another node takes over in a higher epoch, and no
+            acknowledged write is lost. The demo starts the killed node again.
             """;
 }

@@ -88,7 +88,7 @@ class FoundAnewIT {
             Said told = foundAnew(cluster, chosen);
             assertThat(told.code()).as(told.text()).isEqualTo(1);
             assertThat(told.text())
-                    .contains(before.groupId(), "Nothing is changed yet", "is lost for ever")
+                    .contains(before.groupId(), "Nothing is changed yet", "is lost permanently")
                     .contains("ends with entry " + before.lastEpoch() + "/" + before.lastIndex());
         }
     }

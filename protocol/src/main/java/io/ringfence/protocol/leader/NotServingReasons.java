@@ -38,7 +38,7 @@ final class NotServingReasons {
         String refused = e.refusals().isEmpty() ? "" : "; " + refusals(e);
         if (s.phase() == LeaderPhase.PROBING) {
             if (all == 0) {
-                return "waits until it is added to a group: no replica of one answers" + refused;
+                return "waits until it is added to a group: no member of a group responds" + refused;
             }
             if (!quorum.isMetBy(e.probed().keySet())) {
                 return "no quorum: "
@@ -82,7 +82,7 @@ final class NotServingReasons {
         silent.removeAll(e.taken().keySet());
         return silent.isEmpty()
                 ? ""
-                : ", no answer of "
+                : ", no response from "
                         + String.join(", ", silent.stream().map(ReplicaId::name).toList());
     }
 

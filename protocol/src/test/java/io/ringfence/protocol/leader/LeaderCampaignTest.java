@@ -126,7 +126,7 @@ class LeaderCampaignTest {
         leader.after(1);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(leader.reason())
-                .isEqualTo("epoch 5 was granted by 1 of 3 replicas, no answer of r2, r3");
+                .isEqualTo("epoch 5 was granted by 1 of 3 replicas, no response from r2, r3");
     }
 
     @Test

@@ -155,7 +155,7 @@ class LeaderFoundingTest {
         leader.after(1_000);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(leader.reason())
-                .isEqualTo("bootstrapping needs all 3 voters, 1 agreed, no answer of r2, r3");
+                .isEqualTo("bootstrapping needs all 3 voters, 1 agreed, no response from r2, r3");
     }
 
     @Test
