@@ -175,6 +175,9 @@
                             <notimestamp>true</notimestamp>
                             <sourceFileExcludes>
                                 <sourceFileExclude>**/internal/**</sourceFileExclude>
+                                <!-- The subpackages of these two packages are implementation. -->
+                                <sourceFileExclude>io/ringfence/protocol/*/**/*.java</sourceFileExclude>
+                                <sourceFileExclude>io/ringfence/persistence/*/**/*.java</sourceFileExclude>
                                 <sourceFileExclude>**/*Proto.java</sourceFileExclude>
                             </sourceFileExcludes>
                         </configuration>

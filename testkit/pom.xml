@@ -12,10 +12,6 @@
     <name>Ringfence: testkit</name>
     <description>For tests of state machines: whether one may be replicated.</description>
 
-    <properties>
-        <simulator.sources>${project.build.directory}/generated-sources/simulator</simulator.sources>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>io.ringfence</groupId>
@@ -34,51 +30,18 @@
                 </configuration>
             </plugin>
             <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-resources-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <!-- The simulator with which the rules are tested is part of this jar. -->
-                        <id>simulator</id>
-                        <phase>generate-sources</phase>
-                        <goals>
-                            <goal>copy-resources</goal>
-                        </goals>
-                        <configuration>
-                            <outputDirectory>${simulator.sources}</outputDirectory>
-                            <resources>
-                                <resource>
-                                    <directory>../protocol/src/test/java</directory>
-                                    <includes>
-                                        <include>io/ringfence/protocol/**</include>
-                                    </includes>
-                                    <excludes>
-                                        <exclude>**/*Test.java</exclude>
-                                        <exclude>**/*Scene.java</exclude>
-                                        <exclude>**/Mutant*.java</exclude>
-                                        <exclude>**/Replicas.java</exclude>
-                                        <exclude>**/Samples.java</exclude>
-                                        <exclude>**/Script*.java</exclude>
-                                    </excludes>
-                                </resource>
-                            </resources>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>build-helper-maven-plugin</artifactId>
-                <version>3.6.1</version>
                 <executions>
                     <execution>
+                        <!-- The simulator that tests the rules is part of this jar. -->
                         <id>simulator</id>
                         <goals>
                             <goal>add-source</goal>
                         </goals>
                         <configuration>
                             <sources>
-                                <source>${simulator.sources}</source>
+                                <source>../protocol/src/simulator/java</source>
                             </sources>
                         </configuration>
                     </execution>

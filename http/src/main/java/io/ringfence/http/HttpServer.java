@@ -30,8 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An HTTP server, on a thread of its own. The cluster's actor system ends when the node is downed;
- * clients then get an answer that says so, instead of a closed port.
+ * Internal: an HTTP server on its own thread. It outlives the actor system of a downed node, so that clients get an error response instead of a closed port. Applications use {@link OperatorHttp}.
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);

@@ -11,8 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The group as HTTP uses it. HTTP outlives the actor systems. While there is none, this has the
- * reason instead of the group. Thread-safe.
+ * Internal: the group that the HTTP server uses. While the node has no actor system, this holds the reason instead. Thread-safe.
  */
 public final class LiveGroup implements OperatedGroup<SuiteCommand, SuiteReply>, Peers {
     private sealed interface State {

@@ -8,8 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
 /**
- * Reads JSON that users wrote. A name that stands twice in an object is refused, and so is whatever
- * follows the end: one of them would be lost.
+ * Internal: parses users' JSON. It rejects duplicate keys and trailing content, which would otherwise be lost silently.
  */
 public final class StrictJson {
     private static final ObjectMapper MAPPER =

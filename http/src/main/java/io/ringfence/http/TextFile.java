@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 
-/** Reads text in UTF-8 as editors and shells save it, with or without a byte order mark. */
+/** Internal: reads UTF-8 text as editors and shells save it, with or without a byte order mark. */
 public final class TextFile {
     private static final String UTF_8_MARK = "efbbbf";
     private static final int MARK_BYTES = 3;

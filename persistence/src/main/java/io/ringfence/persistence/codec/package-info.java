@@ -1,2 +1,2 @@
-/** The protocol's values as bytes, and back. */
+/** Internal: the encodings of the protocol's events, states and messages. */
 package io.ringfence.persistence.codec;

@@ -1,2 +1,2 @@
-/** Rows of events: how they are written, looked into and removed, and whose they are. */
+/** Internal: writing, inspecting and deleting journal rows, and the locks that protect them. */
 package io.ringfence.persistence.journal;

@@ -1,2 +1,2 @@
-/** The embedded PostgreSQL: its programs, its data directory, its start and its stop. */
+/** Internal: the binaries, the data directory and the processes of the embedded PostgreSQL. */
 package io.ringfence.persistence.postgres;

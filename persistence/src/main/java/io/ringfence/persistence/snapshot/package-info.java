@@ -1,2 +1,2 @@
-/** Snapshots in chunks: cut, written, read, and kept in rows or files. */
+/** Internal: writing and reading snapshots in chunks, which are stored in rows or files. */
 package io.ringfence.persistence.snapshot;

@@ -1,2 +1,2 @@
-/** Timers and outboxes: replicated state beside the state of a state machine. */
+/** Internal: timers and outboxes, as replicated state beside that of the state machine. */
 package io.ringfence.protocol.effects;

@@ -1,2 +1,2 @@
-/** The rules of who leads or wants to: election, replication, commitment, reads. */
+/** Internal: the rules of candidates and leaders for elections, replication and reads. */
 package io.ringfence.protocol.leader;

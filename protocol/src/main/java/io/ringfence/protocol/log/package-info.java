@@ -1,2 +1,2 @@
-/** The replicated log: entries, positions in it, and the snapshots that stand for its beginning. */
+/** Internal: the replicated log, positions in it, and the snapshots that allow its compaction. */
 package io.ringfence.protocol.log;

@@ -1,2 +1,2 @@
-/** What leaders and replicas say to one another, and what their actors tell them. */
+/** Internal: the messages between leaders and replicas, and from their actors to the rules. */
 package io.ringfence.protocol.message;

@@ -1,2 +1,2 @@
-/** The rules of a replica: what it remembers, and what it does about each message. */
+/** Internal: the state of a replica, and the rules by which it handles each message. */
 package io.ringfence.protocol.replica;

@@ -1,2 +1,2 @@
-/** The sessions of clients: what each had applied already, so that nothing is applied twice. */
+/** Internal: client sessions, which ensure that a retried command is applied only once. */
 package io.ringfence.protocol.session;
