@@ -143,7 +143,7 @@ public final class HostedGroup<C, R> {
                 .orElseGet(() -> new ServingState.Poisoned(last.cause()));
     }
 
-    private String whyAway() {
+    private String unavailableReason() {
         ServingState state = away();
         return state instanceof ServingState.Poisoned failed
                 ? failed.cause()
@@ -221,7 +221,8 @@ public final class HostedGroup<C, R> {
      */
     public CompletionStage<Readiness> readiness() {
         GroupHandle<C, R> here = handle.getNow(null);
-        if (here == null) return CompletableFuture.completedFuture(Readiness.not(whyAway()));
+        if (here == null)
+            return CompletableFuture.completedFuture(Readiness.not(unavailableReason()));
         if (here.serving() instanceof ServingState.Poisoned failed) {
             return CompletableFuture.completedFuture(Readiness.not(failed.cause()));
         }
@@ -288,7 +289,9 @@ public final class HostedGroup<C, R> {
                         .thenApply(
                                 here ->
                                         here.orElseThrow(
-                                                () -> new IllegalStateException(whyAway()))));
+                                                () ->
+                                                        new IllegalStateException(
+                                                                unavailableReason()))));
     }
 
     /** What an actor system has certainly not applied when it ends goes to the next one. */
@@ -343,7 +346,7 @@ public final class HostedGroup<C, R> {
                                         TimeUnit.NANOSECONDS))
                 .thenCompose(
                         here -> {
-                            if (here.isEmpty()) return rejectedWhileAway();
+                            if (here.isEmpty()) return rejectedAsUnavailable();
                             Duration left = Duration.ofNanos(Math.max(1, end - System.nanoTime()));
                             long limit = left.plus(ANSWER_LIMIT).toNanos();
                             return callbacks.completeOnTimeout(
@@ -353,8 +356,8 @@ public final class HostedGroup<C, R> {
                         });
     }
 
-    private CompletionStage<Outcome<R>> rejectedWhileAway() {
-        Rejection rejection = new Rejection.NotServing(whyAway());
+    private CompletionStage<Outcome<R>> rejectedAsUnavailable() {
+        Rejection rejection = new Rejection.NotServing(unavailableReason());
         return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
     }
 }

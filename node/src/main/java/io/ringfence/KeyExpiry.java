@@ -57,11 +57,11 @@ public final class KeyExpiry {
         dueMillis = state.ephemeral().lookAtMillis();
         boolean known = timeMillis > 0;
         if (known && dueMillis != Long.MAX_VALUE) last = new Seen(timeMillis, System.nanoTime());
-        lookSoon();
+        checkSoon();
     }
 
     /** While there are such keys. */
-    private void lookSoon() {
+    private void checkSoon() {
         Optional<Runnable> look = soon;
         if (look.isEmpty() || dueMillis == Long.MAX_VALUE) return;
         if (looks.compareAndSet(false, true)) look.get().run();
@@ -81,14 +81,14 @@ public final class KeyExpiry {
                     // The replicated clock may be ahead of this node's. It continues from there.
                     long wallMillis = System.currentTimeMillis() + offsetMillis;
                     if (Math.max(wallMillis, last.nowMillis()) >= dueMillis) expire(group);
-                    lookSoon();
+                    checkSoon();
                 };
         soon =
                 Optional.of(
                         () ->
                                 system.scheduler()
                                         .scheduleOnce(LOOK, look, system.executionContext()));
-        lookSoon();
+        checkSoon();
     }
 
     /** A failed attempt is repeated, because the keys stay due until they are gone. */

@@ -70,7 +70,8 @@ public final class HeldLease implements AutoCloseable {
     }
 
     /**
-     * Returns how long the lease is certainly held without another renewal, which is the time available for cleanup. Zero if there is no token.
+     * Returns how long the lease is certainly held without another renewal, which is the time
+     * available for cleanup. Zero if there is no token.
      */
     public Duration left() {
         Term now = term;

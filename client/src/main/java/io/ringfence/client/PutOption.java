@@ -23,7 +23,8 @@ public final class PutOption {
     }
 
     /**
-     * Writes only if that token holds the lease, and attaches the key to the lease. The key is removed when the lease expires, is released, or is acquired again.
+     * Writes only if that token holds the lease, and attaches the key to the lease. The key is
+     * removed when the lease expires, is released, or is acquired again.
      */
     public static PutOption underLease(String lease, EntryId token) {
         return new PutOption("", "", "lease=" + Request.escaped(lease) + "&token=" + token);

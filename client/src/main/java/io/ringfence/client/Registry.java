@@ -13,7 +13,9 @@ import java.util.Optional;
 /**
  * Keys, transactions, leases and timestamps of a group. Safe for use by any thread.
  *
- * <p>Each method waits for its outcome, at most about a second longer than the timeout. During a failover, requests wait for the next leader. Reads are linearizable. Outside a {@link Session}, a write is retried only if it was certainly not applied.
+ * <p>Each method waits for its outcome, at most about a second longer than the timeout. During a
+ * failover, requests wait for the next leader. Reads are linearizable. Outside a {@link Session}, a
+ * write is retried only if it was certainly not applied.
  *
  * <p>An interrupted thread stops waiting at once, with {@link Outcome.Unknown}, and stays
  * interrupted. {@link #release}, and closing a session, a held lease or the client, still complete.
@@ -144,7 +146,8 @@ public class Registry {
     // Leases.
 
     /**
-     * Acquires a lease. If another client holds it, the outcome is {@code Rejected(Held)}. A holder that acquires its lease again gets a new token, which fences the earlier one.
+     * Acquires a lease. If another client holds it, the outcome is {@code Rejected(Held)}. A holder
+     * that acquires its lease again gets a new token, which fences the earlier one.
      *
      * @param holder a name that no other process has
      * @param lasting a millisecond to a day
@@ -155,13 +158,19 @@ public class Registry {
         return send(lease("POST", name, body)).map(answer -> lease(name, holder, answer.json()));
     }
 
-    /** Renews a lease for its original TTL. The outcome is {@code Rejected(Fenced)} if the token no longer holds the lease. */
+    /**
+     * Renews a lease for its original TTL. The outcome is {@code Rejected(Fenced)} if the token no
+     * longer holds the lease.
+     */
     public Outcome<Lease> renew(Lease lease) {
         return send(lease("PUT", lease.name(), token(lease)).asRepeatable())
                 .map(answer -> lease(lease.name(), lease.holder(), answer.json()));
     }
 
-    /** Releases a lease, also on an interrupted thread. The result is false if the token no longer held the lease. */
+    /**
+     * Releases a lease, also on an interrupted thread. The result is false if the token no longer
+     * held the lease.
+     */
     public Outcome<Boolean> release(Lease lease) {
         Request request = lease("DELETE", lease.name(), token(lease)).asRepeatable();
         Outcome<Response> outcome = Freeing.send(sender, request, timeout);

@@ -18,7 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * }
  * }</pre>
  *
- * <p>The client discovers the group's other nodes, and switches to another node when one is down or unavailable.
+ * <p>The client discovers the group's other nodes, and switches to another node when one is down or
+ * unavailable.
  */
 public final class RegistryClient extends Registry implements AutoCloseable {
     private static final Duration LASTING_MIN = Duration.ofMillis(100);
@@ -61,7 +62,10 @@ public final class RegistryClient extends Registry implements AutoCloseable {
         return nodes.all();
     }
 
-    /** Creates a session, in which each write is applied exactly once. One session is enough for a process. It is opened by its first write. */
+    /**
+     * Creates a session, in which each write is applied exactly once. One session is enough for a
+     * process. It is opened by its first write.
+     */
     public Session session() {
         Session session = new Session(new SessionSender(requester), timeout(), open::remove);
         open.put(session, session::close);
@@ -79,7 +83,9 @@ public final class RegistryClient extends Registry implements AutoCloseable {
     }
 
     /**
-     * Watches the keys that start with a prefix, starting at a log index. After a listing, pass the index after {@link Listing#at}; after a restart, pass the last {@link Watch#position}. The watch connects when it is first read.
+     * Watches the keys that start with a prefix, starting at a log index. After a listing, pass the
+     * index after {@link Listing#at}; after a restart, pass the last {@link Watch#position}. The
+     * watch connects when it is first read.
      */
     public Watch watch(String prefix, long from) {
         Watch watch = new Watch(transport, nodes, prefix, from, open::remove);
@@ -88,11 +94,14 @@ public final class RegistryClient extends Registry implements AutoCloseable {
     }
 
     /**
-     * Acquires a lease, and renews it until it is closed. If another client holds it, the outcome is {@code Rejected(Held)}.
+     * Acquires a lease, and renews it until it is closed. If another client holds it, the outcome
+     * is {@code Rejected(Held)}.
      *
      * @param holder a name that no other process has
-     * @param lasting the TTL, which is how long other clients wait after this process fails: 100 ms to a day
-     * @param onLost called once, on the lease's own thread, if the lease is lost before it is closed
+     * @param lasting the TTL, which is how long other clients wait after this process fails: 100 ms
+     *     to a day
+     * @param onLost called once, on the lease's own thread, if the lease is lost before it is
+     *     closed
      */
     public Outcome<HeldLease> hold(String name, String holder, Duration lasting, Runnable onLost) {
         if (lasting.compareTo(LASTING_MIN) < 0) {

@@ -15,7 +15,10 @@ public sealed interface Rejection {
     /** Too many requests are pending, or too many sessions are open. Retry after the given time. */
     record Overloaded(String reason, Duration retryAfter) implements Rejection {}
 
-    /** The key does not have the expected version. The current version is empty if the key does not exist. */
+    /**
+     * The key does not have the expected version. The current version is empty if the key does not
+     * exist.
+     */
     record ConditionFailed(String reason, OptionalLong current) implements Rejection {}
 
     /** Another client holds the lease. */
@@ -34,7 +37,10 @@ public sealed interface Rejection {
     /** The session has expired or was closed. Open a new one. */
     record SessionExpired(String reason) implements Rejection {}
 
-    /** The changes are no longer kept. They start at {@code first}: list again, and start a new watch. */
+    /**
+     * The changes are no longer kept. They start at {@code first}: list again, and start a new
+     * watch.
+     */
     record ChangesGone(String reason, long first) implements Rejection {}
 
     /** The token is missing or unknown, or lacks a right, which the reason names. */

@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Checks several keys and leases, and changes several keys atomically.
- * Immutable.
+ * Checks several keys and leases, and changes several keys atomically. Immutable.
  *
  * <pre>{@code
  * Transaction.when(Check.version("stock", 12), Check.absent("order/9"))

@@ -13,7 +13,9 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * The changes of the keys that begin with a prefix: each once, and in the order of the log. If a node fails, the watch resumes at another node. Only one thread may read a watch, but any thread may close it.
+ * The changes of the keys that begin with a prefix: each once, and in the order of the log. If a
+ * node fails, the watch resumes at another node. Only one thread may read a watch, but any thread
+ * may close it.
  */
 public final class Watch implements AutoCloseable {
     private static final Rejection CLOSED = new Rejection.BadRequest("the watch is closed");
@@ -33,9 +35,11 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Waits for the changes of the next command. The list is empty after the timeout, also if no node was reachable; call this method again then. Connecting can take up to one more second.
+     * Waits for the changes of the next command. The list is empty after the timeout, also if no
+     * node was reachable; call this method again then. Connecting can take up to one more second.
      *
-     * <p>{@code Rejected(ChangesGone)}: the changes are no longer kept, so list again and watch from there. {@code Unknown}: the thread was interrupted, and keeps its interrupt status.
+     * <p>{@code Rejected(ChangesGone)}: the changes are no longer kept, so list again and watch
+     * from there. {@code Unknown}: the thread was interrupted, and keeps its interrupt status.
      */
     public Outcome<List<Change>> next(Duration within) {
         try {

@@ -30,7 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Internal: an HTTP server on its own thread. It outlives the actor system of a downed node, so that clients get an error response instead of a closed port. Applications use {@link OperatorHttp}.
+ * Internal: an HTTP server on its own thread. It outlives the actor system of a downed node, so
+ * that clients get an error response instead of a closed port. Applications use {@link
+ * OperatorHttp}.
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);

@@ -11,7 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Internal: the group that the HTTP server uses. While the node has no actor system, this holds the reason instead. Thread-safe.
+ * Internal: the group that the HTTP server uses. While the node has no actor system, this holds the
+ * reason instead. Thread-safe.
  */
 public final class LiveGroup implements OperatedGroup<SuiteCommand, SuiteReply>, Peers {
     private sealed interface State {

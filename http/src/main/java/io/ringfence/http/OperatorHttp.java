@@ -9,15 +9,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * An HTTP server for the operators of an application's groups. It offers the status page, health checks, metrics, backups, membership changes and leadership transfer, so the corresponding {@code ./ringfence} commands work with it.
+ * An HTTP server for the operators of an application's groups. It offers the status page, health
+ * checks, metrics, backups, membership changes and leadership transfer, so the corresponding {@code
+ * ./ringfence} commands work with it.
  *
  * <pre>{@code
  * var host = setup.start();
  * var http = OperatorHttp.start(host, "127.0.0.1", 8081);
  * }</pre>
  *
- * <p>With several groups, prefix each path with {@code /groups/NAME/}: {@code ./ringfence
- * status --url http://127.0.0.1:8081/groups/orders}. Paths without a prefix refer to the first group.
+ * <p>With several groups, prefix each path with {@code /groups/NAME/}: {@code ./ringfence status
+ * --url http://127.0.0.1:8081/groups/orders}. Paths without a prefix refer to the first group.
  */
 public final class OperatorHttp implements AutoCloseable {
     private final HttpServer server;
@@ -30,10 +32,11 @@ public final class OperatorHttp implements AutoCloseable {
     }
 
     /**
-     * Starts the server, and waits until its port is bound. The server keeps running while the host replaces its actor system.
+     * Starts the server, and waits until its port is bound. The server keeps running while the host
+     * replaces its actor system.
      *
-     * @param address the local address to listen on. Any client that reaches it can operate the groups; to prevent that, use {@link
-     *     #start(ReplicaHost, HttpListening)}
+     * @param address the local address to listen on. Any client that reaches it can operate the
+     *     groups; to prevent that, use {@link #start(ReplicaHost, HttpListening)}
      * @param port 0 for any
      * @throws HttpException if the server cannot listen, for example because the port is in use
      */
@@ -71,7 +74,9 @@ public final class OperatorHttp implements AutoCloseable {
         return watch(WatchRoute.of(name, group, parameters -> query).withOrigins(origins));
     }
 
-    /** Streams a watch whose query depends on the request, or whose events are not the default JSON. */
+    /**
+     * Streams a watch whose query depends on the request, or whose events are not the default JSON.
+     */
     public OperatorHttp watch(WatchRoute<?, ?> route) {
         watches.add(route);
         return this;

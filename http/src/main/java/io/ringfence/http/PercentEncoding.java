@@ -38,7 +38,10 @@ final class PercentEncoding {
         if (digit < 0) {
             throw new Refusal(
                     Problem.badRequest(
-                            "the " + what + " is not percent-encoded: '%' must be followed by two hex digits"));
+                            "the "
+                                    + what
+                                    + " is not percent-encoded: '%' must be followed by two hex"
+                                    + " digits"));
         }
         return digit;
     }

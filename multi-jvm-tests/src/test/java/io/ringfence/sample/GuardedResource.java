@@ -20,7 +20,7 @@ import java.util.List;
  * fenced}. It knows nothing of leases but the highest token that it was ever used with.
  */
 public final class GuardedResource implements AutoCloseable {
-    private final ServerSocket door;
+    private final ServerSocket gateway;
     private final List<Write> writes = new ArrayList<>();
     private TokenFence fence = TokenFence.NEW;
 
@@ -32,15 +32,15 @@ public final class GuardedResource implements AutoCloseable {
         }
     }
 
-    private GuardedResource(ServerSocket door) {
-        this.door = door;
+    private GuardedResource(ServerSocket gateway) {
+        this.gateway = gateway;
     }
 
     /** At a free port of this machine. */
     public static GuardedResource open() {
         try {
-            ServerSocket door = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
-            GuardedResource resource = new GuardedResource(door);
+            ServerSocket gateway = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+            GuardedResource resource = new GuardedResource(gateway);
             daemon(resource::listen);
             return resource;
         } catch (IOException e) {
@@ -49,7 +49,7 @@ public final class GuardedResource implements AutoCloseable {
     }
 
     public int port() {
-        return door.getLocalPort();
+        return gateway.getLocalPort();
     }
 
     /** All that arrived up to now. */
@@ -58,12 +58,12 @@ public final class GuardedResource implements AutoCloseable {
     }
 
     private void listen() {
-        while (!door.isClosed()) {
+        while (!gateway.isClosed()) {
             try {
-                Socket holder = door.accept();
+                Socket holder = gateway.accept();
                 daemon(() -> serve(holder));
             } catch (IOException e) {
-                if (!door.isClosed()) throw new UncheckedIOException(e);
+                if (!gateway.isClosed()) throw new UncheckedIOException(e);
             }
         }
     }
@@ -101,7 +101,7 @@ public final class GuardedResource implements AutoCloseable {
     @Override
     public void close() {
         try {
-            door.close();
+            gateway.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

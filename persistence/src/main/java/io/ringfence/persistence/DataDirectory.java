@@ -18,7 +18,9 @@ import java.util.Properties;
 /**
  * The data directory of one replica, locked for this process.
  *
- * <p>The node opens it before anything else, and keeps it for the life of the process: the lock prevents a second process from running the same replica, even while the first one is paused. The directory contains
+ * <p>The node opens it before anything else, and keeps it for the life of the process: the lock
+ * prevents a second process from running the same replica, even while the first one is paused. The
+ * directory contains
  *
  * <ul>
  *   <li>{@code lock}, see {@link DirectoryLock};
@@ -50,7 +52,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens the directory for a node with replicas of several groups. The directory may belong to any of these groups.
+     * Opens the directory for a node with replicas of several groups. The directory may belong to
+     * any of these groups.
      *
      * @param groups at least one; a new directory belongs to the first
      */
@@ -130,9 +133,7 @@ public final class DataDirectory implements AutoCloseable {
         return directory.resolve("postgres");
     }
 
-    /**
-     * Releases the lock, for tests and tools. A node keeps the lock until its process exits.
-     */
+    /** Releases the lock, for tests and tools. A node keeps the lock until its process exits. */
     @Override
     public void close() {
         lock.close();

@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The embedded PostgreSQL server of a node, with its data in the node's data directory.
  *
- * <p>The server is detached from the JVM: it keeps running if the JVM is killed, and Ctrl-C does not reach it. The node calls {@link #stop} after its actor system has terminated, because actors may write until then. Only one server runs on a directory, because the caller holds the directory's lock, and takes over or stops a server that an earlier process left running.
+ * <p>The server is detached from the JVM: it keeps running if the JVM is killed, and Ctrl-C does
+ * not reach it. The node calls {@link #stop} after its actor system has terminated, because actors
+ * may write until then. Only one server runs on a directory, because the caller holds the
+ * directory's lock, and takes over or stops a server that an earlier process left running.
  */
 public final class EmbeddedPostgres {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedPostgres.class);
@@ -90,7 +93,10 @@ public final class EmbeddedPostgres {
     }
 
     /**
-     * Stops the server, which rolls back uncommitted transactions, and returns how long that took. A server that does not stop within {@code stop-timeout} is killed, which only delays the next start. Call it after the actor system has terminated, on a thread that may block; it ignores interrupts. It does nothing if the server is not running.
+     * Stops the server, which rolls back uncommitted transactions, and returns how long that took.
+     * A server that does not stop within {@code stop-timeout} is killed, which only delays the next
+     * start. Call it after the actor system has terminated, on a thread that may block; it ignores
+     * interrupts. It does nothing if the server is not running.
      */
     public Duration stop() {
         return stop(dataDirectory, stopLimit);

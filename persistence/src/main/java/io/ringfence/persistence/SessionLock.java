@@ -20,10 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ensures that only this process runs a replica in a shared database. It is a PostgreSQL advisory lock, which a database session holds until it is closed. The server can close the session without this process noticing, after a network failure or a restart, so callers confirm the lock with {@link #prove}.
+ * Ensures that only this process runs a replica in a shared database. It is a PostgreSQL advisory
+ * lock, which a database session holds until it is closed. The server can close the session without
+ * this process noticing, after a network failure or a restart, so callers confirm the lock with
+ * {@link #prove}.
  *
- * <p>One object is one session. Once the lock is lost, all later operations fail. Safe
- * for use by any thread.
+ * <p>One object is one session. Once the lock is lost, all later operations fail. Safe for use by
+ * any thread.
  */
 public final class SessionLock implements Ownership, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SessionLock.class);
@@ -31,7 +34,7 @@ public final class SessionLock implements Ownership, AutoCloseable {
 
     private final String what;
     private final AdvisoryLockConnection session;
-    private final long lookMillis;
+    private final long checkIntervalMillis;
     private final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private volatile boolean givenUp;
@@ -39,11 +42,13 @@ public final class SessionLock implements Ownership, AutoCloseable {
     private SessionLock(String what, AdvisoryLockConnection session, Duration look) {
         this.what = what;
         this.session = session;
-        this.lookMillis = look.toMillis();
+        this.checkIntervalMillis = look.toMillis();
     }
 
     /**
-     * Takes the lock, and waits at most {@code ringfence.session-lock.wait} if another session holds it. Call it after {@link DatabaseReadiness#await} and before the replica's data is read, on a thread that may block.
+     * Takes the lock, and waits at most {@code ringfence.session-lock.wait} if another session
+     * holds it. Call it after {@link DatabaseReadiness#await} and before the replica's data is
+     * read, on a thread that may block.
      *
      * @param config with the reference configuration
      * @throws ReplicaTaken if another process holds the lock; the message names that process
@@ -134,7 +139,7 @@ public final class SessionLock implements Ownership, AutoCloseable {
         try {
             while (isHeld()) {
                 asked.clear();
-                Optional.ofNullable(waiting.poll(lookMillis, TimeUnit.MILLISECONDS))
+                Optional.ofNullable(waiting.poll(checkIntervalMillis, TimeUnit.MILLISECONDS))
                         .ifPresent(asked::add);
                 waiting.drainTo(asked);
                 confirm();
@@ -194,9 +199,7 @@ public final class SessionLock implements Ownership, AutoCloseable {
         }
     }
 
-    /**
-     * Releases the lock. Call it after the actor system has terminated.
-     */
+    /** Releases the lock. Call it after the actor system has terminated. */
     @Override
     public void close() {
         givenUp = true;

@@ -14,7 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A {@link TermFence} that stores its term in a file. A newer term is flushed to disk before {@code admit} returns, so the fence survives a crash or a power loss. The threads of one process may share an instance, but two processes must not share a file.
+ * A {@link TermFence} that stores its term in a file. A newer term is flushed to disk before {@code
+ * admit} returns, so the fence survives a crash or a power loss. The threads of one process may
+ * share an instance, but two processes must not share a file.
  */
 public final class TermFenceFile {
     private static final Pattern TEXT = Pattern.compile("ringfence-term-fence 1\nterm (\\d+)\n");

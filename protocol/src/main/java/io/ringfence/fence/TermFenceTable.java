@@ -13,9 +13,12 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 
 /**
- * A {@link TermFence} that stores its term in a PostgreSQL row. A newer term is committed durably before {@code admit} returns. Any number of threads and processes may share a fence, and its term never decreases. For leases, use {@link TokenFenceTable}.
+ * A {@link TermFence} that stores its term in a PostgreSQL row. A newer term is committed durably
+ * before {@code admit} returns. Any number of threads and processes may share a fence, and its term
+ * never decreases. For leases, use {@link TokenFenceTable}.
  *
- * <p>The table, {@code ringfence_term_fence}, is in the connections' default schema. Its rows are never deleted automatically.
+ * <p>The table, {@code ringfence_term_fence}, is in the connections' default schema. Its rows are
+ * never deleted automatically.
  */
 public final class TermFenceTable {
     private static final String TABLE = "ringfence_term_fence";

@@ -12,7 +12,8 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 
 /**
- * A {@link TokenFence} for data in PostgreSQL that a lease protects. Call it in the transaction that writes the data, so that the check and the write are atomic:
+ * A {@link TokenFence} for data in PostgreSQL that a lease protects. Call it in the transaction
+ * that writes the data, so that the check and the write are atomic:
  *
  * <pre>{@code
  * connection.setAutoCommit(false);
@@ -25,9 +26,11 @@ import javax.sql.DataSource;
  * }</pre>
  *
  * <p>Any number of threads and processes may share a fence. Several transactions with the same
- * token write at the same time. One with a newer token waits for them, and then fences the older token.
+ * token write at the same time. One with a newer token waits for them, and then fences the older
+ * token.
  *
- * <p>The table, {@code ringfence_token_fence}, is in the connections' default schema. Its rows are never deleted automatically.
+ * <p>The table, {@code ringfence_token_fence}, is in the connections' default schema. Its rows are
+ * never deleted automatically.
  */
 public final class TokenFenceTable {
     private static final String TABLE = "ringfence_token_fence";
@@ -71,7 +74,8 @@ public final class TokenFenceTable {
     public Verdict admit(Connection connection, EntryId token) throws SQLException {
         if (connection.getAutoCommit()) {
             throw new IllegalStateException(
-                    "the check and the write must be in one transaction: call setAutoCommit(false) before, and commit() after the write");
+                    "the check and the write must be in one transaction: call setAutoCommit(false)"
+                            + " before, and commit() after the write");
         }
         if (raise(connection, token)) return new Adopted(token);
         return new TokenFence(highest(connection)).classify(token);

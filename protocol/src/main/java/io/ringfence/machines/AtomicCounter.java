@@ -4,7 +4,8 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
 
 /**
- * A signed 64-bit counter that starts at 0. Each counter needs its own group. An addition that would overflow is rejected as {@code Failed}, and changes nothing.
+ * A signed 64-bit counter that starts at 0. Each counter needs its own group. An addition that
+ * would overflow is rejected as {@code Failed}, and changes nothing.
  *
  * <pre>{@code
  * var visits = Ringfence.get(system)

@@ -10,7 +10,8 @@ public sealed interface EphemeralCommand extends SuiteCommand {
     int KEYS_MAX = 10_000;
 
     /**
-     * Stores a value, and attaches its key to the lease. The reply is that of a {@code Put}, or {@code Fenced} if the token does not hold the lease. A later {@code Put} detaches the key.
+     * Stores a value, and attaches its key to the lease. The reply is that of a {@code Put}, or
+     * {@code Fenced} if the token does not hold the lease. A later {@code Put} detaches the key.
      */
     record PutEphemeral(Put put, String lease, EntryId token) implements EphemeralCommand {
         public PutEphemeral {

@@ -11,9 +11,9 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * The keys that are attached to leases. A key exists as long as its lease is held under
- * the token that the key was put with. When the lease expires, is released or is acquired again, the
- * next entry removes the key.
+ * The keys that are attached to leases. A key exists as long as its lease is held under the token
+ * that the key was put with. When the lease expires, is released or is acquired again, the next
+ * entry removes the key.
  */
 public final class EphemeralKeys {
     static final EphemeralKeys NONE = new EphemeralKeys(TreePMap.empty(), TreePMap.empty(), 0);

@@ -32,8 +32,7 @@ public sealed interface LeaseCommand extends SuiteCommand {
     }
 
     /**
-     * Extends the lease under the same token. The reply is {@code Granted} or {@code
-     * Fenced}.
+     * Extends the lease under the same token. The reply is {@code Granted} or {@code Fenced}.
      *
      * @param ttlMillis from now on; empty for the previous TTL
      */
@@ -53,7 +52,9 @@ public sealed interface LeaseCommand extends SuiteCommand {
         }
     }
 
-    /** Checks whether the token holds the lease now. The reply is {@code Granted} or {@code Fenced}. */
+    /**
+     * Checks whether the token holds the lease now. The reply is {@code Granted} or {@code Fenced}.
+     */
     record Check(String name, EntryId token) implements LeaseCommand {
         public Check {
             Names.check("lease's name", name, NAME_BYTES_MAX);

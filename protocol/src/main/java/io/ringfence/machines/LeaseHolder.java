@@ -17,7 +17,9 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /**
- * The client's side of a lease. It fails closed: {@link #token} is present only while this process can tell by its own clock that no other client can hold the lease. There is no token after an unknown outcome, or after a pause beyond the TTL.
+ * The client's side of a lease. It fails closed: {@link #token} is present only while this process
+ * can tell by its own clock that no other client can hold the lease. There is no token after an
+ * unknown outcome, or after a pause beyond the TTL.
  *
  * <pre>{@code
  * var lease = LeaseHolder.of(group::submit, new Acquire("jobs", "worker-7", 10_000));
@@ -26,8 +28,8 @@ import java.util.function.LongSupplier;
  * lease.token().ifPresent(token -> file.append(token, line));   // the file checks the token
  * }</pre>
  *
- * <p>Without {@link #keep} the lease expires, unless you {@link #renew} it. Safe for use
- * by any thread.
+ * <p>Without {@link #keep} the lease expires, unless you {@link #renew} it. Safe for use by any
+ * thread.
  *
  * @param <R> the group's replies
  */
@@ -96,13 +98,17 @@ public final class LeaseHolder<R> {
                 .orElse(Duration.ZERO);
     }
 
-    /** Acquires the lease, or reports its holder. Acquiring it again gives a new token, which fences the old one. */
+    /**
+     * Acquires the lease, or reports its holder. Acquiring it again gives a new token, which fences
+     * the old one.
+     */
     public CompletionStage<Outcome<R>> acquire(Duration within) {
         return send(wanted, within);
     }
 
     /**
-     * Renews the lease after each third of its TTL, until it is released or lost. The renewals continue even if this object is no longer referenced.
+     * Renews the lease after each third of its TTL, until it is released or lost. The renewals
+     * continue even if this object is no longer referenced.
      *
      * @param onLost called once, on a thread of its own, if the lease is lost before it is released
      * @throws IllegalStateException if the lease has not been acquired
@@ -119,7 +125,8 @@ public final class LeaseHolder<R> {
     }
 
     /**
-     * Renews the lease once, for its original TTL. The group decides whether the lease has already expired.
+     * Renews the lease once, for its original TTL. The group decides whether the lease has already
+     * expired.
      *
      * @throws IllegalStateException if the lease has not been acquired
      */

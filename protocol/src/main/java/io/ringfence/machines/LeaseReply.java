@@ -8,7 +8,8 @@ public sealed interface LeaseReply extends SuiteReply {
     /**
      * The lease is held under this token.
      *
-     * @param expiresInMillis measured from the command's entry, which is later than the sending of the request: see {@link LeaseTerm}
+     * @param expiresInMillis measured from the command's entry, which is later than the sending of
+     *     the request: see {@link LeaseTerm}
      */
     record Granted(EntryId token, long expiresInMillis) implements LeaseReply {}
 
@@ -22,7 +23,10 @@ public sealed interface LeaseReply extends SuiteReply {
      *     lease was released or forgotten
      */
     record Fenced(Optional<EntryId> current) implements LeaseReply {
-        /** Whether that token was the last one, so its lease has expired and no other client has acquired it. */
+        /**
+         * Whether that token was the last one, so its lease has expired and no other client has
+         * acquired it.
+         */
         public boolean isExpired(EntryId token) {
             return current.filter(token::equals).isPresent();
         }

@@ -4,10 +4,13 @@ import io.ringfence.protocol.EntryId;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Until when a holder may act under its lease, on its own monotonic clock. The time is measured from before the request was sent. The lease starts later, with its entry, so a slow response only
+ * Until when a holder may act under its lease, on its own monotonic clock. The time is measured
+ * from before the request was sent. The lease starts later, with its entry, so a slow response only
  * shortens the holder's time.
  *
- * <p>This is not a guarantee: a process can be paused between the check and its action, its clock can run slow, and a leader whose clock is ahead expires the lease early. The resource must check the token.
+ * <p>This is not a guarantee: a process can be paused between the check and its action, its clock
+ * can run slow, and a leader whose clock is ahead expires the lease early. The resource must check
+ * the token.
  *
  * @param untilNanos on the scale of {@link System#nanoTime}
  */

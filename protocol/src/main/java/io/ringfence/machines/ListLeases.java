@@ -1,7 +1,8 @@
 package io.ringfence.machines;
 
 /**
- * A linearizable query for the held leases of a {@link Suite} group. The reply is {@link LeaseListing}. It is rejected if it is submitted as a command.
+ * A linearizable query for the held leases of a {@link Suite} group. The reply is {@link
+ * LeaseListing}. It is rejected if it is submitted as a command.
  *
  * @param prefix with which the names begin; empty for all
  * @param after only names after this one; empty for the first page

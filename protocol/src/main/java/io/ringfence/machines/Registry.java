@@ -8,7 +8,9 @@ import org.pcollections.TreePMap;
 /**
  * A key-value store with conditional writes.
  *
- * <p>A key's version is the index of the entry that wrote it, like etcd's {@code mod_revision}. It increases with every write, and is never reused, even after the key is deleted. So a write that is conditional on a version replaces exactly the value that the client has read.
+ * <p>A key's version is the index of the entry that wrote it, like etcd's {@code mod_revision}. It
+ * increases with every write, and is never reused, even after the key is deleted. So a write that
+ * is conditional on a version replaces exactly the value that the client has read.
  *
  * <p>Keys are ordered by UTF-16 code units.
  */

@@ -4,7 +4,8 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 
 /**
- * A command or query of a registry. The constructors throw {@link IllegalArgumentException}, if a key or value is invalid.
+ * A command or query of a registry. The constructors throw {@link IllegalArgumentException}, if a
+ * key or value is invalid.
  */
 public sealed interface RegistryCommand extends SuiteCommand {
     /** The longest key, in bytes of UTF-8; the shortest has one. */

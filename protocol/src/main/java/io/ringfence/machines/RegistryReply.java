@@ -40,8 +40,8 @@ public sealed interface RegistryReply extends SuiteReply {
     record Changed(String key, Optional<Value> value) implements RegistryReply {}
 
     /**
-     * For watches: the changes that one entry made to several keys, in order. Keys of expired or released leases
-     * come first, and can follow again when the command writes them.
+     * For watches: the changes that one entry made to several keys, in order. Keys of expired or
+     * released leases come first, and can follow again when the command writes them.
      *
      * @param changes at least two. A single one is a {@link Changed}
      */

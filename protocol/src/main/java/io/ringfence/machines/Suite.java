@@ -9,7 +9,9 @@ import java.util.function.ObjLongConsumer;
 import org.pcollections.TreePMap;
 
 /**
- * The registry, the leases and the timestamp oracle as one state machine, which {@code ./ringfence} hosts in one group. It encodes the registry's commands, replies and snapshots exactly like {@link Registry}, so it can continue a registry's log, and serves clients that use the registry's codec.
+ * The registry, the leases and the timestamp oracle as one state machine, which {@code ./ringfence}
+ * hosts in one group. It encodes the registry's commands, replies and snapshots exactly like {@link
+ * Registry}, so it can continue a registry's log, and serves clients that use the registry's codec.
  */
 public final class Suite {
     /** Why a group rejects a command that not all of its replicas know. */
@@ -90,7 +92,8 @@ public final class Suite {
     }
 
     /**
-     * Returns the same state machine with an observer, which receives each new state of a local replica.
+     * Returns the same state machine with an observer, which receives each new state of a local
+     * replica.
      *
      * @param seen called by the replica's threads; must not block
      */
@@ -99,7 +102,8 @@ public final class Suite {
     }
 
     /**
-     * Like {@link #seenBy}, but the observer also receives the replicated time of each state, or 0 for a state from a snapshot.
+     * Like {@link #seenBy}, but the observer also receives the replicated time of each state, or 0
+     * for a state from a snapshot.
      *
      * @param seen called by the replica's threads; must not block
      */
@@ -119,7 +123,8 @@ public final class Suite {
     }
 
     /**
-     * Marks a transaction as supported by every replica. A leader appends it in this form once it has checked the replicas' versions.
+     * Marks a transaction as supported by every replica. A leader appends it in this form once it
+     * has checked the replicas' versions.
      *
      * @param transaction as the codec encoded it
      */
@@ -133,7 +138,8 @@ public final class Suite {
     }
 
     /**
-     * The codec for the lease commands of such a group. Do not use {@link WriterLease#codec} with it, because the group would decode those commands as registry commands.
+     * The codec for the lease commands of such a group. Do not use {@link WriterLease#codec} with
+     * it, because the group would decode those commands as registry commands.
      */
     public static Codec<LeaseCommand, LeaseReply> leases() {
         return LEASES;

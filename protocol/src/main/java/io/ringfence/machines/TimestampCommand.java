@@ -1,7 +1,8 @@
 package io.ringfence.machines;
 
 /**
- * A request to the timestamp oracle. The constructors throw {@link IllegalArgumentException}, if an argument is invalid.
+ * A request to the timestamp oracle. The constructors throw {@link IllegalArgumentException}, if an
+ * argument is invalid.
  */
 public sealed interface TimestampCommand extends SuiteCommand {
     /** The most timestamps for one command. */

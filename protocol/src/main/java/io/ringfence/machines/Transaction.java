@@ -15,7 +15,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Several operations on keys as one atomic command of a {@link Suite} group. If all checks hold, the operations of {@code then} are executed, and otherwise those of {@code otherwise}. The reply is {@link TransactionReply}.
+ * Several operations on keys as one atomic command of a {@link Suite} group. If all checks hold,
+ * the operations of {@code then} are executed, and otherwise those of {@code otherwise}. The reply
+ * is {@link TransactionReply}.
  *
  * <pre>{@code
  * Transaction.when(new Check.Version("stock", Index.of(12)), new Check.Absent("order/9"))

@@ -1,7 +1,8 @@
 package io.ringfence.protocol;
 
 /**
- * The id of a log entry: its epoch and its index. Ids are ordered by epoch first, so the last ids of two logs determine which log is more up to date (Raft §5.4.1).
+ * The id of a log entry: its epoch and its index. Ids are ordered by epoch first, so the last ids
+ * of two logs determine which log is more up to date (Raft §5.4.1).
  */
 public record EntryId(Term epoch, Index index) implements Comparable<EntryId> {
     /** The position before the first entry. */

@@ -1,7 +1,8 @@
 package io.ringfence.protocol;
 
 /**
- * The position of an entry in the log. The first entry has index 1, and 0 is the position before it.
+ * The position of an entry in the log. The first entry has index 1, and 0 is the position before
+ * it.
  *
  * @param value at least 0
  */

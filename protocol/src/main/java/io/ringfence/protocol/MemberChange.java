@@ -6,7 +6,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A membership change that an operator requests. Repeating a completed change succeeds at once, and changes nothing.
+ * A membership change that an operator requests. Repeating a completed change succeeds at once, and
+ * changes nothing.
  */
 public sealed interface MemberChange {
     /** These replicas receive the log from now on, and do not vote. */
@@ -31,7 +32,8 @@ public sealed interface MemberChange {
     }
 
     /**
-     * Replaces a voter with another replica in one change. The new replica first becomes a learner, if it is not one yet.
+     * Replaces a voter with another replica in one change. The new replica first becomes a learner,
+     * if it is not one yet.
      */
     record Replace(ReplicaId voter, ReplicaId with) implements MemberChange {
         public Replace {

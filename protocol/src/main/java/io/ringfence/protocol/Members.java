@@ -61,7 +61,9 @@ public record Members(
         return new Members(founding.voters(), new TreeMap<>(), new TreeMap<>());
     }
 
-    /** Whether the voters are changing, so that a quorum also needs a majority of the old voters. */
+    /**
+     * Whether the voters are changing, so that a quorum also needs a majority of the old voters.
+     */
     public boolean areChanging() {
         return !before.isEmpty();
     }

@@ -28,7 +28,9 @@ public sealed interface Rejection {
         }
     }
 
-    /** The state machine rejected the command with an exception. All replicas have the same result. */
+    /**
+     * The state machine rejected the command with an exception. All replicas have the same result.
+     */
     record Failed(String message) implements Rejection {
         @Override
         public String reason() {

@@ -5,7 +5,10 @@ public sealed interface ServingState {
     /** The group accepts no requests now, for the given reason. */
     record NotServing(String reason) implements ServingState {}
 
-    /** The group accepts requests in that epoch. This is published only after the leader's no-op entry is committed. */
+    /**
+     * The group accepts requests in that epoch. This is published only after the leader's no-op
+     * entry is committed.
+     */
     record Serving(Term epoch) implements ServingState {
         /** Whether a log that ends with that entry has nothing of this epoch yet. */
         public boolean isAheadOf(EntryId last) {

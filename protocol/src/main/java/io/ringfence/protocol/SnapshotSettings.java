@@ -34,7 +34,8 @@ public record SnapshotSettings(
             throw new IllegalArgumentException("what stays of the log is not negative");
         }
         if (chunksInFlightMax < 1 || retransmitMillis < 1) {
-            throw new IllegalArgumentException("the chunks in flight and the retransmit interval must be positive");
+            throw new IllegalArgumentException(
+                    "the chunks in flight and the retransmit interval must be positive");
         }
     }
 

@@ -1,9 +1,12 @@
 package io.ringfence.protocol;
 
 /**
- * An immutable fence that stores the highest term, and rejects lower ones. The caller must make an adopted term durable before it responds. Use it where each term has one writer, as with leaders that a majority elects.
+ * An immutable fence that stores the highest term, and rejects lower ones. The caller must make an
+ * adopted term durable before it responds. Use it where each term has one writer, as with leaders
+ * that a majority elects.
  *
- * <p>It does not protect a lease, because successive holders under one leader have the same term. Use {@link TokenFence} for leases.
+ * <p>It does not protect a lease, because successive holders under one leader have the same term.
+ * Use {@link TokenFence} for leases.
  *
  * @param current the highest term admitted so far; never falls
  */

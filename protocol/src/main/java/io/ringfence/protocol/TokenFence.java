@@ -1,9 +1,13 @@
 package io.ringfence.protocol;
 
 /**
- * An immutable fence for a resource that a lease protects. It stores the highest token that the resource has seen, and rejects lower ones. It needs no clock and no leader, so it also rejects a holder that was paused beyond the expiry of its lease.
+ * An immutable fence for a resource that a lease protects. It stores the highest token that the
+ * resource has seen, and rejects lower ones. It needs no clock and no leader, so it also rejects a
+ * holder that was paused beyond the expiry of its lease.
  *
- * <p>The caller must make the new fence durable before or together with the write that it admits. In a database, use the same transaction, as {@link io.ringfence.fence.TokenFenceTable} does. Use a separate fence for each lease.
+ * <p>The caller must make the new fence durable before or together with the write that it admits.
+ * In a database, use the same transaction, as {@link io.ringfence.fence.TokenFenceTable} does. Use
+ * a separate fence for each lease.
  *
  * @param highest of the tokens admitted so far; never falls
  */

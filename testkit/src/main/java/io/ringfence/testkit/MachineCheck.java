@@ -17,19 +17,23 @@ import java.util.random.RandomGenerator;
  * }
  * }</pre>
  *
- * <p>The check simulates groups with the real protocol, with crashes, partitions, lost messages, wiped disks and snapshots. Each replica has its own instance of the state machine. The check verifies that
+ * <p>The check simulates groups with the real protocol, with crashes, partitions, lost messages,
+ * wiped disks and snapshots. Each replica has its own instance of the state machine. The check
+ * verifies that
  *
  * <ul>
  *   <li>commands, replies and states are decoded as they were encoded;
- *   <li>the same commands result in the same state and replies on every replica, at a later time, and in separate JVMs with other hash codes, locale, time zone and charset;
+ *   <li>the same commands result in the same state and replies on every replica, at a later time,
+ *       and in separate JVMs with other hash codes, locale, time zone and charset;
  *   <li>a state that was restored from a snapshot, at any entry, behaves like the original;
  *   <li>neither a command, nor one that fails, nor a query changes the state it was given, and
  *       nothing is kept outside of the state.
  * </ul>
  *
  * <p>An {@link io.ringfence.api.EventSourced} state machine decides on each command once, as it
- * does on a leader, and may read a clock for that. The checks above then apply to its events. Its timers fire too: the clock jumps to the next one now and then, and the check
- * fails if {@code onTimer} throws.
+ * does on a leader, and may read a clock for that. The checks above then apply to its events. Its
+ * timers fire too: the clock jumps to the next one now and then, and the check fails if {@code
+ * onTimer} throws.
  *
  * <p>The generator need not produce unusual values. The check first reports types that the JSON
  * codecs cannot handle. It then varies the generated commands and queries field by field: long,
@@ -147,13 +151,14 @@ public final class MachineCheck<S, C, R> {
      * MachineCheck.of(Shop::new).commands(Shop::any).history(Path.of("src/test/history")).run();
      * }</pre>
      *
-     * <p>The first run records the results of 100 commands in that directory. Commit the file. Every
-     * later run applies the same commands again, and fails if one results in another state or reply, or cannot be read any more. A {@link io.ringfence.api.StateMachine} has a file for
+     * <p>The first run records the results of 100 commands in that directory. Commit the file.
+     * Every later run applies the same commands again, and fails if one results in another state or
+     * reply, or cannot be read any more. A {@link io.ringfence.api.StateMachine} has a file for
      * each {@link io.ringfence.api.StateMachine#version}, such as {@code Shop-1.jsonl}; an {@link
      * io.ringfence.api.EventSourced} one has {@code Shop-events.jsonl}, with its events.
      *
-     * <p>Existing lines never change. A run appends to the file when there are new kinds of commands or events, or new fields. If you rename the class, rename its
-     * files.
+     * <p>Existing lines never change. A run appends to the file when there are new kinds of
+     * commands or events, or new fields. If you rename the class, rename its files.
      *
      * <p>On a build server, where {@code CI} is set in the environment, and where the sources are
      * read-only, nothing is written: a file that is missing fails the test.
@@ -169,7 +174,9 @@ public final class MachineCheck<S, C, R> {
     }
 
     /**
-     * Runs the check, which takes a few seconds. It uses the calling thread, one other thread, and child processes that have exited when it returns. {@code -Dringfence.seeds=1000} sets the number of simulation runs, and {@code -Dringfence.seed=7} runs only that seed.
+     * Runs the check, which takes a few seconds. It uses the calling thread, one other thread, and
+     * child processes that have exited when it returns. {@code -Dringfence.seeds=1000} sets the
+     * number of simulation runs, and {@code -Dringfence.seed=7} runs only that seed.
      *
      * @throws AssertionError when a property does not hold: the message names it, the seed, the
      *     entry, what differed, and how to run that again

@@ -140,7 +140,8 @@ final class ClientOptions {
         if (text != null && file != null) {
             throw new CommandFailure(
                     Exit.USAGE,
-                    "both --http-token and --http-token-file are given (possibly in a variable or a setting): remove one");
+                    "both --http-token and --http-token-file are given (possibly in a variable or a"
+                            + " setting): remove one");
         }
         try {
             if (file != null) return Optional.of(Token.read(file));

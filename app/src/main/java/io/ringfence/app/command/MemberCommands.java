@@ -212,7 +212,11 @@ final class MemberCommands {
             if (silent.isEmpty()) return;
             String others = String.join(", ", there);
             console.err()
-                    .println("no response from " + String.join(", ", silent) + ", only from " + others);
+                    .println(
+                            "no response from "
+                                    + String.join(", ", silent)
+                                    + ", only from "
+                                    + others);
         }
 
         private void show(JsonNode r, long commit) {

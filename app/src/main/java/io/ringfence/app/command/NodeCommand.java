@@ -45,7 +45,8 @@ final class NodeCommand implements Callable<Integer> {
             paramLabel = "ID",
             required = true,
             description =
-                    "The replica on this node. A data directory belongs to one replica permanently.")
+                    "The replica on this node. A data directory belongs to one replica"
+                            + " permanently.")
     private String replica;
 
     @Option(

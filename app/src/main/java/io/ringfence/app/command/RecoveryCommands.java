@@ -68,7 +68,9 @@ final class RecoveryCommands {
             description = {
                 "Recovers a group that lost a majority of its disks, from the log of "
                         + "this stopped replica. The group gets a new id.",
-                "Whatever other replicas committed beyond that log is lost permanently, though clients were told that it was done. Without --yes, the command changes nothing, prints what would be lost and how to continue, and ends with 1."
+                "Whatever other replicas committed beyond that log is lost permanently, though"
+                    + " clients were told that it was done. Without --yes, the command changes"
+                    + " nothing, prints what would be lost and how to continue, and ends with 1."
             })
     static final class RecoverGroup implements Callable<Integer> {
         private final Console console;
@@ -236,10 +238,10 @@ final class RecoveryCommands {
         }
 
         List<String> next(boolean done) {
-            return done ? done() : howToGoOn();
+            return done ? done() : nextSteps();
         }
 
-        private List<String> howToGoOn() {
+        private List<String> nextSteps() {
             return List.of(
                     "",
                     "Nothing is changed yet. To continue:",

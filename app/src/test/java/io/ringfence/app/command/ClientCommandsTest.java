@@ -52,7 +52,9 @@ class ClientCommandsTest extends ServedCommands {
         String[] promote = {"member", "promote", "r44", "--timeout", "60s"};
         var promoted = CompletableFuture.supplyAsync(() -> waiting.run(group().port(), promote));
         group().eventually(
-                        () -> assertThat(waiting.err()).contains("no response from r44, only from r1\n"));
+                        () ->
+                                assertThat(waiting.err())
+                                        .contains("no response from r44, only from r1\n"));
         assertThat(run("member", "remove", "r44")).as(terminal.err()).isZero();
         assertThat(promoted.join()).isNotZero();
     }

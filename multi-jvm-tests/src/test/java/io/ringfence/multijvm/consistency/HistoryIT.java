@@ -36,8 +36,8 @@ class HistoryIT {
             "C5 F12 kills, pauses and partitions of the leader, two singletons at once among them:"
                     + " the history is linearizable")
     void theHistoryIsLinearizable(TestCluster cluster) {
-        List<Door> doors = HttpDoor.several(cluster, CLIENTS, STUBBORN);
-        try (HistoryLoad load = HistoryLoad.start(cluster, "c5", doors);
+        List<Door> gateways = HttpDoor.several(cluster, CLIENTS, STUBBORN);
+        try (HistoryLoad load = HistoryLoad.start(cluster, "c5", gateways);
                 WriteLoad writes = WriteLoad.start(cluster, "c5-writes", 2, 20)) {
             LeaderFaults faults = new LeaderFaults(cluster, load);
             faults.kill();
@@ -59,8 +59,8 @@ class HistoryIT {
     @DisplayName("L13 the leader is paused for 30 s: no stale append, and no stale read")
     void aLongPauseLeavesNothingStale(TestCluster cluster) {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
-        List<Door> doors = HttpDoor.several(cluster, CLIENTS, STUBBORN);
-        try (HistoryLoad load = HistoryLoad.start(cluster, "l13", doors);
+        List<Door> gateways = HttpDoor.several(cluster, CLIENTS, STUBBORN);
+        try (HistoryLoad load = HistoryLoad.start(cluster, "l13", gateways);
                 WriteLoad writes = WriteLoad.start(cluster, "l13-writes", 2, 20)) {
             cluster.pause(old.replica());
             long end = System.nanoTime() + PAUSE.toNanos();

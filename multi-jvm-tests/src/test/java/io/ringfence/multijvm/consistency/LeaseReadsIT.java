@@ -95,8 +95,8 @@ class LeaseReadsIT {
     @Test
     @DisplayName("C5 reads by lease are linearizable through a kill and a pause of the leader")
     void theHistoryIsLinearizable(TestCluster cluster) {
-        List<Door> doors = HttpDoor.several(cluster, CLIENTS, STUBBORN, LEASE);
-        try (HistoryLoad load = HistoryLoad.start(cluster, "c5-lease", doors)) {
+        List<Door> gateways = HttpDoor.several(cluster, CLIENTS, STUBBORN, LEASE);
+        try (HistoryLoad load = HistoryLoad.start(cluster, "c5-lease", gateways)) {
             LeaderFaults faults = new LeaderFaults(cluster, load);
             faults.pause();
             faults.kill();

@@ -38,8 +38,8 @@ class ServiceHistoryIT {
         Door more = new HttpDoor(cluster, new Random(2), false);
         Door stubborn = new HttpDoor(cluster, new Random(3), true);
         try (ServiceDoor service = ServiceDoor.open(cluster)) {
-            List<Door> doors = List.of(http, stubborn, service, service, service, more, service);
-            try (HistoryLoad load = HistoryLoad.start(cluster, "c5-service", doors)) {
+            List<Door> gateways = List.of(http, stubborn, service, service, service, more, service);
+            try (HistoryLoad load = HistoryLoad.start(cluster, "c5-service", gateways)) {
                 LeaderFaults faults = new LeaderFaults(cluster, load);
                 faults.kill();
                 faults.pause();

@@ -22,7 +22,7 @@ final class ServiceLoad implements AutoCloseable {
     private record Write(long sentNanos, long answeredNanos, boolean done) {}
 
     private final TestCluster cluster;
-    private final ServiceDoor door;
+    private final ServiceDoor gateway;
     private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
     private final ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService writers = Executors.newCachedThreadPool();
@@ -32,7 +32,7 @@ final class ServiceLoad implements AutoCloseable {
      */
     ServiceLoad(TestCluster cluster, String... jvm) {
         this.cluster = cluster;
-        this.door = ServiceDoor.open(cluster, jvm);
+        this.gateway = ServiceDoor.open(cluster, jvm);
     }
 
     /** Waits until the service has joined, and then begins. */
@@ -44,7 +44,7 @@ final class ServiceLoad implements AutoCloseable {
 
     private boolean write() {
         long sent = System.nanoTime();
-        boolean done = door.send("of-the-service", WRITE).isDone();
+        boolean done = gateway.send("of-the-service", WRITE).isDone();
         writes.add(new Write(sent, System.nanoTime(), done));
         return done;
     }
@@ -86,6 +86,6 @@ final class ServiceLoad implements AutoCloseable {
     public void close() {
         pace.shutdownNow();
         writers.shutdown();
-        door.close();
+        gateway.close();
     }
 }

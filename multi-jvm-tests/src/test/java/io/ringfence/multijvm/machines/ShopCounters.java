@@ -78,12 +78,12 @@ final class ShopCounters implements AutoCloseable {
         String path = adds ? "/submit" : "/query";
         String order = ShopLoad.reserve(client + "-" + number, 1).replace("tea", thing);
         String body = adds ? order : "{\"Count\":{\"thing\":\"%s\"}}".formatted(thing);
-        NodeClient door = node.place().client().within(PATIENCE);
+        NodeClient gateway = node.place().client().within(PATIENCE);
         recorder.keep(
                 client,
                 thing,
                 call,
-                () -> ShopNode.post(door, path, body).map(ShopCounters::total));
+                () -> ShopNode.post(gateway, path, body).map(ShopCounters::total));
     }
 
     private static Result total(JsonNode answer) {

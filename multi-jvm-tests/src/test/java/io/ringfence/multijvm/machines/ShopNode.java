@@ -23,7 +23,7 @@ public final class ShopNode {
 
     private final Node place;
     private ShopRelease release;
-    private final ReadWriteLock door = new ReentrantReadWriteLock(true);
+    private final ReadWriteLock gateway = new ReentrantReadWriteLock(true);
 
     ShopNode(Node place) {
         this.place = place;
@@ -58,11 +58,11 @@ public final class ShopNode {
 
     /** As a service manager and a load balancer do it: who asked has an answer before. */
     public void stop() {
-        door.writeLock().lock();
+        gateway.writeLock().lock();
         try {
             place.stop(STOP);
         } finally {
-            door.writeLock().unlock();
+            gateway.writeLock().unlock();
         }
     }
 
@@ -72,14 +72,14 @@ public final class ShopNode {
         try {
             return Optional.of(request.apply(place.client()));
         } finally {
-            door.readLock().unlock();
+            gateway.readLock().unlock();
         }
     }
 
     /** Not past somebody who waits to stop it. */
     private boolean enter() {
         try {
-            return door.readLock().tryLock(0, TimeUnit.SECONDS);
+            return gateway.readLock().tryLock(0, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

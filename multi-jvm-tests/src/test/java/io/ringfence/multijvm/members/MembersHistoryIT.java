@@ -41,8 +41,8 @@ class MembersHistoryIT {
                         .withProfile("default")
                         .withLater("r4", "r5", "r6");
         try (TestCluster cluster = TestCluster.start(plan)) {
-            List<Door> doors = HttpDoor.several(cluster, CLIENTS, STUBBORN);
-            try (HistoryLoad load = HistoryLoad.start(cluster, "m3", doors)) {
+            List<Door> gateways = HttpDoor.several(cluster, CLIENTS, STUBBORN);
+            try (HistoryLoad load = HistoryLoad.start(cluster, "m3", gateways)) {
                 assertThat(MemberRequests.join(cluster, "r4", "r5")).hasSize(5);
                 load.awaitMore(ANSWERS, PATIENCE);
                 remove(cluster, "r1", "r2");
@@ -83,9 +83,9 @@ class MembersHistoryIT {
                         .withNetwork()
                         .withJvm("-Dringfence.read-lease=1s");
         try (TestCluster cluster = TestCluster.start(plan)) {
-            List<Door> doors = new ArrayList<>(HttpDoor.several(cluster, CLIENTS / 2, 0));
-            doors.addAll(HttpDoor.several(cluster, CLIENTS / 2, 0, "lease"));
-            try (HistoryLoad load = HistoryLoad.start(cluster, "m16", doors)) {
+            List<Door> gateways = new ArrayList<>(HttpDoor.several(cluster, CLIENTS / 2, 0));
+            gateways.addAll(HttpDoor.several(cluster, CLIENTS / 2, 0, "lease"));
+            try (HistoryLoad load = HistoryLoad.start(cluster, "m16", gateways)) {
                 ReplicaView before = cluster.awaitLeader(PATIENCE);
                 Node old = cluster.node(before.replica());
                 old.client().put("fresh", "old").done();

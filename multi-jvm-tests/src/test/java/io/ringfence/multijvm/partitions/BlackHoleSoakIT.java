@@ -72,11 +72,11 @@ class BlackHoleSoakIT {
     private static Gap blackHole(TestCluster cluster, int round) {
         ReplicaView old = cluster.awaitLevel(TestCluster.FORMING);
         String prefix = "hole-" + round;
-        List<Door> doors = HttpDoor.several(cluster, ASKING, ASKING);
+        List<Door> gateways = HttpDoor.several(cluster, ASKING, ASKING);
         try (WriteLoad load =
                         WriteLoad.startSettled(
                                 cluster, prefix, CLIENTS_PER_NODE, WRITES_PER_SECOND);
-                HistoryLoad asking = HistoryLoad.start(cluster, prefix + "-history", doors)) {
+                HistoryLoad asking = HistoryLoad.start(cluster, prefix + "-history", gateways)) {
             load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
             cluster.network().isolate(old.replica(), Link.State.BLACK_HOLE);
             load.awaitAcknowledgedAbove(old.servingEpoch(), TestCluster.FAILOVER);

@@ -87,9 +87,9 @@ class PartitionIT {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
         String prefix = "f10-" + loss;
         long joinings = joinings(cluster);
-        List<Door> doors = HttpDoor.several(cluster, CLIENTS, CLIENTS);
+        List<Door> gateways = HttpDoor.several(cluster, CLIENTS, CLIENTS);
         try (WriteLoad load = WriteLoad.startSettled(cluster, prefix, 1, 60);
-                HistoryLoad asking = HistoryLoad.start(cluster, prefix + "-history", doors)) {
+                HistoryLoad asking = HistoryLoad.start(cluster, prefix + "-history", gateways)) {
             load.awaitMore(50, TestCluster.FAILOVER);
             loss.befall(cluster.network(), old.replica());
             load.awaitAcknowledgedAbove(old.servingEpoch(), TestCluster.FAILOVER);

@@ -169,9 +169,9 @@ class DatabaseFaultsIT {
 
     private static void anotherLeads(
             TestCluster cluster, String how, Consumer<Node> fault, Consumer<Node> mended) {
-        List<Door> doors = HttpDoor.several(cluster, JUDGED, 1);
+        List<Door> gateways = HttpDoor.several(cluster, JUDGED, 1);
         try (WriteLoad load = WriteLoad.start(cluster, how, 2, 50);
-                HistoryLoad judged = HistoryLoad.start(cluster, how + "-judged", doors)) {
+                HistoryLoad judged = HistoryLoad.start(cluster, how + "-judged", gateways)) {
             load.awaitMore(50, TestCluster.FAILOVER);
             Node home = cluster.node(cluster.awaitLeader(TestCluster.FAILOVER).replica());
             long millis;

@@ -31,9 +31,9 @@ public final class Ticks<C> {
     }
 
     /** After each tick: whether nothing is under way. */
-    public void passed(boolean nothingUnderWay) {
-        if (calm == nothingUnderWay) return;
-        calm = nothingUnderWay;
+    public void passed(boolean nothingInFlight) {
+        if (calm == nothingInFlight) return;
+        calm = nothingInFlight;
         timers.startTimerWithFixedDelay(wake, calm ? beat : tick);
     }
 

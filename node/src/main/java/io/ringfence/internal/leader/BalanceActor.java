@@ -104,7 +104,7 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
                 .onMessage(Changed.class, m -> begin())
                 .onMessage(Resumed.class, this::onResumed)
                 .onMessage(Steady.class, this::onSteady)
-                .onMessage(Look.class, m -> onLook())
+                .onMessage(Look.class, m -> onCheck())
                 .build();
     }
 
@@ -132,7 +132,7 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         return this;
     }
 
-    private Behavior<Command> onLook() {
+    private Behavior<Command> onCheck() {
         looks++;
         SortedMap<String, ReplicaId> leaders = new TreeMap<>();
         groups.forEach((name, group) -> leader(group).ifPresent(at -> leaders.put(name, at)));

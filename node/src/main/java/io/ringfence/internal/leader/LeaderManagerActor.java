@@ -157,7 +157,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     @Override
     public Receive<LeadershipTransferMessage> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Look.class, m -> onLook())
+                .onMessage(Look.class, m -> onCheck())
                 .onMessage(LeaderHeard.class, this::onHeard)
                 .onMessage(NodeLost.class, this::onNodeLost)
                 .onMessage(NodeJoined.class, m -> onJoined())
@@ -176,7 +176,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     /** While a leader is heard, time passes slowly. */
-    private Behavior<LeadershipTransferMessage> onLook() {
+    private Behavior<LeadershipTransferMessage> onCheck() {
         transfers.onTime(published(), mayLead() ? heardElsewhere() : Optional.empty());
         // What the lost leader had sent may be read only now, and would count as its voice.
         if (leaderLost) tellReplica(heard.orElseThrow().id().replica());
@@ -317,7 +317,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         if (!leaderLost) loss = Optional.of(new FailoverTimeline.Loss(m.replica().name(), now));
         leaderLost = true;
         candidacy = candidacy.map(c -> c.lost(now));
-        return onLook();
+        return onCheck();
     }
 
     private Behavior<LeadershipTransferMessage> onJoined() {
@@ -334,7 +334,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         ended = Optional.of(stopped.get().id());
         boolean asked = asksSuccessor(stopped.get());
         candidacy = candidacy.map(c -> asked ? c.stopped(now) : c.lost(now));
-        return onLook();
+        return onCheck();
     }
 
     /** Earlier versions have their leader in a singleton, and ask nobody to take over. */
@@ -360,7 +360,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         }
         leaving.forEach(waiting -> waiting.complete(Done.getInstance()));
         leaving.clear();
-        return onLook();
+        return onCheck();
     }
 
     private Behavior<LeadershipTransferMessage> onUnfit() {
@@ -399,7 +399,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
             Transfers.refuse(m, m.to() + ": it is recovering, without a vote");
         } else {
             transfers.add(m);
-            return onLook();
+            return onCheck();
         }
         return this;
     }

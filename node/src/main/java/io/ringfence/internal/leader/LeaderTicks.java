@@ -80,7 +80,7 @@ final class LeaderTicks {
     }
 
     /** See {@link Ticks#passed}. */
-    void passed(boolean nothingUnderWay) {
-        regular.passed(nothingUnderWay);
+    void passed(boolean nothingInFlight) {
+        regular.passed(nothingInFlight);
     }
 }

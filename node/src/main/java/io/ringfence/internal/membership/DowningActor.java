@@ -57,7 +57,7 @@ public final class DowningActor extends AbstractActorWithTimers {
     private final Set<UniqueAddress> unreachable = new HashSet<>();
     private final ReplicaId replica;
     private final Duration look;
-    private final Duration calmLook;
+    private final Duration idleInterval;
     private final Duration round;
     private final ClusterDaemonTicks ticks =
             new ClusterDaemonTicks(getContext().getParent(), getSelf());
@@ -78,11 +78,11 @@ public final class DowningActor extends AbstractActorWithTimers {
         this.look = config.getDuration("downing.interval");
         // Twice between two heartbeats: it sees that one is late long before it is overdue.
         String interval = "akka.cluster.failure-detector.heartbeat-interval";
-        this.calmLook = longer(look, all.getDuration(interval).dividedBy(2));
+        this.idleInterval = longer(look, all.getDuration(interval).dividedBy(2));
         this.round = config.getDuration("downing.round");
         this.clientMarginMillis = config.getDuration("downing.client-node-margin").toMillis();
         this.replicaMarginMillis = config.getDuration("downing.replica-margin").toMillis();
-        Duration late = calmLook.plus(config.getDuration("downing.pause-threshold"));
+        Duration late = idleInterval.plus(config.getDuration("downing.pause-threshold"));
         this.margins =
                 new DowningMargins<>(
                         late.toMillis(), config.getDuration("downing.pause-grace").toMillis());
@@ -124,7 +124,7 @@ public final class DowningActor extends AbstractActorWithTimers {
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .matchEquals(Timer.LOOK, m -> onLook())
+                .matchEquals(Timer.LOOK, m -> onCheck())
                 .matchEquals(Timer.ROUND, m -> onRound())
                 .match(UnreachableReport.class, this::onReport)
                 .match(ActorIdentity.class, joinBlockers::onResponse)
@@ -136,11 +136,11 @@ public final class DowningActor extends AbstractActorWithTimers {
                 .build();
     }
 
-    private void onLook() {
+    private void onCheck() {
         look();
         if (isAmiss()) tell();
         calm = !isAmiss() && !isAnybodySuspected();
-        getTimers().startSingleTimer(Timer.LOOK, Timer.LOOK, calm ? calmLook : look);
+        getTimers().startSingleTimer(Timer.LOOK, Timer.LOOK, calm ? idleInterval : look);
     }
 
     /** Checks often from now on, until nothing is wrong. */

@@ -229,7 +229,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 .onCommand(
                         SnapshotDue.class, m -> Effect().none().thenRun(applier.taker()::release))
                 .onCommand(Wake.class, (s, m) -> onWake(s))
-                .onCommand(Look.class, this::onLook)
+                .onCommand(Look.class, this::onCheck)
                 .build();
     }
 
@@ -387,7 +387,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         }
     }
 
-    private Effect<Event, ReplicaState> onLook(ReplicaState state, Look m) {
+    private Effect<Event, ReplicaState> onCheck(ReplicaState state, Look m) {
         catchUpWithTime();
         Optional<String> hears = rules.hears(state, volatileState).map(l -> l.replica().name());
         ReplicaView view =

@@ -60,12 +60,12 @@ final class PeerChanges {
     }
 
     private CompletableFuture<Outcome<Payload>> ask(String address, Payload watch) {
-        ActorRef<ClientWire.ToNode> door =
+        ActorRef<ClientWire.ToNode> gateway =
                 ActorRefResolver.get(system)
                         .resolveActorRef(address + ClientWire.pathOf(shared.group()));
         Duration patience = shared.settings().statusTimeout();
         return AskPattern.<ClientWire.ToNode, ClientWire.ToService>ask(
-                        door,
+                        gateway,
                         replyTo -> new ClientWire.WatchRequest(0, watch, 0, replyTo),
                         patience,
                         system.scheduler())

@@ -223,14 +223,14 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         if (!(m.outcome() instanceof Outcome.Done<Payload> done)) return this;
         confirmed = Optional.of(m);
         freshness.confirmed(m.asked(), done.at().index());
-        lookAll();
+        checkAll();
         // Later reads need another question.
         if (readings.values().stream().anyMatch(r -> !r.running() && r.questions() >= m.number()))
             confirm();
         return this;
     }
 
-    private void lookAll() {
+    private void checkAll() {
         List.copyOf(readings.keySet()).forEach(this::look);
     }
 
@@ -258,7 +258,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         List.copyOf(readings.entrySet()).stream()
                 .filter(entry -> entry.getValue().isOver(now))
                 .forEach(entry -> end(entry.getKey(), late(entry.getValue().request())));
-        lookAll();
+        checkAll();
         boolean watched = now.nowMillis() - lastTaken.nowMillis() < ATTENTION.toMillis();
         if (readings.isEmpty() && !watched) timers.cancel(new Wake());
         else if (now.nowMillis() - lastAsked.nowMillis() >= PERIOD.toMillis()) confirm();

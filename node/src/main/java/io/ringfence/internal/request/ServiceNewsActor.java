@@ -33,30 +33,30 @@ final class ServiceNewsActor extends AbstractBehavior<ServiceNewsActor.Command> 
 
     private record ServingTold(ServingState serving) implements Command {}
 
-    private final ActorRef<ClientWire.ToNode> door;
+    private final ActorRef<ClientWire.ToNode> gateway;
     private final BooleanSupplier leads;
     private final DeathWatch deaths;
     private final Set<ActorRef<ClientWire.ToService>> services = new HashSet<>();
 
     /**
-     * @param door accepts their requests
+     * @param gateway accepts their requests
      * @param router tells when a leader serves
      * @param leads whether it is on this node then
      */
     static Behavior<Command> create(
-            ActorRef<ClientWire.ToNode> door,
+            ActorRef<ClientWire.ToNode> gateway,
             ActorRef<RouterMessage> router,
             BooleanSupplier leads) {
-        return Behaviors.setup(context -> new ServiceNewsActor(context, door, router, leads));
+        return Behaviors.setup(context -> new ServiceNewsActor(context, gateway, router, leads));
     }
 
     private ServiceNewsActor(
             ActorContext<Command> context,
-            ActorRef<ClientWire.ToNode> door,
+            ActorRef<ClientWire.ToNode> gateway,
             ActorRef<RouterMessage> router,
             BooleanSupplier leads) {
         super(context);
-        this.door = door;
+        this.gateway = gateway;
         this.leads = leads;
         this.deaths = DeathWatch.of(context, Ended::new);
         ActorRef<ProcessProbes.Ended> ended =
@@ -88,7 +88,7 @@ final class ServiceNewsActor extends AbstractBehavior<ServiceNewsActor.Command> 
 
     private Behavior<Command> onServingTold(ServingTold m) {
         boolean here = m.serving() instanceof ServingState.Serving && leads.getAsBoolean();
-        return here ? tell(new ClientWire.Connected(door, true, true)) : this;
+        return here ? tell(new ClientWire.Connected(gateway, true, true)) : this;
     }
 
     private Behavior<Command> tell(ClientWire.ToService news) {

@@ -36,7 +36,8 @@ public record NodePlace(
                 seeds.stream().filter(seed -> !seed.toString().equals(own)).toList();
         if (!others.isEmpty()) return others;
         throw new IllegalArgumentException(
-                "a read-only replica cannot bootstrap a cluster: the seeds must include a node other than "
+                "a read-only replica cannot bootstrap a cluster: the seeds must include a node"
+                        + " other than "
                         + own);
     }
 }

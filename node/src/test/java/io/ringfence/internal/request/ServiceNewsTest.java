@@ -37,7 +37,7 @@ class ServiceNewsTest {
     private final TestProbe<RouterMessage> router = kit.createTestProbe();
     private final TestProbe<ClientWire.ToService> service = kit.createTestProbe();
     private final AtomicBoolean leads = new AtomicBoolean();
-    private final ActorRef<ClientWire.ToNode> door =
+    private final ActorRef<ClientWire.ToNode> gateway =
             kit.spawn(ClientGatewayActor.create(request -> {}, router.getRef(), leads::get));
 
     @AfterEach
@@ -46,8 +46,8 @@ class ServiceNewsTest {
     }
 
     private void connect(TestProbe<ClientWire.ToService> who, boolean takesNews) {
-        door.tell(new ClientWire.Connect(who.getRef(), takesNews));
-        who.expectMessage(new ClientWire.Connected(door, true, false));
+        gateway.tell(new ClientWire.Connect(who.getRef(), takesNews));
+        who.expectMessage(new ClientWire.Connected(gateway, true, false));
     }
 
     private ActorRef<ServingState> subscriber() {
@@ -74,6 +74,7 @@ class ServiceNewsTest {
         service.expectNoMessage(Duration.ofMillis(100));
         leads.set(true);
         told.tell(SERVING);
-        assertThat(service.receiveMessage()).isEqualTo(new ClientWire.Connected(door, true, true));
+        assertThat(service.receiveMessage())
+                .isEqualTo(new ClientWire.Connected(gateway, true, true));
     }
 }

@@ -92,17 +92,17 @@ public record ChunkFiles(Optional<Path> folder) {
     /** Makes the folder; removes what a crash left in it. */
     void open(Set<String> named) {
         if (folder.isEmpty()) return;
-        List<String> rubbish;
+        List<String> orphaned;
         try {
             Files.createDirectories(folder.get());
             FileOwner.inherit(folder.get());
             force(folder.get().getParent());
             try (Stream<Path> files = Files.list(folder.get())) {
-                rubbish = files.map(this::name).filter(name -> !named.contains(name)).toList();
+                orphaned = files.map(this::name).filter(name -> !named.contains(name)).toList();
             }
         } catch (IOException e) {
             throw new ChunkFailure.Unavailable("opening the folder of chunks: " + e, e);
         }
-        remove(rubbish);
+        remove(orphaned);
     }
 }

@@ -97,8 +97,8 @@ record ChunkRows(ChunkSql sql, ChunkFiles files, long claim) {
                     number,
                     key.entryId(),
                     e.getMessage());
-            String rubbish = ROTTEN + UUID.randomUUID();
-            checkClaim(sql.name(connection, claim, key, rubbish, number, number + 1));
+            String orphaned = ROTTEN + UUID.randomUUID();
+            checkClaim(sql.name(connection, claim, key, orphaned, number, number + 1));
         }
     }
 

@@ -91,12 +91,12 @@ public final class ChunkScan {
     public ChunksFinding finding() {
         if (snapshot.isPresent()) {
             missingUpTo(snapshot.get().chunks());
-            checkWhole(snapshot.get());
+            checkComplete(snapshot.get());
         }
         return new ChunksFinding(key.entryId(), key.contentKey(), verdict(), chunks, bytes, wrong);
     }
 
-    private void checkWhole(ChunkedSnapshot whole) {
+    private void checkComplete(ChunkedSnapshot whole) {
         String found = HexFormat.of().formatHex(digest.digest());
         if (!incomplete && !corrupt && !found.equals(whole.digest())) {
             corrupt("the digest of all its chunks is " + found);

@@ -232,12 +232,12 @@ public final class DatabaseChunkStore implements ChunkStore {
                         gone ->
                                 gone < settings.pieceChunks()
                                         ? CompletableFuture.completedFuture(before + gone)
-                                        : afterPiece()
+                                        : afterBatch()
                                                 .thenCompose(
                                                         paced -> removeAll(key, before + gone)));
     }
 
-    private CompletableFuture<Void> afterPiece() {
+    private CompletableFuture<Void> afterBatch() {
         if (rows.files().folder().isPresent()) return CompletableFuture.completedFuture(null);
         long bytes = (long) settings.pieceChunks() * settings.chunkBytes();
         long micros = bytes * 1_000_000 / writtenBytesPerSecond();
@@ -298,7 +298,7 @@ public final class DatabaseChunkStore implements ChunkStore {
         if (!closed.getAndSet(true)) closing.run();
     }
 
-    private static void checkWhole(PresentChunks present) {
+    private static void checkComplete(PresentChunks present) {
         if (present.whole()) return;
         throw new ChunkFailure.Missing(present.snapshot(), present.firstMissing());
     }
@@ -329,7 +329,7 @@ public final class DatabaseChunkStore implements ChunkStore {
                     name(snapshot, 0)
                             .thenCompose(done -> discard())
                             .thenCompose(done -> present(snapshot))
-                            .thenAccept(DatabaseChunkStore::checkWhole));
+                            .thenAccept(DatabaseChunkStore::checkComplete));
         }
 
         private CompletableFuture<Void> name(ChunkedSnapshot snapshot, int from) {

@@ -204,11 +204,11 @@ public final class SnapshotReader implements Iterator<byte[]> {
         ByteBuffer bytes = await(ahead.remove()).buffer();
         digest.update(bytes.duplicate());
         taken++;
-        if (taken == snapshot.chunks()) checkWhole();
+        if (taken == snapshot.chunks()) checkComplete();
         return bytes;
     }
 
-    private void checkWhole() {
+    private void checkComplete() {
         String found = HexFormat.of().formatHex(digest.digest());
         if (!found.equals(snapshot.digest())) {
             throw new ChunkFailure.Corrupt(snapshot, "the digest of all its chunks is " + found);

@@ -53,21 +53,21 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     /** Requests that arrived before this message are sent together. */
     private record Dispatch() implements Command {}
 
-    private record DoorEnded(ActorRef<?> door) implements Command {}
+    private record GatewayTerminated(ActorRef<?> gateway) implements Command {}
 
-    private record Forget(ActorRef<?> door) implements Command {}
+    private record Forget(ActorRef<?> gateway) implements Command {}
 
     /** Time passed. */
     private record Wake() implements Command {}
 
     private final String group;
     private final HostingNodes nodes;
-    private final DeathWatch doors;
+    private final DeathWatch gateways;
     private final int requestsMax;
     private final Duration tick;
     private final PendingRequests<ActorRef<ClientWire.ToNode>> pendingRequests;
     private final ActorRef<ClientWire.ToService> ears;
-    private Optional<ActorRef<ClientWire.ToNode>> door = Optional.empty();
+    private Optional<ActorRef<ClientWire.ToNode>> gateway = Optional.empty();
     private boolean takesBundles;
 
     /** Of these nodes another said that they ended. They were asked, and have not answered yet. */
@@ -96,7 +96,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         context.setLoggerName(ClientActor.class);
         this.group = group;
         this.nodes = new HostingNodes(context.getSystem(), group);
-        this.doors = DeathWatch.of(context, DoorEnded::new);
+        this.gateways = DeathWatch.of(context, GatewayTerminated::new);
         this.requestsMax = settings.getInt("requests");
         this.tick = settings.getDuration("tick");
         String idle = "no node that hosts the group " + group + " is known yet";
@@ -114,7 +114,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                 .onMessage(Told.class, this::onTold)
                 .onMessage(Judged.class, this::onJudged)
                 .onMessage(Wake.class, m -> onWake())
-                .onMessage(DoorEnded.class, this::onDoorEnded)
+                .onMessage(GatewayTerminated.class, this::onGatewayTerminated)
                 .onMessage(Forget.class, this::onForget)
                 .onSignal(PostStop.class, m -> onEnd())
                 .build();
@@ -135,11 +135,12 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     private Behavior<Command> dispatch() {
         gathering = false;
-        if (door.isEmpty()) return this;
-        for (var bundle : RequestBatches.of(pendingRequests.handAllTo(door.get()), takesBundles)) {
+        if (gateway.isEmpty()) return this;
+        for (var bundle :
+                RequestBatches.of(pendingRequests.handAllTo(gateway.get()), takesBundles)) {
             List<ClientWire.Request> requests = bundle.stream().map(this::request).toList();
             boolean one = requests.size() == 1;
-            door.get().tell(one ? requests.get(0) : new ClientWire.Batch(requests, true));
+            gateway.get().tell(one ? requests.get(0) : new ClientWire.Batch(requests, true));
         }
         return this;
     }
@@ -174,7 +175,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         } else if (m.word() instanceof ClientWire.AnsweredAll all) {
             all.answers().forEach(this::onAnswered);
         } else if (m.word() instanceof ClientWire.Connected connected) {
-            nodes.answered(connected.door());
+            nodes.answered(connected.gateway());
             onOpened(connected);
         } else if (m.word() instanceof ClientWire.ProcessEnded ended) {
             doubt(ended.address(), ENDED);
@@ -191,14 +192,14 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         nodes.ended(address);
         Asks.ask(
                 getContext(),
-                nodes.doorAt(address),
+                nodes.gatewayAt(address),
                 SIGN_OF_LIFE,
                 replyTo -> new ClientWire.Connect(replyTo, false),
                 (ClientWire.ToService answer, Throwable late) ->
                         new Judged(address, reason, Optional.ofNullable(answer)));
         holdersAt(address).forEach(holder -> pendingRequests.takeBackFrom(holder, reason));
-        if (door.filter(ref -> nodes.addressOf(ref).equals(address)).isEmpty()) return;
-        door = Optional.empty();
+        if (gateway.filter(ref -> nodes.addressOf(ref).equals(address)).isEmpty()) return;
+        gateway = Optional.empty();
         connect();
     }
 
@@ -206,7 +207,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         doubted.remove(m.address());
         Set<ActorRef<ClientWire.ToNode>> lost = holdersAt(m.address());
         if (m.sign().isPresent() && m.sign().get() instanceof ClientWire.Connected alive) {
-            lost.remove(alive.door());
+            lost.remove(alive.gateway());
             onOpened(alive);
         }
         lost.forEach(holder -> pendingRequests.gone(holder, m.reason()));
@@ -221,24 +222,24 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     /** Requests that another node has are answered from there. */
     private void onOpened(ClientWire.Connected connected) {
-        boolean known = door.equals(Optional.of(connected.door()));
-        if (known || !(door.isEmpty() || connected.leads())) return;
+        boolean known = gateway.equals(Optional.of(connected.gateway()));
+        if (known || !(gateway.isEmpty() || connected.leads())) return;
         // It said so before it ended, or before the cluster downed its node.
-        if (pendingRequests.hasEnded(connected.door())) return;
-        if (doubted.contains(nodes.addressOf(connected.door()))) return;
-        if (!nodes.isReachable(connected.door())) return;
-        door = Optional.of(connected.door());
+        if (pendingRequests.hasEnded(connected.gateway())) return;
+        if (doubted.contains(nodes.addressOf(connected.gateway()))) return;
+        if (!nodes.isReachable(connected.gateway())) return;
+        gateway = Optional.of(connected.gateway());
         takesBundles = connected.takesBundles();
-        doors.watch(connected.door());
-        getContext().getLog().info("using group {} at {}", group, connected.door());
+        gateways.watch(connected.gateway());
+        getContext().getLog().info("using group {} at {}", group, connected.gateway());
     }
 
     private void onAnswered(ClientWire.Answered answered) {
         // The node may be about to stop, or its replica has. The next node gets the request: that
         // may be the leader's, which answered meanwhile.
         if (isNotServing(answered.outcome())
-                && pendingRequests.holderOf(answered.id()).equals(door)) {
-            door = Optional.empty();
+                && pendingRequests.holderOf(answered.id()).equals(gateway)) {
+            gateway = Optional.empty();
         }
         pendingRequests.settle(answered.id(), answered.outcome());
     }
@@ -257,9 +258,9 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             if (!holdersAt(address).isEmpty()) doubt(address, UNREACHABLE);
         }
         // A node that leaves still responds to what it has. The next request goes elsewhere.
-        if (door.filter(nodes::isReachable).isEmpty()) {
-            door.ifPresent(away -> pendingRequests.takeBack("the node " + away + " is away"));
-            door = Optional.empty();
+        if (gateway.filter(nodes::isReachable).isEmpty()) {
+            gateway.ifPresent(away -> pendingRequests.takeBack("the node " + away + " is away"));
+            gateway = Optional.empty();
             connect();
         } else if (meets || (asked && sinceMillis >= LOOK_MILLIS)) {
             connect();
@@ -272,22 +273,24 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         asked = false;
         lookedAtMillis = nowMillis();
         for (String address : nodes.addresses()) {
-            nodes.doorAt(address).tell(new ClientWire.Connect(ears, true));
+            nodes.gatewayAt(address).tell(new ClientWire.Connect(ears, true));
         }
     }
 
-    private Behavior<Command> onDoorEnded(DoorEnded m) {
-        pendingRequests.ended(m.door());
+    private Behavior<Command> onGatewayTerminated(GatewayTerminated m) {
+        pendingRequests.ended(m.gateway());
         getContext()
                 .scheduleOnce(
-                        PendingRequests.LAST_WORDS, getContext().getSelf(), new Forget(m.door()));
-        pendingRequests.gone(m.door(), "the node that had the request is gone");
-        if (door.filter(m.door()::equals).isPresent()) door = Optional.empty();
+                        PendingRequests.LAST_WORDS,
+                        getContext().getSelf(),
+                        new Forget(m.gateway()));
+        pendingRequests.gone(m.gateway(), "the node that had the request is gone");
+        if (gateway.filter(m.gateway()::equals).isPresent()) gateway = Optional.empty();
         return dispatch();
     }
 
     private Behavior<Command> onForget(Forget m) {
-        pendingRequests.forget(m.door());
+        pendingRequests.forget(m.gateway());
         return this;
     }
 

@@ -66,7 +66,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
         }
         if (message instanceof ClientWire.Connected m) {
             return ClientProto.Opened.newBuilder()
-                    .setDoor(text(m.door()))
+                    .setDoor(text(m.gateway()))
                     .setTakesBundles(m.takesBundles())
                     .setLeads(m.leads())
                     .build()

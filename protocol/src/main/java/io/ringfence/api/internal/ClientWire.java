@@ -31,7 +31,7 @@ public sealed interface ClientWire {
      * @param leads whether the leader is there, so that no other node has to be asked. Missing in
      *     older versions
      */
-    record Connected(ActorRef<ToNode> door, boolean takesBundles, boolean leads)
+    record Connected(ActorRef<ToNode> gateway, boolean takesBundles, boolean leads)
             implements ToService {}
 
     /**

@@ -83,7 +83,7 @@ final class HostingNodes {
     }
 
     /** The actor at that address that accepts requests, if it hosts the group. */
-    ActorRef<ClientWire.ToNode> doorAt(String address) {
+    ActorRef<ClientWire.ToNode> gatewayAt(String address) {
         return resolver.resolveActorRef(address + ClientWire.pathOf(group));
     }
 
@@ -98,8 +98,8 @@ final class HostingNodes {
         return here || addresses().contains(addressOf(ref));
     }
 
-    void answered(ActorRef<ClientWire.ToNode> door) {
-        knownAt.add(addressOf(door));
+    void answered(ActorRef<ClientWire.ToNode> gateway) {
+        knownAt.add(addressOf(gateway));
     }
 
     /** Another process may answer there next. */

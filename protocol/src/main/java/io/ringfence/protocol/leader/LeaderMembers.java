@@ -118,7 +118,7 @@ final class LeaderMembers {
                 if (!voters.containsKey(each)) learners.put(each, Aim.TO_VOTE);
             }
         } else if (change instanceof MemberChange.Replace c) {
-            forgetHeirs(learners, c.voter());
+            forgetSuccessors(learners, c.voter());
             learners.put(c.with(), Aim.toReplace(c.voter()));
         } else if (change instanceof MemberChange.Remove c) {
             voters.keySet().removeAll(c.replicas());
@@ -130,7 +130,7 @@ final class LeaderMembers {
     }
 
     /** One voter has one successor: whoever else was to take its place stays a learner. */
-    private static void forgetHeirs(SortedMap<ReplicaId, Aim> learners, ReplicaId voter) {
+    private static void forgetSuccessors(SortedMap<ReplicaId, Aim> learners, ReplicaId voter) {
         Aim heir = Aim.toReplace(voter);
         learners.replaceAll((learner, aim) -> aim.equals(heir) ? Aim.NONE : aim);
     }
@@ -172,7 +172,7 @@ final class LeaderMembers {
             Progress p = step.replication().progress().get(each);
             for (ReplicaId leaves : aim.inPlaceOf().stream().toList()) {
                 voters.remove(leaves);
-                forgetHeirs(learners, leaves);
+                forgetSuccessors(learners, leaves);
             }
             voters.put(each, p.standing().orElseThrow().incarnation());
         }
@@ -187,14 +187,14 @@ final class LeaderMembers {
      * would be even: one voter more than an odd number tolerates no further loss.
      */
     private static Set<ReplicaId> promotable(LeaderStep step, Members now) {
-        Set<ReplicaId> heirs = new TreeSet<>();
+        Set<ReplicaId> successors = new TreeSet<>();
         Set<ReplicaId> further = new TreeSet<>();
         boolean awaited = false;
         for (var each : now.learners().entrySet()) {
             if (!each.getValue().votes()) continue;
             boolean level = !level(step, List.of(each.getKey()), Round.ZERO).isEmpty();
             if (each.getValue().inPlaceOf().isPresent()) {
-                if (level) heirs.add(each.getKey());
+                if (level) successors.add(each.getKey());
             } else if (level) {
                 further.add(each.getKey());
             } else {
@@ -203,8 +203,8 @@ final class LeaderMembers {
             }
         }
         boolean odd = (now.voters().size() + further.size()) % 2 == 1;
-        if (odd || !awaited) heirs.addAll(further);
-        return heirs;
+        if (odd || !awaited) successors.addAll(further);
+        return successors;
     }
 
     /**

@@ -278,7 +278,7 @@ final class LeaderReplication {
         Index last = m.last().index().min(log.lastId().index());
         Progress opened = p.opened(m.from(), held, held.max(last).next(), step.now());
         step.become(step.replication().with(opened.running(m.program())));
-        boolean another = p.standing().isPresent() && !isSameLife(p, m.from());
+        boolean another = p.standing().isPresent() && !isSameIncarnation(p, m.from());
         history.onOpened(step, m.from().replica(), another || !m.from().isVoter());
         // The log no longer has what follows the replica's last entry, so it needs a snapshot.
         if (m.last().index().isBefore(log.base().index())) {
@@ -371,12 +371,12 @@ final class LeaderReplication {
         }
         // A late copy of a handshake may open the same stream to the next life of a wiped or
         // damaged replica: what the life before matched is gone, so begin again with it.
-        if (isSameLife(p, from)) return Optional.of(p);
+        if (isSameIncarnation(p, from)) return Optional.of(p);
         streams.reopen(step, p, from);
         return Optional.empty();
     }
 
-    private static boolean isSameLife(Progress p, Standing from) {
+    private static boolean isSameIncarnation(Progress p, Standing from) {
         return p.standing().map(Standing::incarnation).equals(Optional.of(from.incarnation()));
     }
 

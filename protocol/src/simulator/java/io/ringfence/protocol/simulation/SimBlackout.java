@@ -31,8 +31,8 @@ final class SimBlackout {
         int spoilt = 1 + chance.nextInt(nodes.size());
         for (SimNode n : nodes.subList(0, spoilt)) spoil(n);
         List<SimNode> holders = nodes.stream().filter(n -> !n.recovered().log().isEmpty()).toList();
-        SimHeirs heirs = simulation.world().heirs();
-        long sound = nodes.stream().filter(heirs::isSound).count();
+        SimHeirs successors = simulation.world().successors();
+        long sound = nodes.stream().filter(successors::isSound).count();
         for (SimNode n : nodes) simulation.start(n);
         simulation.lead(nodes.get(chance.nextInt(nodes.size())));
         // Snapshots take their time to be read: a leader may be there before.

@@ -458,7 +458,7 @@ final class Simulation extends SimOperations {
         return !voters.isEmpty()
                 && nodes.stream()
                         .filter(n -> voters.contains(n.id))
-                        .allMatch(n -> world.heirs().isSound(n) && n.applied >= least);
+                        .allMatch(n -> world.successors().isSound(n) && n.applied >= least);
     }
 
     /** All nodes, unless the members change: then those that the leader names, in the end. */

@@ -50,7 +50,7 @@ final class World {
     private final SimShell shell;
     private final SimClients clients;
     private final SimFaults faults;
-    private final SimHeirs heirs;
+    private final SimHeirs successors;
     private final ReplicaRules founder;
     private final ReplicaRules joiner;
     private final LeaderRules rules;
@@ -83,7 +83,7 @@ final class World {
         this.shell = new SimShell(ledger, configured.tuned(), this::tell, this::send, this::crash);
         this.rules = configured.leaderRules(safety);
         this.faults = new SimFaults(this::say);
-        this.heirs = new SimHeirs(nodes.values(), ledger);
+        this.successors = new SimHeirs(nodes.values(), ledger);
         for (int i = 1; i <= replicas + configured.joiners(); i++) {
             SimNode node = new SimNode(ReplicaId.of("r" + i));
             node.joins = i > replicas;
@@ -127,8 +127,8 @@ final class World {
         return faults;
     }
 
-    SimHeirs heirs() {
-        return heirs;
+    SimHeirs successors() {
+        return successors;
     }
 
     List<Packet> network() {
@@ -399,7 +399,7 @@ final class World {
         n.journal.add(event);
         if (trace != null) say("  write " + ReplicaLines.event(event));
         ledger.onEvent(before, event, n.state);
-        heirs.onEvent(n, before, event);
+        successors.onEvent(n, before, event);
         ledger.snapshots().onEvent(n, before.snapshots(), event);
     }
 

@@ -36,7 +36,7 @@ class ClientSerializerTest {
                             .serializerByIdentity()
                             .apply(ClientSerializer.IDENTIFIER);
 
-    private final TestProbe<ClientWire.ToNode> door = KIT.createTestProbe();
+    private final TestProbe<ClientWire.ToNode> gateway = KIT.createTestProbe();
     private final TestProbe<ClientWire.ToService> service = KIT.createTestProbe();
 
     @AfterAll
@@ -65,7 +65,7 @@ class ClientSerializerTest {
         List<ClientWire> samples = new ArrayList<>();
         samples.add(new ClientWire.Connect(service.getRef(), true));
         samples.add(new ClientWire.ProcessEnded("akka://test@127.0.0.1:25520"));
-        samples.add(new ClientWire.Connected(door.getRef(), true, true));
+        samples.add(new ClientWire.Connected(gateway.getRef(), true, true));
         Payload payload = Payload.utf8("x");
         samples.add(new ClientWire.PlainRequest(1, true, false, payload, 3_000, service.getRef()));
         samples.add(new ClientWire.PlainRequest(2, false, true, payload, 3_000, service.getRef()));

@@ -193,7 +193,7 @@ class DeathWatchTest {
 
     /** Its answer comes after that of Akka's watch. */
     private static Behavior<Void> slowGroup() {
-        Behavior<ClientWire.ToNode> door =
+        Behavior<ClientWire.ToNode> gateway =
                 Behaviors.receive(
                         (context, message) -> {
                             if (message instanceof ClientWire.Connect m) {
@@ -211,7 +211,7 @@ class DeathWatchTest {
                         });
         return Behaviors.setup(
                 group -> {
-                    group.spawn(door, "door");
+                    group.spawn(gateway, "door");
                     return Behaviors.empty();
                 });
     }

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Test;
 /** What a service does when one node says that the process of another has ended. */
 class DoubtedNodeTest {
     private final HostingMember member = HostingMember.start();
-    private final TestProbe<ClientWire.ToNode> door = member.door();
+    private final TestProbe<ClientWire.ToNode> gateway = member.gateway();
     private ActorRef<ClientWire.ToService> ears;
 
     @BeforeEach
     void connect() {
         ears = member.connecting().replyTo();
-        ears.tell(new ClientWire.Connected(door.getRef(), true, true));
+        ears.tell(new ClientWire.Connected(gateway.getRef(), true, true));
     }
 
     @AfterEach
@@ -41,7 +41,7 @@ class DoubtedNodeTest {
     @Test
     void whatANodeHadThatIsSilentHasItsOutcome() {
         CompletableFuture<Outcome<Payload>> write = member.ask(ClientRequest.Kind.COMMAND);
-        door.expectMessageClass(ClientWire.PlainRequest.class);
+        gateway.expectMessageClass(ClientWire.PlainRequest.class);
         doubted();
         assertThat(write.join())
                 .isEqualTo(
@@ -52,11 +52,11 @@ class DoubtedNodeTest {
     @Test
     void whatANodeHasThatIsAliveIsAnsweredFromThere() {
         CompletableFuture<Outcome<Payload>> write = member.ask(ClientRequest.Kind.COMMAND);
-        long id = door.expectMessageClass(ClientWire.PlainRequest.class).id();
-        doubted().tell(new ClientWire.Connected(door.getRef(), true, false));
+        long id = gateway.expectMessageClass(ClientWire.PlainRequest.class).id();
+        doubted().tell(new ClientWire.Connected(gateway.getRef(), true, false));
         // The next is taken there again.
         member.ask(ClientRequest.Kind.COMMAND);
-        door.expectMessageClass(ClientWire.PlainRequest.class);
+        gateway.expectMessageClass(ClientWire.PlainRequest.class);
         Outcome<Payload> done = new Outcome.Done<>(Payload.EMPTY, EntryId.of(3, 7));
         ears.tell(new ClientWire.Answered(id, done));
         assertThat(write.join()).isEqualTo(done);
@@ -65,20 +65,20 @@ class DoubtedNodeTest {
     @Test
     void aReadGoesToTheNextNodeAtOnce() {
         member.ask(ClientRequest.Kind.QUERY);
-        long id = door.expectMessageClass(ClientWire.PlainRequest.class).id();
+        long id = gateway.expectMessageClass(ClientWire.PlainRequest.class).id();
         ActorRef<ClientWire.ToService> answer = doubted();
         // What the node had sent before its end does not count as a sign of life.
-        ears.tell(new ClientWire.Connected(door.getRef(), true, true));
-        TestProbe<ClientWire.ToNode> next = member.door();
+        ears.tell(new ClientWire.Connected(gateway.getRef(), true, true));
+        TestProbe<ClientWire.ToNode> next = member.gateway();
         answer.tell(new ClientWire.Connected(next.getRef(), true, false));
         assertThat(next.expectMessageClass(ClientWire.PlainRequest.class).id()).isEqualTo(id);
-        door.expectNoMessage(Duration.ofMillis(100));
+        gateway.expectNoMessage(Duration.ofMillis(100));
     }
 
     /** Another process may be there next, and would not tell the service of others that end. */
     @Test
     void anIdleServiceConnectsAgainToANodeThatWasSaidToHaveEnded() {
-        doubted().tell(new ClientWire.Connected(door.getRef(), true, true));
+        doubted().tell(new ClientWire.Connected(gateway.getRef(), true, true));
         long before;
         long last = System.nanoTime();
         do {

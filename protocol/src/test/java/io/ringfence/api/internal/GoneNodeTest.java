@@ -15,8 +15,8 @@ class GoneNodeTest {
     @Test
     void aWordThatIsReadAfterItsNodesEndCountsForNothing() {
         try (HostingMember member = HostingMember.start()) {
-            TestProbe<ClientWire.ToNode> first = member.door();
-            TestProbe<ClientWire.ToNode> second = member.door();
+            TestProbe<ClientWire.ToNode> first = member.gateway();
+            TestProbe<ClientWire.ToNode> second = member.gateway();
             ClientWire.Connected here = new ClientWire.Connected(first.getRef(), true, true);
             ActorRef<ClientWire.ToService> ears = member.connecting().replyTo();
             ears.tell(here);
@@ -40,10 +40,12 @@ class GoneNodeTest {
     @Test
     void aNodeThatOnlyJoinsIsUsedToo() {
         try (HostingMember member = HostingMember.startJoining()) {
-            TestProbe<ClientWire.ToNode> door = member.door();
-            member.connecting().replyTo().tell(new ClientWire.Connected(door.getRef(), true, true));
+            TestProbe<ClientWire.ToNode> gateway = member.gateway();
+            member.connecting()
+                    .replyTo()
+                    .tell(new ClientWire.Connected(gateway.getRef(), true, true));
             member.ask(ClientRequest.Kind.COMMAND);
-            door.expectMessageClass(ClientWire.PlainRequest.class);
+            gateway.expectMessageClass(ClientWire.PlainRequest.class);
         }
     }
 }

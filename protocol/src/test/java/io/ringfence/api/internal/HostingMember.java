@@ -79,7 +79,7 @@ final class HostingMember implements AutoCloseable {
     }
 
     /** Accepts requests, if the service is told of it. */
-    TestProbe<ClientWire.ToNode> door() {
+    TestProbe<ClientWire.ToNode> gateway() {
         return kit.createTestProbe();
     }
 

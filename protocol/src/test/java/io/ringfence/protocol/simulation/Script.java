@@ -369,7 +369,7 @@ final class Script {
         settle();
         if (!served) throw new PropertyViolation("progress after the heal", "no leader serves");
         for (SimNode n : world.nodes().values()) {
-            boolean another = world.heirs().isOutdated(n);
+            boolean another = world.successors().isOutdated(n);
             if (another) throw new PropertyViolation("all voters are named", n + " is not");
         }
     }

@@ -29,9 +29,9 @@ final class HistoryClient {
     }
 
     /** Something that one does to a register. */
-    void ask(String key, Door door) {
+    void ask(String key, Door gateway) {
         Call call = call(key);
-        Answer<Result> answer = recorded(key, door, call);
+        Answer<Result> answer = recorded(key, gateway, call);
         if (answer.isDone()) remember(key, answer.done());
     }
 
@@ -60,25 +60,26 @@ final class HistoryClient {
     }
 
     /** Adds one, or reads; what that takes of the registry is recorded as well. */
-    void count(String key, Door door) {
+    void count(String key, Door gateway) {
         boolean adds = random.nextInt(3) > 0;
         Call call = adds ? new Call.Add(1) : new Call.Read();
-        recorder.keep(name, key + COUNTED, call, () -> adds ? add(key, door) : total(key, door));
+        recorder.keep(
+                name, key + COUNTED, call, () -> adds ? add(key, gateway) : total(key, gateway));
     }
 
-    private Answer<Result> total(String key, Door door) {
-        return recorded(key, door, new Call.Get()).map(r -> new Result.Total(number(r)));
+    private Answer<Result> total(String key, Door gateway) {
+        return recorded(key, gateway, new Call.Get()).map(r -> new Result.Total(number(r)));
     }
 
     /** Until nobody comes between reading and writing; a write is open, and so is the addition. */
-    private Answer<Result> add(String key, Door door) {
+    private Answer<Result> add(String key, Door gateway) {
         while (true) {
-            Answer<Result> read = recorded(key, door, new Call.Get());
+            Answer<Result> read = recorded(key, gateway, new Call.Get());
             // Whatever became of the reading, nothing was written.
             if (!read.isDone()) return notRead();
             long total = number(read.done()) + 1;
             Call put = new Call.Put(Long.toString(total), unchanged(read.done()));
-            Answer<Result> written = recorded(key, door, put);
+            Answer<Result> written = recorded(key, gateway, put);
             boolean refused = written.isDone() && written.done() instanceof Result.Refused;
             if (!refused) return written.map(w -> new Result.Total(total));
         }
@@ -88,8 +89,8 @@ final class HistoryClient {
         return new Answer.Rejected<>(Answer.UNREACHED, "not read", NullNode.getInstance());
     }
 
-    private Answer<Result> recorded(String key, Door door, Call call) {
-        return recorder.keep(name, key, call, () -> door.send(key, call));
+    private Answer<Result> recorded(String key, Door gateway, Call call) {
+        return recorder.keep(name, key, call, () -> gateway.send(key, call));
     }
 
     /** What is not there counts as nothing. */

@@ -26,17 +26,17 @@ public final class HistoryLoad implements AutoCloseable {
     private volatile boolean stopped;
     private volatile Throwable failure;
 
-    private HistoryLoad(TestCluster cluster, String prefix, List<Door> doors) {
+    private HistoryLoad(TestCluster cluster, String prefix, List<Door> gateways) {
         this.cluster = cluster;
-        for (int i = 0; i < doors.size(); i++) {
-            Door door = doors.get(i);
+        for (int i = 0; i < gateways.size(); i++) {
+            Door gateway = gateways.get(i);
             Random random = new Random(i);
             HistoryClient client = new HistoryClient("c" + i, recorder, random);
-            boolean counting = i >= doors.size() - COUNTING;
+            boolean counting = i >= gateways.size() - COUNTING;
             Runnable turn =
                     counting
-                            ? () -> client.count(prefix + COUNTER, door)
-                            : () -> client.ask(prefix + key(random, door), door);
+                            ? () -> client.count(prefix + COUNTER, gateway)
+                            : () -> client.ask(prefix + key(random, gateway), gateway);
             threads.add(new Thread(() -> run(turn), "client-" + i));
         }
     }
@@ -45,10 +45,10 @@ public final class HistoryLoad implements AutoCloseable {
      * Starts them, and waits for the first answers.
      *
      * @param prefix of the keys, which the cluster does not have yet
-     * @param doors one for each client
+     * @param gateways one for each client
      */
-    public static HistoryLoad start(TestCluster cluster, String prefix, List<Door> doors) {
-        HistoryLoad load = new HistoryLoad(cluster, prefix, doors);
+    public static HistoryLoad start(TestCluster cluster, String prefix, List<Door> gateways) {
+        HistoryLoad load = new HistoryLoad(cluster, prefix, gateways);
         load.threads.forEach(Thread::start);
         load.awaitMore(KEYS.size(), TestCluster.FAILOVER);
         return load;
@@ -103,8 +103,8 @@ public final class HistoryLoad implements AutoCloseable {
         }
     }
 
-    private static String key(Random random, Door door) {
+    private static String key(Random random, Door gateway) {
         String key = KEYS.get(random.nextInt(KEYS.size()));
-        return key.equals(HttpDoor.PAIR) && !door.takesPairs() ? KEYS.get(0) : key;
+        return key.equals(HttpDoor.PAIR) && !gateway.takesPairs() ? KEYS.get(0) : key;
     }
 }

@@ -37,11 +37,11 @@ public record HttpDoor(TestCluster cluster, Random random, boolean stubborn, Str
 
     public static List<Door> several(
             TestCluster cluster, int count, int stubborn, String consistency) {
-        List<Door> doors = new ArrayList<>();
+        List<Door> gateways = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            doors.add(new HttpDoor(cluster, new Random(i), i < stubborn, consistency));
+            gateways.add(new HttpDoor(cluster, new Random(i), i < stubborn, consistency));
         }
-        return doors;
+        return gateways;
     }
 
     @Override

@@ -48,10 +48,10 @@ public final class ServiceDoor implements Door, AutoCloseable {
      * @param jvm options of the service's JVM
      */
     public static ServiceDoor open(TestCluster cluster, String... jvm) {
-        ServiceDoor door = new ServiceDoor(ServiceJvm.launch(cluster, MAIN, NAME, jvm));
-        door.reader.setDaemon(true);
-        door.reader.start();
-        return door;
+        ServiceDoor gateway = new ServiceDoor(ServiceJvm.launch(cluster, MAIN, NAME, jvm));
+        gateway.reader.setDaemon(true);
+        gateway.reader.start();
+        return gateway;
     }
 
     @Override
