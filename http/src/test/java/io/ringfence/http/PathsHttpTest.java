@@ -76,7 +76,8 @@ class PathsHttpTest {
     @Test
     void eachDocumentedRouteIsCountedUnderItsOwnName() throws IOException {
         String manual = Files.readString(Path.of("../docs/use/http.md"));
-        String table = manual.substring(manual.indexOf("| route |"), manual.indexOf("A key has"));
+        int begin = manual.indexOf("| route |");
+        String table = manual.substring(begin, manual.indexOf("\n\n", begin));
         List<String> routes = new ArrayList<>();
         for (MatchResult found : DOCUMENTED.matcher(table).results().toList()) {
             String path = found.group(1).replaceAll("KEY|NAME|ID", "{name}");

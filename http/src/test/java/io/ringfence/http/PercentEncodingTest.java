@@ -43,7 +43,7 @@ class PercentEncodingTest {
         "%C3,not UTF-8",
         "%,two hex digits",
         "a%2,two hex digits",
-        "%zz,alone"
+        "%zz,two hex digits"
     })
     void aKeyThatIsNotPercentEncodedUtf8IsRefused(String key, String sentence) {
         assertThatThrownBy(() -> keyIn("/v1/registry/" + key))
