@@ -176,8 +176,8 @@
                             <sourceFileExcludes>
                                 <sourceFileExclude>**/internal/**</sourceFileExclude>
                                 <!-- The subpackages of these two packages are implementation. -->
-                                <sourceFileExclude>io/ringfence/protocol/*/**/*.java</sourceFileExclude>
-                                <sourceFileExclude>io/ringfence/persistence/*/**/*.java</sourceFileExclude>
+                                <sourceFileExclude>**/io/ringfence/protocol/*/**/*.java</sourceFileExclude>
+                                <sourceFileExclude>**/io/ringfence/persistence/*/**/*.java</sourceFileExclude>
                                 <sourceFileExclude>**/*Proto.java</sourceFileExclude>
                             </sourceFileExcludes>
                         </configuration>

@@ -1,30 +1,25 @@
 /**
- * The protocol, as pure rules: each is a function from (state, message) to a decision.
+ * The values of the protocol, such as terms, entry ids and rejections. The subpackages are
+ * internal. They contain the rules, which are pure functions from a state and a message to a
+ * decision.
  *
- * <p>Read in this order:
+ * <p>To understand the rules, read the sources in this order:
  *
  * <ol>
- *   <li>The words: {@link io.ringfence.protocol.Term}, {@link io.ringfence.protocol.EntryId},
- *       {@link io.ringfence.protocol.log.Entry}, {@link io.ringfence.protocol.log.Log}, {@link
- *       io.ringfence.protocol.Incarnation}, {@link io.ringfence.protocol.Standing}, {@link
- *       io.ringfence.protocol.log.Snapshot}.
- *   <li>What a replica makes durable: {@link io.ringfence.protocol.replica.Event}, folded into
- *       {@link io.ringfence.protocol.replica.ReplicaState}. What it forgets at a restart: {@link
- *       io.ringfence.protocol.replica.VolatileState}.
- *   <li>What is said: {@link io.ringfence.protocol.message.Message}. A leader probes, asks for
- *       votes, founds the group or reads the best log among the grants, opens streams, appends; to
- *       who needs what is cut off its log it offers a snapshot, whose pieces replicas pull from one
- *       another.
- *   <li>The rules: {@link io.ringfence.protocol.replica.ReplicaRules} for a replica, {@link
- *       io.ringfence.protocol.leader.LeaderRules} for who leads or wants to. What safety rests on
- *       stands by name in {@code SafetyRules}. {@link io.ringfence.protocol.replica.FoundingAnew}
- *       is the operator's, for a group that lost a majority of its disks.
- *   <li>What must never be otherwise: {@link io.ringfence.protocol.Invariants}.
+ *   <li>The values: {@code Term}, {@code EntryId}, {@code Entry}, {@code Log}, {@code Incarnation},
+ *       {@code Standing} and {@code Snapshot}.
+ *   <li>A replica's durable state: each {@code Event} is folded into the {@code ReplicaState}. The
+ *       {@code VolatileState} is lost at a restart.
+ *   <li>{@code Message}: pre-vote, votes, bootstrap, log recovery, appends and snapshot transfer.
+ *   <li>The rules: {@code ReplicaRules} for a replica, and {@code LeaderRules} for a candidate or a
+ *       leader. {@code SafetyRules} names the decisions that safety depends on. {@code
+ *       FoundingAnew} recovers a group that has lost a majority of its disks.
+ *   <li>{@code Invariants}, which check what must always hold.
  * </ol>
  *
- * <p>A replica answers a message with a {@link io.ringfence.protocol.replica.Decision}: events,
- * written first, then actions. A leader writes nothing of its own; the replica on its node, the
- * local one, counts by its own answers like any other. Time, chance and requests arrive as messages
- * ({@link io.ringfence.protocol.message.Message.Local}), so that a seed is a whole run.
+ * <p>A replica handles a message with a {@code Decision}: events, which are persisted first, and
+ * then actions. A leader persists nothing itself, and counts its local replica's acknowledgements
+ * like any others. Time, randomness and requests arrive as messages ({@code Message.Local}), so a
+ * seed determines a whole simulation run.
  */
 package io.ringfence.protocol;
