@@ -17,6 +17,7 @@
 
     <modules>
         <module>bom</module>
+        <module>api</module>
         <module>protocol</module>
         <module>persistence</module>
         <module>node</module>
@@ -71,6 +72,7 @@
         <junit.version>5.14.4</junit.version>
         <assertj.version>3.27.7</assertj.version>
         <httpclient.version>5.6.5</httpclient.version>
+        <japicmp.version>0.27.0</japicmp.version>
         <archunit.version>1.4.2</archunit.version>
         <!-- The last that runs on Java 17. -->
         <google-java-format.version>1.28.0</google-java-format.version>
@@ -223,6 +225,11 @@
                 <groupId>com.tngtech.archunit</groupId>
                 <artifactId>archunit</artifactId>
                 <version>${archunit.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.github.siom79.japicmp</groupId>
+                <artifactId>japicmp</artifactId>
+                <version>${japicmp.version}</version>
             </dependency>
         </dependencies>
     </dependencyManagement>

@@ -42,6 +42,11 @@
         <dependencies>
             <dependency>
                 <groupId>io.ringfence</groupId>
+                <artifactId>ringfence-api</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.ringfence</groupId>
                 <artifactId>ringfence-protocol</artifactId>
                 <version>${project.version}</version>
             </dependency>

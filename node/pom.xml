@@ -110,7 +110,7 @@
                         <configuration>
                             <!-- common.proto is the protocol's. -->
                             <importPaths>
-                                <importPath>${project.basedir}/../protocol/src/main/protobuf</importPath>
+                                <importPath>${project.basedir}/../api/src/main/protobuf</importPath>
                             </importPaths>
                         </configuration>
                     </execution>

@@ -119,7 +119,7 @@
                             <failOnMissingSources>false</failOnMissingSources>
                             <!-- common.proto is the protocol's. -->
                             <importPaths>
-                                <importPath>${project.basedir}/../protocol/src/main/protobuf</importPath>
+                                <importPath>${project.basedir}/../api/src/main/protobuf</importPath>
                             </importPaths>
                         </configuration>
                     </execution>

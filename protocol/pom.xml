@@ -10,7 +10,7 @@
 
     <artifactId>ringfence-protocol</artifactId>
     <name>Ringfence: protocol</name>
-    <description>The rules, in pure Java; built-in state machines; the actor message API that other services compile against.</description>
+    <description>The rules of consensus, as deterministic functions. Applications compile against ringfence-api.</description>
 
     <properties>
         <!-- The simulator runs long enough for all compilers. -->
@@ -18,33 +18,13 @@
     </properties>
 
     <dependencies>
-        <!-- For io.ringfence.api alone; the law of imports keeps it out of the rules. -->
         <dependency>
-            <groupId>com.typesafe.akka</groupId>
-            <artifactId>akka-cluster-typed_${scala.binary.version}</artifactId>
-            <exclusions>
-                <!-- For distributed data kept on disk, of which Ringfence has none; it brings native code. -->
-                <exclusion>
-                    <groupId>org.lmdbjava</groupId>
-                    <artifactId>lmdbjava</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>com.google.protobuf</groupId>
-            <artifactId>protobuf-java</artifactId>
+            <groupId>io.ringfence</groupId>
+            <artifactId>ringfence-api</artifactId>
         </dependency>
         <dependency>
             <groupId>org.pcollections</groupId>
             <artifactId>pcollections</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>com.typesafe</groupId>
-            <artifactId>config</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-api</artifactId>
         </dependency>
         <dependency>
             <!-- Copies of states are made by code that it generates; nothing of it is there at run time. -->
@@ -53,18 +33,7 @@
             <scope>provided</scope>
             <optional>true</optional>
         </dependency>
-        <dependency>
-            <!-- For JsonCodec alone: a service that uses it names Jackson itself, and others go without. -->
-            <groupId>com.fasterxml.jackson.core</groupId>
-            <artifactId>jackson-databind</artifactId>
-            <scope>provided</scope>
-        </dependency>
 
-        <dependency>
-            <groupId>com.typesafe.akka</groupId>
-            <artifactId>akka-actor-testkit-typed_${scala.binary.version}</artifactId>
-            <scope>test</scope>
-        </dependency>
         <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-nop</artifactId>
@@ -80,9 +49,6 @@
                 <configuration>
                     <!-- A simulation has one thread. -->
                     <forkCount>2</forkCount>
-                    <systemPropertyVariables>
-                        <akka.actor.testkit.typed.single-expect-default>20s</akka.actor.testkit.typed.single-expect-default>
-                    </systemPropertyVariables>
                 </configuration>
             </plugin>
             <plugin>
@@ -129,46 +95,30 @@
                     </execution>
                 </executions>
             </plugin>
-            <plugin>
-                <groupId>io.github.ascopes</groupId>
-                <artifactId>protobuf-maven-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <!-- src/main/protobuf/*.proto: what services and nodes say to each other, and the machines' commands. -->
-                        <id>client-format</id>
-                        <goals>
-                            <goal>generate</goal>
-                        </goals>
-                    </execution>
-                </executions>
-            </plugin>
         </plugins>
     </build>
 
     <profiles>
         <profile>
-            <id>class-path</id>
-            <activation>
-                <property>
-                    <name>!quick</name>
-                </property>
-            </activation>
+            <!-- This module has no API. Maven Central requires a Javadoc jar, so the jar has one page that says so. -->
+            <id>release</id>
+            <properties>
+                <maven.javadoc.skip>true</maven.javadoc.skip>
+            </properties>
             <build>
                 <plugins>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-dependency-plugin</artifactId>
+                        <artifactId>maven-jar-plugin</artifactId>
                         <executions>
                             <execution>
-                                <!-- For a test: a service runs with this module's dependencies, and no others. -->
-                                <id>runtime-class-path</id>
-                                <phase>package</phase>
+                                <id>javadoc</id>
                                 <goals>
-                                    <goal>build-classpath</goal>
+                                    <goal>jar</goal>
                                 </goals>
                                 <configuration>
-                                    <includeScope>runtime</includeScope>
-                                    <outputFile>${project.build.directory}/runtime.classpath</outputFile>
+                                    <classifier>javadoc</classifier>
+                                    <classesDirectory>src/main/javadoc</classesDirectory>
                                 </configuration>
                             </execution>
                         </executions>

@@ -25,8 +25,9 @@ record Payments(HttpClient http, URI bank) implements Outbox.Handler<Seats.Chang
                         .POST(HttpRequest.BodyPublishers.ofString(next.event().seat().customer()))
                         .build();
         int status = http.send(charge, HttpResponse.BodyHandlers.discarding()).statusCode();
-        if (status != PAID && status != DECLINED)
+        if (status != PAID && status != DECLINED) {
             throw new IOException("the bank responded with status " + status);
+        }
         return Optional.of(new Seats.Charged(next.event().id(), status == PAID));
     }
 }

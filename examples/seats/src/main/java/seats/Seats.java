@@ -146,8 +146,9 @@ public final class Seats
         Effects effects = Effects.NONE;
         for (Map.Entry<String, Seat> each : state.plan().seats().entrySet()) {
             Seat seat = each.getValue();
-            if (seat.status() == Status.HELD)
+            if (seat.status() == Status.HELD) {
                 effects = effects.schedule(each.getKey(), Instant.ofEpochMilli(seat.untilMillis()));
+            }
         }
         return effects.reply(empty().plan());
     }

@@ -22,11 +22,18 @@ public record Failover(String lost, long epoch, Map<Phase, Long> millis, long se
         /** The new leader's node noticed the loss. */
         DETECTED,
         /**
-         * A quorum of voters could not reach it either. Only nodes of earlier versions waited for
-         * that.
+         * A quorum of voters could not reach the node either.
+         *
+         * @deprecated Only builds before {@code c9f8fa4d} report this phase.
          */
+        @Deprecated
         DECIDED,
-        /** The cluster had removed it. Only nodes of earlier versions waited for that. */
+        /**
+         * The cluster had removed the node.
+         *
+         * @deprecated Only builds before {@code c9f8fa4d} report this phase.
+         */
+        @Deprecated
         REMOVED,
         /** The leader was started on its new node. */
         STARTED,

@@ -1,7 +1,7 @@
 package io.ringfence;
 
 import com.typesafe.config.Config;
-import io.ringfence.internal.leader.LeaderManagerActor;
+import io.ringfence.internal.config.ElectionTimes;
 import io.ringfence.protocol.leader.Candidacy;
 
 /**
@@ -48,7 +48,7 @@ public record FailoverBound(
      * @throws com.typesafe.config.ConfigException when a setting is missing or wrong
      */
     public static FailoverBound of(Config config) {
-        Candidacy.Times times = LeaderManagerActor.times(config);
+        Candidacy.Times times = ElectionTimes.of(config);
         Settings settings = Settings.of(config);
         return new FailoverBound(
                 times.silence(),

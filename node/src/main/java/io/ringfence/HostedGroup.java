@@ -11,8 +11,8 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.Callbacks;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
@@ -197,9 +197,10 @@ public final class HostedGroup<C, R> {
                             + name()
                             + " has another state machine: pass the same instance as to Group.of");
         }
-        if (!outboxes.add(outbox.name()))
+        if (!outboxes.add(outbox.name())) {
             throw new IllegalArgumentException(
                     "the outbox " + outbox.name() + " already has a handler");
+        }
         Registration registered = registrations.add(here -> here.deliver(machine, outbox));
         AtomicBoolean closed = new AtomicBoolean();
         return () -> {
@@ -221,8 +222,9 @@ public final class HostedGroup<C, R> {
      */
     public CompletionStage<Readiness> readiness() {
         GroupHandle<C, R> here = handle.getNow(null);
-        if (here == null)
+        if (here == null) {
             return CompletableFuture.completedFuture(Readiness.not(unavailableReason()));
+        }
         if (here.serving() instanceof ServingState.Poisoned failed) {
             return CompletableFuture.completedFuture(Readiness.not(failed.cause()));
         }

@@ -96,7 +96,7 @@ public final class KeyExpiry {
         group.status()
                 .thenAccept(
                         status -> {
-                            if (status.role().equals("leader")) {
+                            if (status.replicaRole() == ReplicaRole.LEADER) {
                                 group.submit(new NextExpiry(), WITHIN);
                             }
                         });

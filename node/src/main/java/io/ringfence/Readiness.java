@@ -26,19 +26,19 @@ public record Readiness(boolean ready, String reason) {
 
     /** Why its replica does not count, if it does not. */
     private static Optional<String> missing(ReplicaStatus status, ServingState.Serving serving) {
-        if (status.role().equals("removed")) {
+        ReplicaRole role = status.replicaRole();
+        if (role == ReplicaRole.REMOVED) {
             return Optional.of("the replica here was removed from the group");
         }
-        boolean counts = status.role().equals("leader") || status.role().equals("follower");
-        if (!counts) {
-            String role =
-                    switch (status.role()) {
-                        case "learner" -> "a learner";
-                        case "amnesiac" -> "recovering";
+        if (role != ReplicaRole.LEADER && role != ReplicaRole.FOLLOWER) {
+            String name =
+                    switch (role) {
+                        case LEARNER -> "a learner";
+                        case RECOVERING -> "recovering";
                         default -> status.role();
                     };
             return Optional.of(
-                    "the group serves, but the replica here has no vote yet: it is " + role);
+                    "the group serves, but the replica here has no vote yet: it is " + name);
         }
         Optional<String> halted = status.rules().flatMap(RulesStatus::halted);
         if (halted.isPresent()) return halted;

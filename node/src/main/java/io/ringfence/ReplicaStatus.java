@@ -13,8 +13,7 @@ import java.util.Optional;
  * @param group the group's name
  * @param groupId the id that the group got at its bootstrap; empty before that
  * @param replica its id
- * @param role {@code leader}, {@code follower}, {@code learner}, {@code amnesiac}, {@code
- *     quarantined} or, before it is in any group, {@code unfounded}
+ * @param role the {@linkplain ReplicaRole#label label} of its role; see {@link #replicaRole}
  * @param term its durable term
  * @param vote the candidate that it voted for in that term; empty if it has not voted
  * @param last its last entry
@@ -70,67 +69,12 @@ public record ReplicaStatus(
         Optional<RulesStatus> rules,
         Optional<SnapshotFailure> snapshotFailure,
         Optional<EffectsStatus> effects) {
-    /** Without timers and outboxes. */
-    public ReplicaStatus(
-            String node,
-            String group,
-            Optional<String> groupId,
-            String replica,
-            String role,
-            long term,
-            Optional<String> vote,
-            EntryId last,
-            long commitIndex,
-            long appliedIndex,
-            EntryId snapshot,
-            long retainedFrom,
-            String digest,
-            Optional<Resync> resync,
-            Optional<String> quarantine,
-            ServingState serving,
-            Optional<String> leader,
-            Optional<String> phase,
-            long discarded,
-            long fenced,
-            Optional<Failover> lastFailover,
-            boolean reachable,
-            long ageMillis,
-            Optional<NamedMembers> members,
-            Optional<ProcessStatus> process,
-            Optional<RulesStatus> rules,
-            Optional<SnapshotFailure> snapshotFailure) {
-        this(
-                node,
-                group,
-                groupId,
-                replica,
-                role,
-                term,
-                vote,
-                last,
-                commitIndex,
-                appliedIndex,
-                snapshot,
-                retainedFrom,
-                digest,
-                resync,
-                quarantine,
-                serving,
-                leader,
-                phase,
-                discarded,
-                fenced,
-                lastFailover,
-                reachable,
-                ageMillis,
-                members,
-                process,
-                rules,
-                snapshotFailure,
-                Optional.empty());
+    /** The {@link #role} as an enum. */
+    public ReplicaRole replicaRole() {
+        return ReplicaRole.of(role);
     }
 
-    /** Without a snapshot failure. */
+    /** Without a snapshot failure, timers and outboxes. */
     public ReplicaStatus(
             String node,
             String group,
@@ -185,6 +129,7 @@ public record ReplicaStatus(
                 members,
                 process,
                 rules,
+                Optional.empty(),
                 Optional.empty());
     }
 

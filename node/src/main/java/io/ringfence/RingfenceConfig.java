@@ -5,10 +5,10 @@ import static java.util.Map.entry;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.internal.LibraryDefaults;
-import io.ringfence.internal.ConfigLists;
-import io.ringfence.internal.ConfigValidator;
-import io.ringfence.internal.context.GuestConfig;
-import io.ringfence.internal.context.Rosters;
+import io.ringfence.internal.config.ConfigLists;
+import io.ringfence.internal.config.ConfigValidator;
+import io.ringfence.internal.config.GuestConfig;
+import io.ringfence.internal.config.Rosters;
 import io.ringfence.protocol.ReplicaId;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ import java.util.Set;
  */
 public final class RingfenceConfig {
     /** The cluster role of a node that hosts a replica, unless that replica is read-only. */
-    public static final String ROLE = "ringfence";
+    public static final String ROLE = Rosters.ROLE;
 
     /** The cluster role of nodes whose version can end sessions early. */
     public static final String ENDS_SESSIONS = ROLE + "-ends-sessions";
@@ -58,7 +58,7 @@ public final class RingfenceConfig {
                     entry("akka-stream", "akka.stream.materializer"),
                     entry("ringfence-node", "ringfence.leader"),
                     entry("ringfence-persistence", "ringfence.journal"),
-                    entry("ringfence-protocol", "ringfence.client"));
+                    entry("ringfence-api", "ringfence.client"));
 
     private RingfenceConfig() {}
 

@@ -47,13 +47,15 @@ final class Alarms implements EventSourced<Alarms.Counts, Alarms.Command, String
 
     @Override
     public Decision<String, Counts> decide(Counts state, Context context, Command command) {
-        if (command instanceof Publish c)
+        if (command instanceof Publish c) {
             return Decision.publish(c.outbox()).persistAll(c.events(), state);
+        }
         if (command instanceof Note c) return Decision.persist(checked(c.event()), state);
         if (!(command instanceof Schedule c)) return Decision.reply(state);
         Effects timers = Effects.NONE;
-        for (int i = 0; i < c.count(); i++)
+        for (int i = 0; i < c.count(); i++) {
             timers = timers.schedule(c.prefix() + i, Instant.ofEpochMilli(c.atMillis()));
+        }
         return timers.reply(state);
     }
 

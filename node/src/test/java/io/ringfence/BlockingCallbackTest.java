@@ -16,7 +16,7 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.GroupClient;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
-import io.ringfence.api.internal.SlowCallLog;
+import io.ringfence.api.internal.client.SlowCallLog;
 import io.ringfence.protocol.Index;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -62,8 +62,9 @@ class EffectsMeasurementTest {
                                 512,
                                 node -> {
                                     // A turn ends with a pause, in which the outbox drains.
-                                    if (sent.incrementAndGet() % 2_000 == 0)
+                                    if (sent.incrementAndGet() % 2_000 == 0) {
                                         sample.set(first.outboxes(PATIENCE));
+                                    }
                                     return node.submit(
                                             Alarms.publish("model", "v".repeat(100)), PATIENCE);
                                 });
@@ -84,11 +85,12 @@ class EffectsMeasurementTest {
     private static void lateness(Alarms machine, GroupHandle<Alarms.Command, Alarms.Counts> node) {
         AlarmNode.done(node.submit(new Alarms.Note("ready"), PATIENCE));
         long start = System.currentTimeMillis() + 6_000;
-        for (int i = 0; i < TIMERS; i++)
+        for (int i = 0; i < TIMERS; i++) {
             AlarmNode.done(
                     node.submit(
                             new Alarms.Schedule("t" + i + "-", 1, start + (long) i * STEP_MILLIS),
                             PATIENCE));
+        }
         await(() -> machine.firedAtMillis.size() == TIMERS);
         List<Long> fired = List.copyOf(machine.firedAtMillis);
         long[] late =

@@ -10,7 +10,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Three nodes in this JVM, of which two lost their disks. */
 class FoundAnewTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
-    private static final Message.FoundAnew COMMAND = new Message.FoundAnew("nonce");
+    private static final Local.FoundAnew COMMAND = new Local.FoundAnew("nonce");
 
     /** The disk of r1, and the id of its group, after all counted to 3 and crashed. */
     private static Disk ofEndedGroup;
@@ -150,7 +150,7 @@ class FoundAnewTest {
         long lost = look().log().lastId().index().value() + 5;
         long now = System.currentTimeMillis();
         try (StoppedReplica r1 = open()) {
-            r1.tell(new Message.FoundAnew("nonce", false, now));
+            r1.tell(new Local.FoundAnew("nonce", false, now));
         }
         start();
         assertThat(nodes.get(1).done("4")).isEqualTo(7);

@@ -83,8 +83,9 @@ class GroupTimersTest {
         try {
             // The clock of r2 is ahead, so all timers are due at once when it takes over.
             long due = System.currentTimeMillis() + HOUR_MILLIS / 2;
-            for (int i = 0; i < 50; i++)
+            for (int i = 0; i < 50; i++) {
                 nodes.get(0).write(new Schedule("t" + i + "-", 2_000, due));
+            }
             EntryId epoch = nodes.get(1).lead();
 
             Alarms.Counts seen = nodes.get(2).submit(new Alarms.Note("after")).orElseThrow();

@@ -83,7 +83,7 @@ class LostDefaultsTest {
         Jar jar = new Jar("reference.conf", url -> url.toString().contains("/akka-actor_"));
         assertThatThrownBy(() -> loadFrom(jar))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContainingAll("akka-remote", "ringfence-node", "ringfence-protocol");
+                .hasMessageContainingAll("akka-remote", "ringfence-node", "ringfence-api");
     }
 
     /** Akka has its version in a file of its own. */

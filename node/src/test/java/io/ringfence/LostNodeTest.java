@@ -45,6 +45,7 @@ class LostNodeTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // earlier builds report these phases
     void aNodeWhosePortIsClosedIsRemovedAndAnotherLeads() {
         nodes.get(0).close();
         nodes.get(1).awaitMembersUp(2);

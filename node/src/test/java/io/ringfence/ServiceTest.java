@@ -230,8 +230,9 @@ class ServiceTest {
                 .isSameAs(client.group("counter", other));
         assertThatThrownBy(
                         () -> {
-                            for (int i = 0; i < 100; i++)
+                            for (int i = 0; i < 100; i++) {
                                 client.group("counter", new Counter(true).codec());
+                            }
                         })
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the group counter was asked for with")

@@ -79,16 +79,18 @@ class SqlOutboxTest {
 
     @Test
     void aFailingEventIsIsolatedFromItsBatchAndCanBeSkipped() {
-        for (String event : List.of("a", "b", "c", "bad", "d"))
+        for (String event : List.of("a", "b", "c", "bad", "d")) {
             node.write(publish("poison", event));
+        }
         node.deliver(
                 Outbox.jdbc(
                         "poison",
                         model.source(),
                         (sql, next) -> {
                             ReadModel.insert(sql, List.of(next));
-                            if (next.event().equals("bad"))
+                            if (next.event().equals("bad")) {
                                 throw new SQLException("a constraint is violated");
+                            }
                         }));
         node.await(() -> assertThat(node.outbox("poison").events()).isEqualTo(2));
         assertThat(model.events()).containsExactly("a", "b", "c");

@@ -7,7 +7,6 @@ import java.util.Set;
 
 /** The entry point of {@code ringfence.jar}. */
 public final class Main {
-    private static final String LOGGING = "logback.configurationFile";
 
     /** How long the JVM caches the address of a name, and the absence of one, in seconds. */
     private static final Map<String, String> NAMES =
@@ -23,22 +22,13 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        configureLogging();
+        LogConfiguration.useDefault();
         if (args.length > 0 && WITHOUT_LOG.contains(args[0])) {
             System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
             System.setProperty("slf4j.internal.verbosity", "WARN");
         }
         rememberNamesBriefly();
         System.exit(Execution.runProcess(args));
-    }
-
-    /**
-     * Call it before the first logger is made. Without a configuration, Logback logs everything.
-     */
-    public static void configureLogging() {
-        if (System.getProperty(LOGGING) == null) {
-            System.setProperty(LOGGING, "io/ringfence/app/logback.xml");
-        }
     }
 
     /** A node may come back at another address. What an operator set stays. */

@@ -13,13 +13,13 @@ import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.Schema;
 import io.ringfence.persistence.SessionLock;
 import io.ringfence.persistence.StartupException;
-import io.ringfence.persistence.journal.JournalInspection;
+import io.ringfence.persistence.inspection.JournalInspection;
 import io.ringfence.persistence.journal.StoreRecord;
 import io.ringfence.persistence.snapshot.ChunksFinding.Verdict;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.replica.FoundingAnew;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.io.DataInputStream;
@@ -225,7 +225,7 @@ public final class StoppedNode implements AutoCloseable {
      */
     public void foundAnew(boolean quarantined) {
         String nonce = UUID.randomUUID().toString();
-        opened.tell(new Message.FoundAnew(nonce, quarantined, System.currentTimeMillis()));
+        opened.tell(new Local.FoundAnew(nonce, quarantined, System.currentTimeMillis()));
     }
 
     /**
@@ -250,7 +250,7 @@ public final class StoppedNode implements AutoCloseable {
                     e.getMessage() + "; empty " + path + " before you try again", e);
         }
         String nonce = UUID.randomUUID().toString();
-        opened.tell(new Message.RestoreBackup(nonce, header.founding(), header.snapshot()));
+        opened.tell(new Local.RestoreBackup(nonce, header.founding(), header.snapshot()));
     }
 
     @Override

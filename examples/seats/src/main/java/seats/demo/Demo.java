@@ -96,12 +96,13 @@ public final class Demo {
                                 "-Dseats.bank=http://127.0.0.1:" + BASE + "/charges",
                                 "-Dseats.database.url=" + history.jdbcUrl(),
                                 "-Dseats.database.user=" + history.user()));
-        for (int i = 0; i < 3; i++)
+        for (int i = 0; i < 3; i++) {
             command.add(
                     "-Dakka.cluster.seed-nodes."
                             + i
                             + "=akka://ringfence@127.0.0.1:"
                             + (BASE + 201 + i));
+        }
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "seats.Main"));
         ProcessBuilder node =
                 new ProcessBuilder(command)

@@ -28,8 +28,12 @@ public record HttpSettings(
                 Math.toIntExact(config.getBytes("ringfence.registry.value-bytes-max")));
     }
 
-    /** For requests that may take as long as a replica takes to receive the whole log. */
-    HttpSettings forOperators() {
+    /**
+     * For requests that may take as long as a replica takes to receive the whole log.
+     *
+     * @hidden
+     */
+    public HttpSettings forOperators() {
         return new HttpSettings(
                 operatorTimeout, operatorTimeout, operatorTimeout, keepAlive, valueBytesMax);
     }

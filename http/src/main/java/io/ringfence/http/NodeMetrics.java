@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.ringfence.http.internal.message.ClientMemory;
 import io.ringfence.machines.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,7 +100,10 @@ public final class NodeMetrics implements AutoCloseable {
         new DiskSpaceMetrics(directory.toFile()).bindTo(registry);
     }
 
-    void clientMemory(ClientMemory memory) {
+    /**
+     * @hidden
+     */
+    public void clientMemory(ClientMemory memory) {
         Gauge.builder("ringfence.http.client.memory", memory::bytes)
                 .baseUnit("bytes")
                 .description("Bodies and unsent responses that the node holds for its clients.")
@@ -114,8 +118,12 @@ public final class NodeMetrics implements AutoCloseable {
         return registry;
     }
 
-    /** All of it, in Prometheus's text format 0.0.4. */
-    String text() {
+    /**
+     * All of it, in Prometheus's text format 0.0.4.
+     *
+     * @hidden
+     */
+    public String text() {
         return registry.scrape();
     }
 
@@ -123,8 +131,9 @@ public final class NodeMetrics implements AutoCloseable {
      * A request was answered.
      *
      * @param route its pattern, one of few
+     * @hidden
      */
-    void answered(String method, String route, int status, Duration took) {
+    public void answered(String method, String route, int status, Duration took) {
         requests.computeIfAbsent(
                         method + ' ' + status + ' ' + route, name -> timer(method, route, status))
                 .record(took);

@@ -5,6 +5,8 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
+import io.ringfence.http.internal.routes.MachineWatches;
+import io.ringfence.http.internal.server.Routes;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,5 +1,7 @@
 package io.ringfence.http;
 
+import io.ringfence.http.internal.token.Account;
+import io.ringfence.http.internal.token.TokenLine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -75,8 +77,12 @@ public final class Token {
         lines.add(line);
     }
 
-    /** The account of that token. How long this takes reveals nothing about a near miss. */
-    Optional<Account> account(String given) {
+    /**
+     * The account of that token. How long this takes reveals nothing about a near miss.
+     *
+     * @hidden
+     */
+    public Optional<Account> account(String given) {
         byte[] bytes = given.getBytes(StandardCharsets.UTF_8);
         Optional<Account> found = Optional.empty();
         for (TokenLine line : lines) {
@@ -91,19 +97,29 @@ public final class Token {
         return account(given).isPresent();
     }
 
-    /** The tokens that may do everything, in the order of the file. */
-    List<String> unrestricted() {
+    /**
+     * The tokens that may do everything, in the order of the file.
+     *
+     * @hidden
+     */
+    public List<String> unrestricted() {
         return lines.stream()
                 .filter(line -> line.account().unrestricted())
                 .map(TokenLine::secret)
                 .toList();
     }
 
-    Optional<Path> file() {
+    /**
+     * @hidden
+     */
+    public Optional<Path> file() {
         return file;
     }
 
-    boolean hasSameLines(Token other) {
+    /**
+     * @hidden
+     */
+    public boolean hasSameLines(Token other) {
         return lines.equals(other.lines);
     }
 

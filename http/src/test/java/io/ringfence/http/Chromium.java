@@ -128,7 +128,7 @@ public final class Chromium implements AutoCloseable {
     }
 
     /** What an expression of JavaScript comes to. */
-    String eval(String expression) {
+    public String eval(String expression) {
         JsonNode answer =
                 ask(
                         "Runtime.evaluate",

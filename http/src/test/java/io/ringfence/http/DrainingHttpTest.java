@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.http.internal.server.Draining;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

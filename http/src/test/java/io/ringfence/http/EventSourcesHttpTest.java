@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.routes.WatchRoutes;
+import io.ringfence.http.internal.server.Request;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import java.io.IOException;

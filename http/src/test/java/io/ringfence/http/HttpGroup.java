@@ -66,7 +66,7 @@ public final class HttpGroup implements AutoCloseable {
     private final ActorSystem<Void> system;
     private final HttpServer server;
     private final NodeMetrics metrics = NodeMetrics.start();
-    final LiveGroup live = LiveGroup.down("the node is starting");
+    public final LiveGroup live = LiveGroup.down("the node is starting");
 
     public HttpGroup() {
         this(HttpListening.at("127.0.0.1", 0));
@@ -79,7 +79,7 @@ public final class HttpGroup implements AutoCloseable {
     /**
      * @param other settings than every such group has
      */
-    HttpGroup(HttpListening listening, Config other) {
+    public HttpGroup(HttpListening listening, Config other) {
         config = RingfenceConfig.load(other.withFallback(disk()).withFallback(SETTINGS));
         system = ActorSystem.create(Behaviors.empty(), "http-test", config);
         server = HttpServer.start(config, listening, live, metrics);
@@ -154,16 +154,16 @@ public final class HttpGroup implements AutoCloseable {
         return server.address().getPort();
     }
 
-    HttpRequest.Builder request(String pathAndQuery) {
+    public HttpRequest.Builder request(String pathAndQuery) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port() + pathAndQuery));
     }
 
-    Answer put(String path, String value, String... headers) {
+    public Answer put(String path, String value, String... headers) {
         HttpRequest.Builder request = request(path).PUT(BodyPublishers.ofString(value));
         return send(headers.length == 0 ? request : request.headers(headers));
     }
 
-    Answer get(String path) {
+    public Answer get(String path) {
         return send(request(path).GET());
     }
 
@@ -172,7 +172,7 @@ public final class HttpGroup implements AutoCloseable {
         return send(headers.length == 0 ? request : request.headers(headers));
     }
 
-    Answer send(HttpRequest.Builder request) {
+    public Answer send(HttpRequest.Builder request) {
         try {
             return new Answer(http.send(request.build(), BodyHandlers.ofByteArray()));
         } catch (IOException e) {
@@ -194,20 +194,20 @@ public final class HttpGroup implements AutoCloseable {
                         });
     }
 
-    record Answer(HttpResponse<byte[]> response) {
-        int status() {
+    public record Answer(HttpResponse<byte[]> response) {
+        public int status() {
             return response.statusCode();
         }
 
-        String header(String name) {
+        public String header(String name) {
             return response.headers().firstValue(name).orElse("");
         }
 
-        String text() {
+        public String text() {
             return new String(response.body(), StandardCharsets.UTF_8);
         }
 
-        JsonNode json() {
+        public JsonNode json() {
             try {
                 return JSON.readTree(response.body());
             } catch (IOException e) {

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.net.SocketException;
 
 /** A connection over which a test sends what it likes, and reads only when it wants to. */
-final class RawClient implements AutoCloseable {
+public final class RawClient implements AutoCloseable {
     private static final int LIMIT_MILLIS = 60_000;
 
     private final Socket socket = new Socket();
@@ -17,7 +17,7 @@ final class RawClient implements AutoCloseable {
     /**
      * @param text whose line feeds are sent as CRLF
      */
-    RawClient(int port, String text) throws IOException {
+    public RawClient(int port, String text) throws IOException {
         socket.setReceiveBufferSize(4096);
         socket.connect(new InetSocketAddress("127.0.0.1", port));
         socket.setSoTimeout(LIMIT_MILLIS);
@@ -29,7 +29,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** Reads until the text has arrived or the node has closed the connection. */
-    String readUntil(String text) throws IOException {
+    public String readUntil(String text) throws IOException {
         StringBuilder read = new StringBuilder();
         InputStream in = socket.getInputStream();
         byte[] buffer = new byte[1 << 16];
@@ -45,7 +45,7 @@ final class RawClient implements AutoCloseable {
         return read.toString();
     }
 
-    int status() throws IOException {
+    public int status() throws IOException {
         return Integer.parseInt(readUntil("\r\n").split(" ", -1)[1]);
     }
 

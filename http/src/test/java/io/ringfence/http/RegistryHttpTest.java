@@ -158,8 +158,9 @@ class RegistryHttpTest {
 
     @Test
     void aListingHasThePrefixInOrder() {
-        for (String key : new String[] {"l/b", "l/a", "l/c"})
+        for (String key : new String[] {"l/b", "l/a", "l/c"}) {
             group.put("/v1/registry/" + key, "12");
+        }
         JsonNode all = group.get("/v1/registry?prefix=l/").json();
         assertThat(all.path("items").findValuesAsText("key")).containsExactly("l/a", "l/b", "l/c");
         assertThat(all.path("items").findValuesAsText("bytes")).containsOnly("2");

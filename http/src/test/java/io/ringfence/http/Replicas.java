@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Replicas of a group in epoch 5, as a node tells of them. */
-final class Replicas {
+public final class Replicas {
     private static final ServingState SERVING = new ServingState.Serving(Term.of(5));
     private static final String DIGEST = "9f31c2a07be4";
 
@@ -42,11 +42,11 @@ final class Replicas {
 
     private Replicas() {}
 
-    static ReplicaStatus follower(String replica) {
+    public static ReplicaStatus follower(String replica) {
         return new Replicas().as(replica);
     }
 
-    static ReplicaStatus leader(String replica, Optional<Failover> failover) {
+    public static ReplicaStatus leader(String replica, Optional<Failover> failover) {
         Replicas leader = new Replicas();
         leader.role = "leader";
         leader.phase = Optional.of("SERVING");
@@ -55,14 +55,14 @@ final class Replicas {
     }
 
     /** Its node answers, and last heard from the replica so long ago. */
-    static ReplicaStatus answering(String replica, long ageMillis) {
+    public static ReplicaStatus answering(String replica, long ageMillis) {
         Replicas slow = new Replicas();
         slow.ageMillis = ageMillis;
         return slow.as(replica);
     }
 
     /** It has 200 entries less. */
-    static ReplicaStatus away(String replica, long ageMillis) {
+    public static ReplicaStatus away(String replica, long ageMillis) {
         Replicas away = new Replicas();
         away.last = 1_000;
         away.reachable = false;
@@ -71,7 +71,7 @@ final class Replicas {
     }
 
     /** It led the epoch before. */
-    static ReplicaStatus lostLeader(String replica) {
+    public static ReplicaStatus lostLeader(String replica) {
         Replicas lost = new Replicas();
         lost.role = "leader";
         lost.phase = Optional.of("SERVING");
@@ -81,14 +81,15 @@ final class Replicas {
     }
 
     /** It has 1,100 entries less. */
-    static ReplicaStatus learner(String replica) {
+    public static ReplicaStatus learner(String replica) {
         Replicas learner = new Replicas();
         learner.role = "learner";
         learner.last = 100;
         return learner.as(replica);
     }
 
-    static ReplicaStatus patient(String replica, String damage, long storedBytes, long bytes) {
+    public static ReplicaStatus patient(
+            String replica, String damage, long storedBytes, long bytes) {
         Replicas patient = new Replicas();
         patient.role = "quarantined";
         patient.last = 0;
@@ -119,7 +120,7 @@ final class Replicas {
         return searching.as(replica);
     }
 
-    static ReplicaStatus unknown(String replica) {
+    public static ReplicaStatus unknown(String replica) {
         Replicas unknown = new Replicas();
         unknown.role = "unknown";
         unknown.last = 0;
@@ -157,7 +158,8 @@ final class Replicas {
                 ageMillis < 0 ? Optional.empty() : Optional.of(new NamedMembers(MEMBERS, ZERO)),
                 ageMillis < 0 ? Optional.empty() : Optional.of(process(replica)),
                 Optional.empty(),
-                snapshotFailure);
+                snapshotFailure,
+                Optional.empty());
     }
 
     private static ProcessStatus process(String replica) {
@@ -172,7 +174,7 @@ final class Replicas {
     }
 
     /** The same group after a change of its members. */
-    static List<ReplicaStatus> among(Members members, ReplicaStatus... replicas) {
+    public static List<ReplicaStatus> among(Members members, ReplicaStatus... replicas) {
         NamedMembers named = new NamedMembers(members, EntryId.of(5, 1_100));
         return Stream.of(replicas).map(each -> among(named, each)).toList();
     }
@@ -216,7 +218,7 @@ final class Replicas {
                 process);
     }
 
-    static SortedMap<ReplicaId, Incarnation> voters(String... replicas) {
+    public static SortedMap<ReplicaId, Incarnation> voters(String... replicas) {
         SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>();
         for (String each : replicas) voters.put(ReplicaId.of(each), Incarnation.first(each));
         return voters;

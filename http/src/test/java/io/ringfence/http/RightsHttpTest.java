@@ -9,6 +9,9 @@ import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.http.HttpGroup.Answer;
+import io.ringfence.http.internal.routes.GroupRoutes;
+import io.ringfence.http.internal.server.Routes;
+import io.ringfence.http.internal.token.Right;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -136,8 +139,9 @@ class RightsHttpTest {
             Answer answer = ask(right.word(), request, "");
             boolean allowed = open || row.allowed().contains(right.word());
             assertThat(answer.status() == 403).as("%s: %s", right, answer).isNotEqualTo(allowed);
-            if (!allowed)
+            if (!allowed) {
                 assertThat(answer.text()).contains("lacks the right " + row.allowed().get(0));
+            }
         }
         assertThat(ask("root", request, "").status()).isNotIn(401, 403);
         assertThat(ask("elsewhere", request, "").status() == 403).isNotEqualTo(open);

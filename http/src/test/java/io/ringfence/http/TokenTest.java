@@ -3,6 +3,9 @@ package io.ringfence.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringfence.http.internal.server.CurrentTokens;
+import io.ringfence.http.internal.token.Account;
+import io.ringfence.http.internal.token.Right;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -4,16 +4,22 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.ringfence.architecture.violations.rooms.one.One;
 import io.ringfence.architecture.violations.rooms.two.Two;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dependencies between packages run one way, so that each can be read after those it uses. */
 @Tag("ci")
@@ -23,19 +29,86 @@ class PackagesTest {
                     .withImportOption(new ImportOption.DoNotIncludeTests())
                     .importPackages("io.ringfence");
 
-    private static ArchRule hasNoCycle(String parent) {
-        return slices().matching(parent + ".(*)..").should().beFreeOfCycles();
+    /**
+     * Each of these has released entry points, which call the implementation, and released values,
+     * which the implementation uses. Neither can move, so each class counts as a package here.
+     */
+    private static final Set<String> MIXED =
+            Set.of(
+                    "io.ringfence",
+                    "io.ringfence.api",
+                    "io.ringfence.app",
+                    "io.ringfence.app.command",
+                    "io.ringfence.http",
+                    "io.ringfence.persistence");
+
+    /** The packages that depend on themselves through another one, be it a parent or a child. */
+    private static Set<String> inCycles(JavaClasses classes, Set<String> mixed) {
+        Map<String, Set<String>> uses = new TreeMap<>();
+        for (JavaClass type : classes) {
+            Set<String> used = uses.computeIfAbsent(node(type, mixed), name -> new TreeSet<>());
+            type.getDirectDependenciesFromSelf().stream()
+                    .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                    .filter(target -> classes.contain(target.getName()))
+                    .forEach(target -> used.add(node(target, mixed)));
+            used.remove(node(type, mixed));
+        }
+        Set<String> found = new TreeSet<>();
+        for (JavaClass type : classes) found.add(type.getPackageName());
+        found.removeIf(name -> mixed.contains(name) || !reachable(name, uses).contains(name));
+        return found;
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "io.ringfence.protocol",
-                "io.ringfence.persistence",
-                "io.ringfence.internal"
-            })
-    void thePackagesBelowHaveNoCycle(String parent) {
-        hasNoCycle(parent).check(PRODUCT);
+    private static String node(JavaClass type, Set<String> mixed) {
+        String name = type.getPackageName();
+        return mixed.contains(name) ? type.getName().split("\\$")[0] : name;
+    }
+
+    private static Set<String> reachable(String from, Map<String, Set<String>> uses) {
+        Set<String> reached = new TreeSet<>();
+        Deque<String> next = new ArrayDeque<>(uses.get(from));
+        while (!next.isEmpty()) {
+            String node = next.pop();
+            if (reached.add(node)) next.addAll(uses.get(node));
+        }
+        return reached;
+    }
+
+    @Test
+    void noPackageIsPartOfACycle() {
+        assertThat(inCycles(PRODUCT, MIXED)).isEmpty();
+    }
+
+    @Test
+    void theMixedPackagesHaveNoCycleWithOneAnother() {
+        slices().assignedFrom(
+                        new SliceAssignment() {
+                            @Override
+                            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                                String name = type.getPackageName();
+                                boolean launcher = type.getName().equals("io.ringfence.app.Main");
+                                return MIXED.contains(name) && !launcher
+                                        ? SliceIdentifier.of(name)
+                                        : SliceIdentifier.ignore();
+                            }
+
+                            @Override
+                            public String getDescription() {
+                                return "the mixed packages";
+                            }
+                        })
+                .should()
+                .beFreeOfCycles()
+                .check(PRODUCT);
+    }
+
+    @Test
+    void aCycleIsFound() {
+        JavaClasses cycle = new ClassFileImporter().importClasses(One.class, Two.class);
+        String one = One.class.getPackageName();
+        String two = Two.class.getPackageName();
+        assertThat(inCycles(cycle, Set.of())).containsExactly(one, two);
+        assertThat(inCycles(cycle, Set.of(one))).containsExactly(two);
     }
 
     @Test
@@ -58,16 +131,5 @@ class PackagesTest {
                 .dependOnClassesThat()
                 .resideInAPackage("io.ringfence.internal")
                 .check(PRODUCT);
-    }
-
-    @Test
-    void aCycleIsFound() {
-        JavaClasses cycle = new ClassFileImporter().importClasses(One.class, Two.class);
-        String violations =
-                hasNoCycle("io.ringfence.architecture.violations.rooms")
-                        .evaluate(cycle)
-                        .getFailureReport()
-                        .toString();
-        assertThat(violations).contains("Cycle detected", "One.two", "Two.one");
     }
 }

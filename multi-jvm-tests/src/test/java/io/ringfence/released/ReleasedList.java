@@ -8,8 +8,6 @@ import java.util.function.Supplier;
 
 /** What the release offered, a name a line. */
 enum ReleasedList {
-    /** A program that uses all of it; see {@link ApiProgram}. */
-    API("api.txt"),
     SETTINGS("settings.conf"),
     COMMANDS("commands.txt");
 

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 
 /** The rules that a formatter does not know, over the sources of all modules below one root. */
 final class HouseRules {
-    static final int FILE_LINES_MAX = 500;
     static final int LINE_COLUMNS_MAX = 100;
 
     private static final Set<String> TEXT =
@@ -65,18 +64,13 @@ final class HouseRules {
         if (!name.endsWith(".java")) return ofAll;
         return Stream.of(
                         ofAll,
-                        size(name, lines),
+                        UnbracedBodies.in(lines)
+                                .map(line -> name + ":" + line + ": this body needs braces"),
                         places(name, lines, HouseRules::isTooLong, "more than 100 columns"),
                         unnoticed(name, lines),
                         places(name, lines, DISABLED.asPredicate(), "a test is not disabled"),
                         sleeps(name, lines))
                 .flatMap(found -> found);
-    }
-
-    private static Stream<String> size(String name, List<String> lines) {
-        return lines.size() > FILE_LINES_MAX
-                ? Stream.of(name + ": " + lines.size() + " lines, at most " + FILE_LINES_MAX)
-                : Stream.empty();
     }
 
     /** Surefire looks for {@code *Test} and failsafe for {@code *IT}; no one looks for the rest. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,6 +29,7 @@ class HouseRulesTest {
         List<String> names = HERE.sources().stream().map(Path::toString).toList();
         for (String module :
                 List.of(
+                        "api",
                         "protocol",
                         "persistence",
                         "node",
@@ -92,11 +92,11 @@ class HouseRulesTest {
     }
 
     @Test
-    void aLongFileIsFound() throws IOException {
-        plant("m/src/main/java/Long.java", Collections.nCopies(500, "x"));
+    void aBodyOnItsOwnLineNeedsBraces() throws IOException {
+        plant("m/src/main/java/A.java", List.of("class A { void f() {", "if (a) b();", "}}"));
         assertThat(found()).isEmpty();
-        plant("m/src/main/java/Long.java", Collections.nCopies(501, "x"));
-        assertThat(found()).containsExactly("m/src/main/java/Long.java: 501 lines, at most 500");
+        plant("m/src/main/java/A.java", List.of("class A { void f() {", "while (a)", "b();", "}}"));
+        assertThat(found()).containsExactly("m/src/main/java/A.java:3: this body needs braces");
     }
 
     @Test

@@ -41,11 +41,12 @@ class SettingsPageTest {
     void theTableHasTheDefaultsAndCommentsOfToday() throws IOException {
         String page = Pages.text(PAGE);
         StringBuilder made = new StringBuilder(page.substring(0, page.indexOf(HEAD)) + HEAD);
-        for (String module : List.of("node", "protocol", "http", "persistence")) {
+        for (String module : List.of("node", "api", "http", "persistence")) {
             rows(Pages.text(module + "/src/main/resources/reference.conf"), made);
         }
-        if (System.getProperty("rewrite") != null)
+        if (System.getProperty("rewrite") != null) {
             Files.writeString(Pages.ROOT.resolve(PAGE), made);
+        }
         assertThat(Pages.text(PAGE))
                 .contains("(`fast`: 800 ms) | When a leader has sent nothing")
                 .isEqualTo(made.toString());

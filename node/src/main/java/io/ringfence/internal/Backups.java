@@ -5,7 +5,7 @@ import akka.actor.typed.ActorSystem;
 import io.ringfence.GroupBackup;
 import io.ringfence.SnapshotFailure;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.Requester;
+import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.ReplicaMessage;

@@ -3,13 +3,14 @@ package io.ringfence.internal;
 import io.ringfence.EffectsStatus;
 import io.ringfence.GroupHandle;
 import io.ringfence.Registration;
+import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.ClientRequest;
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.api.internal.Requester;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
@@ -89,11 +90,15 @@ final class LocalOutboxes<C, R> {
     private static Outcome<List<OutboxStatus>> ofLeader(List<ReplicaStatus> all) {
         Optional<ReplicaStatus> leader =
                 all.stream()
-                        .filter(each -> each.reachable() && each.role().equals("leader"))
+                        .filter(
+                                each ->
+                                        each.reachable()
+                                                && each.replicaRole() == ReplicaRole.LEADER)
                         .max(Comparator.comparingLong(ReplicaStatus::term));
-        if (leader.isEmpty())
+        if (leader.isEmpty()) {
             return new Outcome.Rejected<>(
                     new Rejection.NotServing("the leader did not report its status"));
+        }
         List<OutboxStatus> outboxes =
                 leader.get().effects().map(EffectsStatus::outboxes).orElse(List.of());
         return new Outcome.Done<>(outboxes, leader.get().last());
@@ -106,9 +111,10 @@ final class LocalOutboxes<C, R> {
         return status(group, within)
                 .thenCompose(
                         status -> {
-                            if (!(status instanceof Outcome.Done<List<OutboxStatus>> done))
+                            if (!(status instanceof Outcome.Done<List<OutboxStatus>> done)) {
                                 return CompletableFuture.completedFuture(
                                         status.map(none -> EntryId.ZERO));
+                            }
                             List<String> names =
                                     done.result().stream().map(OutboxStatus::name).toList();
                             if (!names.contains(outbox)) {

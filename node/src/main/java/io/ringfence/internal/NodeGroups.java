@@ -2,15 +2,10 @@ package io.ringfence.internal;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.ClusterSingleton;
-import akka.cluster.typed.ClusterSingletonSettings;
-import akka.cluster.typed.SingletonActor;
 import com.typesafe.config.Config;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -19,22 +14,21 @@ import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.KeyExpiry;
 import io.ringfence.OwnershipSetup;
-import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.internal.compat.LaterCommands;
+import io.ringfence.internal.compat.SingletonPlaceholder;
+import io.ringfence.internal.config.GroupValidator;
+import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.DataOwnership;
-import io.ringfence.internal.context.FailoverGauges;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
-import io.ringfence.internal.context.GroupMetrics;
 import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.context.HostedGroups;
-import io.ringfence.internal.context.LaterCommands;
 import io.ringfence.internal.context.LeaderDecisions;
-import io.ringfence.internal.context.MeterFactory;
 import io.ringfence.internal.context.PublishedState;
-import io.ringfence.internal.context.Rosters;
+import io.ringfence.internal.context.StateGauges;
 import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.leader.BalanceActor;
@@ -44,11 +38,13 @@ import io.ringfence.internal.membership.ProcessProbes;
 import io.ringfence.internal.membership.ReachabilityState;
 import io.ringfence.internal.membership.SoleOwnership;
 import io.ringfence.internal.message.GroupActorMessage;
-import io.ringfence.internal.message.LeaderMessage;
+import io.ringfence.internal.metrics.FailoverGauges;
+import io.ringfence.internal.metrics.GroupMetrics;
+import io.ringfence.internal.metrics.MeterFactory;
 import io.ringfence.internal.replica.ChangeHistory;
 import io.ringfence.internal.replica.Machine;
 import io.ringfence.internal.replica.Storage;
-import io.ringfence.internal.runtime.StoredState;
+import io.ringfence.internal.replica.StoredState;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
@@ -63,16 +59,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import scala.Option;
 
 /** The groups of one node. */
 public final class NodeGroups {
     private static final Duration START = Duration.ofSeconds(10);
-
-    /** To Akka, none means the downing provider's. */
-    private static final Duration AT_ONCE = Duration.ofMillis(1);
-
-    private static final Duration HAND_OVER_AGAIN = Duration.ofMillis(200);
 
     /** For all actors on the way of a write: see {@code ringfence.dispatcher}. */
     private static final Props THREADS = DispatcherSelector.fromConfig("ringfence.dispatcher");
@@ -157,20 +147,21 @@ public final class NodeGroups {
         LaterCommands laterCommands = LaterCommands.of(machine);
         laterCommands.isKnownTo(settings.replica());
         PublishedState published = new PublishedState(laterCommands);
-        GroupMetrics metrics =
-                GroupMetrics.of(meterFactory, roster.group(), settings.replica().name(), published);
+        Tags tags = Tags.of("group", roster.group(), "replica", settings.replica().name());
+        StateGauges.register(meterFactory, tags, published);
+        GroupMetrics metrics = GroupMetrics.of(meterFactory, roster.group(), tags);
         Timers timers = reachability.timers().withWallAhead(settings.clockOffset());
         LeaderDecisions decisions =
-                LeaderDecisions.of(roster.group(), machine, effects(roster, machine, timers));
+                LeaderDecisions.of(roster.group(), machine, effects(tags, machine, timers));
         return new GroupContext(roster, settings, timers, published, metrics, decisions);
     }
 
     /** Only event-sourced groups have timers and outboxes, and metrics for them. */
-    private GroupEffects effects(Roster roster, StateMachine<?, ?, ?> machine, Timers timers) {
+    private GroupEffects effects(Tags tags, StateMachine<?, ?, ?> machine, Timers timers) {
         if (!(machine instanceof EventSourcedMachine)) return GroupEffects.none();
         return new GroupEffects(
                 meterFactory,
-                Tags.of("group", roster.group(), "replica", settings.replica().name()),
+                tags,
                 timers::wallMillis,
                 system.settings().config().getBytes("ringfence.outbox.size"));
     }
@@ -216,11 +207,7 @@ public final class NodeGroups {
                         THREADS);
         GroupActorMessage.Refs refs = parts(parent);
         balance.tell(new BalanceActor.Started(shared, refs.leadership()));
-        ClusterSingleton.get(system)
-                .init(
-                        SingletonActor.of(placeholder(), "ringfence-leader-" + shared.group())
-                                .withSettings(leaderSettings(system))
-                                .withStopMessage(new LeaderMessage.Stop()));
+        SingletonPlaceholder.start(system, shared.group());
         return new LocalGroupHandle<>(system, shared, rules, refs);
     }
 
@@ -236,16 +223,6 @@ public final class NodeGroups {
                 sole);
     }
 
-    /**
-     * Earlier versions have their leader in this singleton. One that leaves the cluster hands it
-     * over, and would wait for long if nobody took it.
-     */
-    private static Behavior<LeaderMessage> placeholder() {
-        return Behaviors.receive(LeaderMessage.class)
-                .onMessage(LeaderMessage.Stop.class, m -> Behaviors.stopped())
-                .build();
-    }
-
     private GroupActorMessage.Refs parts(ActorRef<GroupActorMessage> parent) {
         CompletableFuture<GroupActorMessage.Refs> parts =
                 AskPattern.<GroupActorMessage, GroupActorMessage.Refs>ask(
@@ -258,24 +235,5 @@ public final class NodeGroups {
                                 parts.completeExceptionally(
                                         new IllegalStateException("the actor system ended")));
         return parts.join();
-    }
-
-    /**
-     * Nobody waits for this singleton, and it takes no lease, whatever the application's wait for
-     * and take: two of them are harmless, and a node that leaves would be kept from it.
-     */
-    private static ClusterSingletonSettings leaderSettings(ActorSystem<?> system) {
-        ClusterSingletonSettings all = ClusterSingletonSettings.create(system);
-        return new ClusterSingletonSettings(
-                        all.role(),
-                        all.dataCenter(),
-                        all.singletonIdentificationInterval(),
-                        all.removalMargin(),
-                        all.handOverRetryInterval(),
-                        all.bufferSize(),
-                        Option.empty())
-                .withRemovalMargin(AT_ONCE)
-                .withHandoverRetryInterval(HAND_OVER_AGAIN)
-                .withRole(RingfenceConfig.ROLE);
     }
 }

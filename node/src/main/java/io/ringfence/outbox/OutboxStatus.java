@@ -26,8 +26,9 @@ public record OutboxStatus(
         Optional<String> lastError) {
     /** Why the outbox is not being delivered, as a sentence; empty when it is. */
     public Optional<String> problem() {
-        if (!handled)
+        if (!handled) {
             return Optional.of("the leader's node has no handler, so the events are kept");
+        }
         return lastError.map(error -> "attempt " + failures + " failed: " + error);
     }
 }

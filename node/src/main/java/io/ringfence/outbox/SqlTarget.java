@@ -62,8 +62,9 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E> {
         List<Published<E>> fresh = new ArrayList<>();
         for (Published<E> each : events) {
             if (new EventId(each.id(), each.position()).isAfter(written.id())) fresh.add(each);
-            else if (each.time().toEpochMilli() > written.timeMillis())
+            else if (each.time().toEpochMilli() > written.timeMillis()) {
                 throw foreign(row, written, each);
+            }
         }
         if (fresh.isEmpty()) return 0;
         handler.handle(sql, List.copyOf(fresh));
@@ -86,8 +87,9 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E> {
             limit.execute(LIMIT);
             lock.setString(1, row);
             try (ResultSet found = lock.executeQuery()) {
-                if (!found.next())
+                if (!found.next()) {
                     throw new SQLException("the row '" + row + "' of " + TABLE + " was deleted");
+                }
                 EntryId entry = EntryId.of(found.getLong(1), found.getLong(2));
                 return new Position(new EventId(entry, found.getInt(3)), found.getLong(4));
             }

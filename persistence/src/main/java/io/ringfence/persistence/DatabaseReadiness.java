@@ -1,6 +1,6 @@
 package io.ringfence.persistence;
 
-import io.ringfence.persistence.postgres.Deadline;
+import io.ringfence.persistence.jdbc.Deadline;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -60,8 +60,9 @@ public final class DatabaseReadiness {
             row.next();
             return hindrance(row, database);
         } catch (SQLException e) {
-            if (Thread.interrupted())
+            if (Thread.interrupted()) {
                 throw new InterruptedException("while connecting to " + database);
+            }
             return Optional.of(hindrance(e, database));
         }
     }

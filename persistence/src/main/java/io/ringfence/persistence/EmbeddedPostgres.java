@@ -68,9 +68,11 @@ public final class EmbeddedPostgres {
                 PostgresBinaries.ready(
                         settings.binariesDirectory(), Privileges.detect(directory.postgres()));
         synchronized (directory) {
-            return new PostgresLauncher(
-                            new PostgresDataDirectory(directory.postgres()), settings, binaries)
-                    .launch();
+            PostgresDataDirectory data = new PostgresDataDirectory(directory.postgres());
+            PostgresLauncher.Server server =
+                    new PostgresLauncher(data, settings, binaries).launch();
+            return new EmbeddedPostgres(
+                    data, server.port(), server.adopted(), settings.stopLimit());
         }
     }
 

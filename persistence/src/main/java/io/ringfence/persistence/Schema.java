@@ -185,9 +185,10 @@ public final class Schema {
                 statement.executeQuery(
                         "SELECT table_name, column_name FROM information_schema.columns WHERE"
                                 + " table_schema = current_schema()")) {
-            while (row.next())
+            while (row.next()) {
                 columns.computeIfAbsent(row.getString(1), table -> new ArrayList<>())
                         .add(row.getString(2));
+            }
         }
         return columns;
     }

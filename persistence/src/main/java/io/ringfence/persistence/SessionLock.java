@@ -1,9 +1,9 @@
 package io.ringfence.persistence;
 
 import com.typesafe.config.Config;
+import io.ringfence.persistence.jdbc.Deadline;
 import io.ringfence.persistence.journal.AdvisoryLockConnection;
 import io.ringfence.persistence.journal.AdvisoryLockConnection.Holder;
-import io.ringfence.persistence.postgres.Deadline;
 import io.ringfence.persistence.snapshot.ChunkConnections;
 import io.ringfence.protocol.ReplicaId;
 import java.sql.SQLException;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>One object is one session. Once the lock is lost, all later operations fail. Safe for use by
  * any thread.
  */
-public final class SessionLock implements Ownership, AutoCloseable {
+public final class SessionLock implements Ownership, AutoCloseable, ChunkConnections.LockSession {
     private static final Logger LOG = LoggerFactory.getLogger(SessionLock.class);
     private static final String SECTION = "ringfence.session-lock";
 
@@ -188,6 +188,7 @@ public final class SessionLock implements Ownership, AutoCloseable {
      *
      * @throws ChunkFailure.Unavailable when it was not done, or that is not known
      */
+    @Override
     public <T> T run(String doing, ChunkConnections.Work<T> work) {
         synchronized (session) {
             try {

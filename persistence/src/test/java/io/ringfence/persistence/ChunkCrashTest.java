@@ -5,7 +5,7 @@ import static io.ringfence.persistence.ChunkScene.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.journal.JournalInspection;
+import io.ringfence.persistence.inspection.JournalInspection;
 import io.ringfence.persistence.snapshot.ChunksFinding.Verdict;
 import io.ringfence.persistence.snapshot.DatabaseChunkStore;
 import io.ringfence.persistence.snapshot.SnapshotReader;

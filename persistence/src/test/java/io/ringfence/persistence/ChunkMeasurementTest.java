@@ -3,7 +3,7 @@ package io.ringfence.persistence;
 import static io.ringfence.persistence.ChunkScene.done;
 
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.postgres.Deadline;
+import io.ringfence.persistence.jdbc.Deadline;
 import io.ringfence.persistence.snapshot.SnapshotReader;
 import io.ringfence.persistence.snapshot.SnapshotWriter;
 import io.ringfence.protocol.EntryId;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.postgres.Deadline;
+import io.ringfence.persistence.jdbc.Deadline;
 import io.ringfence.persistence.snapshot.SnapshotReader;
 import io.ringfence.persistence.snapshot.SnapshotWriter;
 import io.ringfence.protocol.EntryId;

@@ -7,6 +7,7 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Event;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ final class DataFormatSamples {
     static void addMessages(Map<String, Message> all) {
         all.put(
                 "StreamOpened-format",
-                new Message.StreamOpened(
+                new Response.StreamOpened(
                         Samples.VOTER,
                         Samples.TERM,
                         Samples.L1,
@@ -56,7 +57,7 @@ final class DataFormatSamples {
                         new Program(false, 2, 1)));
         all.put(
                 "FoundAccepted-format",
-                new Message.FoundAccepted(
+                new Response.FoundAccepted(
                         Samples.VOTER, Samples.TERM, Samples.L1, Samples.FOUNDING.group(), 2, 1));
         all.put(
                 "InstallSnapshot-format",

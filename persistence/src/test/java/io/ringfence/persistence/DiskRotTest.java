@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.journal.JournalInspection;
+import io.ringfence.persistence.inspection.JournalInspection;
 import io.ringfence.persistence.snapshot.ChunksFinding;
 import io.ringfence.persistence.snapshot.RecordCutter;
 import io.ringfence.persistence.snapshot.SnapshotReader;

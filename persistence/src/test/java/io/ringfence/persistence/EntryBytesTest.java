@@ -17,6 +17,7 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.EntryFormat;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.Arrays;
@@ -74,7 +75,7 @@ class EntryBytesTest {
         byte[] row = EventCodec.encode(event(List.of(EntryCodec.decode(leaders))));
         List<Entry> recovered = ((Event.EntriesAppended) EventCodec.decode(row)).entries();
         Message handed =
-                new Message.LogFetched(
+                new Response.LogFetched(
                         Samples.VOTER, Samples.TERM, Samples.L1, Samples.PREVIOUS, recovered);
         assertThat(
                         Proto.MessageRecord.parseFrom(MessageCodec.encode(handed))

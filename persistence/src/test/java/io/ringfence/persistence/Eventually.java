@@ -1,6 +1,6 @@
 package io.ringfence.persistence;
 
-import io.ringfence.persistence.postgres.Deadline;
+import io.ringfence.persistence.jdbc.Deadline;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
@@ -13,8 +13,9 @@ final class Eventually {
     static void until(String claim, Callable<Boolean> condition) throws Exception {
         Deadline deadline = Deadline.after(LIMIT);
         while (!condition.call()) {
-            if (deadline.passed())
+            if (deadline.passed()) {
                 throw new AssertionError("not within " + LIMIT.toSeconds() + " s: " + claim);
+            }
             deadline.pause();
         }
     }

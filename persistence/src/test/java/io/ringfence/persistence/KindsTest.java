@@ -10,6 +10,7 @@ import io.ringfence.protocol.Boundary;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
@@ -94,7 +95,7 @@ class KindsTest {
     }
 
     private static boolean isLocal(Class<?> kind) {
-        return Message.Local.class.isAssignableFrom(kind)
+        return Local.class.isAssignableFrom(kind)
                 || MembershipMessage.class.isAssignableFrom(kind)
                 || MachineMessage.class.isAssignableFrom(kind);
     }

@@ -101,9 +101,10 @@ class ReplicaRetentionTest {
                             .thenRun(
                                     (ReplicaState after) -> {
                                         retention.onWritten(context, write.event());
-                                        if (write.startsSnapshot())
+                                        if (write.startsSnapshot()) {
                                             retention.onSnapshotStarted(
                                                     after.log().lastId(), after);
+                                        }
                                     })
                             .thenReply(write.replyTo(), after -> after);
         }

@@ -30,10 +30,12 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -214,7 +216,7 @@ public final class Samples {
                         new Message.OpenStream(TERM, L1, STREAM, FOUNDING),
                         new Message.Append(
                                 TERM, L1, STREAM, PREVIOUS, EntrySamples.entries(), COMMIT, ROUND),
-                        new Message.ProbeAnswer(
+                        new Response.ProbeAnswer(
                                 VOTER,
                                 TERM,
                                 L1,
@@ -222,7 +224,7 @@ public final class Samples {
                                 PREVIOUS,
                                 Optional.of(L2),
                                 Optional.of(FOUNDING)),
-                        new Message.Granted(
+                        new Response.Granted(
                                 VOTER,
                                 TERM,
                                 L1,
@@ -233,28 +235,28 @@ public final class Samples {
                         new Message.InstallSnapshot(TERM, L1, STREAM, SNAPSHOT, R2),
                         new Message.Quarantine(TERM, L1, STREAM, "it differs from r1 and r3"),
                         new Message.HoldVote(TERM, L1, STREAM, ROUND, 1_000),
-                        new Message.VoteHeld(VOTER, TERM, L1, STREAM, ROUND),
+                        new Response.VoteHeld(VOTER, TERM, L1, STREAM, ROUND),
                         new SnapshotChunkMessage.FetchChunk(R2, TERM, L1, SNAPSHOT.id(), 0),
                         new SnapshotChunkMessage.ChunkFetched(
                                 R1, TERM, L1, SNAPSHOT.id(), 2, Payload.utf8("bytes")),
                         new SnapshotChunkMessage.ChunkRefused(
                                 R1, TERM, L1, SNAPSHOT.id(), 2, "it is gone"),
-                        new Message.SnapshotProgress(
+                        new Response.SnapshotProgress(
                                 PATIENT, TERM, L1, STREAM, SNAPSHOT.id(), R1, 2, Optional.empty()),
-                        new Message.VoteTaken(VOTER, TERM, L1, L2),
-                        new Message.Fenced(VOTER, TERM, L1, Boundary.APPLY, Term.of(6)),
-                        new Message.Refused(
+                        new Response.VoteTaken(VOTER, TERM, L1, L2),
+                        new Response.Fenced(VOTER, TERM, L1, Boundary.APPLY, Term.of(6)),
+                        new Response.Refused(
                                 PATIENT, TERM, L1, Boundary.FETCH, "a patient hands out no log"),
-                        new Message.FoundAccepted(VOTER, TERM, L1, FOUNDING.group(), 0),
-                        new Message.LogFetched(VOTER, TERM, L1, PREVIOUS, EntrySamples.entries()),
-                        new Message.FetchMismatch(VOTER, TERM, L1, PREVIOUS, Index.of(38)),
-                        new Message.StreamOpened(VOTER, TERM, L1, STREAM, PREVIOUS, COMMIT),
-                        new Message.StreamUnknown(VOTER, TERM, L1, STREAM),
-                        new Message.Appended(VOTER, TERM, L1, STREAM, Index.of(45), ROUND),
-                        new Message.Mismatch(VOTER, TERM, L1, STREAM, Index.of(38), ROUND));
+                        new Response.FoundAccepted(VOTER, TERM, L1, FOUNDING.group(), 0),
+                        new Response.LogFetched(VOTER, TERM, L1, PREVIOUS, EntrySamples.entries()),
+                        new Response.FetchMismatch(VOTER, TERM, L1, PREVIOUS, Index.of(38)),
+                        new Response.StreamOpened(VOTER, TERM, L1, STREAM, PREVIOUS, COMMIT),
+                        new Response.StreamUnknown(VOTER, TERM, L1, STREAM),
+                        new Response.Appended(VOTER, TERM, L1, STREAM, Index.of(45), ROUND),
+                        new Response.Mismatch(VOTER, TERM, L1, STREAM, Index.of(38), ROUND));
         all.put(
                 "Appended-report",
-                new Message.Appended(
+                new Response.Appended(
                         VOTER,
                         TERM,
                         L1,
@@ -264,7 +266,7 @@ public final class Samples {
                         new Report(List.of(SNAPSHOT.fingerprint()), Optional.of(SNAPSHOT))));
         all.put(
                 "Appended-restoring",
-                new Message.Appended(
+                new Response.Appended(
                         VOTER,
                         TERM,
                         L1,
@@ -285,22 +287,22 @@ public final class Samples {
         Standing changes = new Standing(R1, FIRST, Standing.Kind.VOTER);
         all.put(
                 "StreamOpened-reader",
-                new Message.StreamOpened(
+                new Response.StreamOpened(
                         changes, TERM, L1, STREAM, PREVIOUS, COMMIT, new Program(true, 0)));
         all.put(
                 "StreamOpened-version",
-                new Message.StreamOpened(
+                new Response.StreamOpened(
                         changes, TERM, L1, STREAM, PREVIOUS, COMMIT, new Program(false, 2)));
         all.put(
                 "FoundAccepted-version",
-                new Message.FoundAccepted(changes, TERM, L1, FOUNDING.group(), 2));
+                new Response.FoundAccepted(changes, TERM, L1, FOUNDING.group(), 2));
         all.put(
                 "InstallSnapshot-version",
                 new Message.InstallSnapshot(TERM, L1, STREAM, VERSIONED, R2));
         DataFormatSamples.addMessages(all);
         all.put(
                 "Appended-halted",
-                new Message.Appended(
+                new Response.Appended(
                         changes,
                         TERM,
                         L1,
@@ -314,7 +316,7 @@ public final class Samples {
                                 Optional.of("it needs a later release"))));
         all.put(
                 "ProbeAnswer-members",
-                new Message.ProbeAnswer(
+                new Response.ProbeAnswer(
                         changes,
                         TERM,
                         L1,
@@ -325,7 +327,7 @@ public final class Samples {
                         Optional.of(MEMBERS)));
         all.put(
                 "Granted-members",
-                new Message.Granted(
+                new Response.Granted(
                         changes,
                         TERM,
                         L1,
@@ -340,11 +342,11 @@ public final class Samples {
         all.put("Found-anew", new Message.Found(Term.of(9), L1, ANEW));
         all.put(
                 "FetchMismatch-base",
-                new Message.FetchMismatch(
+                new Response.FetchMismatch(
                         VOTER, TERM, L1, PREVIOUS, Index.of(38), SNAPSHOT.position()));
         all.put(
                 "SnapshotProgress-trouble",
-                new Message.SnapshotProgress(
+                new Response.SnapshotProgress(
                         PATIENT,
                         TERM,
                         L1,
@@ -358,7 +360,7 @@ public final class Samples {
                 new Message.Append(TERM, L1, STREAM, PREVIOUS, List.of(), COMMIT, ROUND));
         all.put(
                 "ProbeAnswer-blank",
-                new Message.ProbeAnswer(
+                new Response.ProbeAnswer(
                         UNFOUNDED,
                         Term.ZERO,
                         L1,
@@ -368,7 +370,7 @@ public final class Samples {
                         Optional.empty()));
         all.put(
                 "Granted-blank",
-                new Message.Granted(
+                new Response.Granted(
                         UNFOUNDED,
                         TERM,
                         L1,
@@ -443,26 +445,26 @@ public final class Samples {
     /** What the actors of one node tell its rules. */
     static List<Message> locals() {
         return List.of(
-                new Message.Start("9f2c"),
-                new Message.Recovered(),
-                new Message.FoundAnew("77ab"),
-                new Message.RestoreBackup("77ac", FOUNDING, SNAPSHOT),
-                new Message.LocalReplicaFailed(new Failure.Transient("away")),
-                new Message.FingerprintTaken(SNAPSHOT.fingerprint()),
-                new Message.SnapshotWritten(SNAPSHOT),
-                new Message.ChunksFound(SNAPSHOT.id(), 2),
-                new Message.ChunkStored(SNAPSHOT.id(), 1),
-                new Message.SnapshotChecked(SNAPSHOT.id(), Optional.empty()),
-                new Message.SnapshotLost(SNAPSHOT.id(), "chunk 1 is gone"),
-                new Message.Tick(1, 2, 3),
-                new Message.MarkSnapshot(8),
-                new Message.Promote(),
-                new Message.Propose(1, Payload.utf8("x")),
-                new Message.OpenSession(1, LIMITS),
-                new Message.CloseSession(1, EntryId.of(7, 42)),
-                new Message.LeaseRead(2, 3, 4),
-                new Message.EndLease(),
-                new Message.Read(2),
+                new Local.Start("9f2c"),
+                new Local.Recovered(),
+                new Local.FoundAnew("77ab"),
+                new Local.RestoreBackup("77ac", FOUNDING, SNAPSHOT),
+                new Local.LocalReplicaFailed(new Failure.Transient("away")),
+                new Local.FingerprintTaken(SNAPSHOT.fingerprint()),
+                new Local.SnapshotWritten(SNAPSHOT),
+                new Local.ChunksFound(SNAPSHOT.id(), 2),
+                new Local.ChunkStored(SNAPSHOT.id(), 1),
+                new Local.SnapshotChecked(SNAPSHOT.id(), Optional.empty()),
+                new Local.SnapshotLost(SNAPSHOT.id(), "chunk 1 is gone"),
+                new Local.Tick(1, 2, 3),
+                new Local.MarkSnapshot(8),
+                new Local.Promote(),
+                new Local.Propose(1, Payload.utf8("x")),
+                new Local.OpenSession(1, LIMITS),
+                new Local.CloseSession(1, EntryId.of(7, 42)),
+                new Local.LeaseRead(2, 3, 4),
+                new Local.EndLease(),
+                new Local.Read(2),
                 new MembershipMessage.ReplicasPresent(new TreeSet<>(List.of(R1))),
                 new MembershipMessage.LeaderNodeLost(R1),
                 new MembershipMessage.LeaderResigned(L2),

@@ -15,6 +15,7 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogLines;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.MessageLines;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaLines;
@@ -111,7 +112,7 @@ class DescribeTest {
     void theLineOfAnAnswerSaysWhomItIsFor() {
         Action reply =
                 new Action.Reply(
-                        new Message.Fenced(
+                        new Response.Fenced(
                                 Replicas.asVoter(R2), Term.of(5), L1, Boundary.APPLY, Term.of(4)));
         assertThat(ReplicaLines.action(reply))
                 .isEqualTo("send L1: Fenced boundary=apply term=5 stale=4");

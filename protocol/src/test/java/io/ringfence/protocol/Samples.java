@@ -19,9 +19,11 @@ import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Discarded;
@@ -66,10 +68,10 @@ public final class Samples {
                 new Message.HoldVote(term, leader, STREAM, ROUND, 400));
     }
 
-    public static List<Message.Answer> answers(Term term, LeaderId leader) {
+    public static List<Response> answers(Term term, LeaderId leader) {
         Standing r2 = asVoter(R2);
         return List.of(
-                new Message.ProbeAnswer(
+                new Response.ProbeAnswer(
                         r2,
                         term,
                         leader,
@@ -77,7 +79,7 @@ public final class Samples {
                         id("1/2"),
                         Optional.of(L2),
                         Optional.of(FOUNDING)),
-                new Message.Granted(
+                new Response.Granted(
                         r2,
                         term,
                         leader,
@@ -85,19 +87,19 @@ public final class Samples {
                         Optional.of(SNAPSHOT),
                         Index.of(1),
                         Optional.of(FOUNDING)),
-                new Message.VoteTaken(r2, term, leader, L2),
-                new Message.Fenced(r2, term, leader, Boundary.APPLY, Term.of(4)),
-                new Message.Refused(
+                new Response.VoteTaken(r2, term, leader, L2),
+                new Response.Fenced(r2, term, leader, Boundary.APPLY, Term.of(4)),
+                new Response.Refused(
                         r2, term, leader, Boundary.VOTE, "a recovering replica grants nothing"),
-                new Message.FoundAccepted(r2, term, leader, FOUNDING.group(), 0),
-                new Message.LogFetched(r2, term, leader, id("1/1"), entries("1/2")),
-                new Message.FetchMismatch(r2, term, leader, id("1/3"), Index.of(2)),
-                new Message.StreamOpened(r2, term, leader, STREAM, id("1/2"), Index.of(1)),
-                new Message.StreamUnknown(r2, term, leader, STREAM),
-                new Message.Appended(r2, term, leader, STREAM, Index.of(2), ROUND),
-                new Message.Mismatch(r2, term, leader, STREAM, Index.of(1), ROUND),
-                new Message.VoteHeld(r2, term, leader, STREAM, ROUND),
-                new Message.SnapshotProgress(
+                new Response.FoundAccepted(r2, term, leader, FOUNDING.group(), 0),
+                new Response.LogFetched(r2, term, leader, id("1/1"), entries("1/2")),
+                new Response.FetchMismatch(r2, term, leader, id("1/3"), Index.of(2)),
+                new Response.StreamOpened(r2, term, leader, STREAM, id("1/2"), Index.of(1)),
+                new Response.StreamUnknown(r2, term, leader, STREAM),
+                new Response.Appended(r2, term, leader, STREAM, Index.of(2), ROUND),
+                new Response.Mismatch(r2, term, leader, STREAM, Index.of(1), ROUND),
+                new Response.VoteHeld(r2, term, leader, STREAM, ROUND),
+                new Response.SnapshotProgress(
                         r2, term, leader, STREAM, SNAPSHOT.id(), R3, 2, Optional.empty()));
     }
 
@@ -114,22 +116,22 @@ public final class Samples {
                 new SnapshotChunkMessage.ChunkRefused(
                         R3, TERM, L1, SNAPSHOT.id(), 1, "it is gone"));
         messages.addAll(snapshotLocals());
-        messages.add(new Message.Start("r2i1"));
-        messages.add(new Message.Tick(10, 20, 30));
-        messages.add(new Message.Propose(1, Payload.utf8("x")));
-        messages.add(new Message.OpenSession(9, new SessionLimits(1_000, 2, 3, 4)));
-        messages.add(new Message.CloseSession(9, EntryId.of(1, 2)));
+        messages.add(new Local.Start("r2i1"));
+        messages.add(new Local.Tick(10, 20, 30));
+        messages.add(new Local.Propose(1, Payload.utf8("x")));
+        messages.add(new Local.OpenSession(9, new SessionLimits(1_000, 2, 3, 4)));
+        messages.add(new Local.CloseSession(9, EntryId.of(1, 2)));
         messages.add(new MachineMessage.StateTaken(id("1/2"), StateAhead.COMMANDS));
         messages.add(new MachineMessage.Halted(id("1/2"), "it needs a later release"));
         messages.add(
                 new MachineMessage.Acknowledge(
                         1, new Acknowledgement("out", EventId.ZERO), Optional.empty()));
-        messages.add(new Message.MarkSnapshot(2));
-        messages.add(new Message.Promote());
-        messages.add(new Message.LocalReplicaFailed(new Failure.Transient("away")));
-        messages.add(new Message.Read(2));
-        messages.add(new Message.LeaseRead(3, 10, 20));
-        messages.add(new Message.EndLease());
+        messages.add(new Local.MarkSnapshot(2));
+        messages.add(new Local.Promote());
+        messages.add(new Local.LocalReplicaFailed(new Failure.Transient("away")));
+        messages.add(new Local.Read(2));
+        messages.add(new Local.LeaseRead(3, 10, 20));
+        messages.add(new Local.EndLease());
         messages.add(new MembershipMessage.LeaderNodeLost(R3));
         messages.add(new MembershipMessage.LeaderResigned(L2));
         messages.add(new MembershipMessage.ReplicasPresent(new TreeSet<>(List.of(R1, R2))));
@@ -139,17 +141,17 @@ public final class Samples {
         return messages;
     }
 
-    static List<Message.Local> snapshotLocals() {
+    static List<Local> snapshotLocals() {
         return List.of(
-                new Message.Recovered(),
-                new Message.FoundAnew("r2i2"),
-                new Message.RestoreBackup("r2i3", FOUNDING, SNAPSHOT),
-                new Message.FingerprintTaken(SNAPSHOT.fingerprint()),
-                new Message.SnapshotWritten(SNAPSHOT),
-                new Message.ChunksFound(SNAPSHOT.id(), 2),
-                new Message.ChunkStored(SNAPSHOT.id(), 1),
-                new Message.SnapshotChecked(SNAPSHOT.id(), Optional.empty()),
-                new Message.SnapshotLost(SNAPSHOT.id(), "chunk 1 is gone"));
+                new Local.Recovered(),
+                new Local.FoundAnew("r2i2"),
+                new Local.RestoreBackup("r2i3", FOUNDING, SNAPSHOT),
+                new Local.FingerprintTaken(SNAPSHOT.fingerprint()),
+                new Local.SnapshotWritten(SNAPSHOT),
+                new Local.ChunksFound(SNAPSHOT.id(), 2),
+                new Local.ChunkStored(SNAPSHOT.id(), 1),
+                new Local.SnapshotChecked(SNAPSHOT.id(), Optional.empty()),
+                new Local.SnapshotLost(SNAPSHOT.id(), "chunk 1 is gone"));
     }
 
     static List<Event> events() {

@@ -3,6 +3,7 @@ package io.ringfence.testkit;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.protocol.EntryId;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ final class History<S, C, R> {
     private final IntFunction<Codec<C, R>> readers;
 
     History(StateMachine<S, C, R> machine, HistoryFile file) {
-        this(machine, file, format -> DataFormat.in(format, machine.codec()));
+        this(machine, file, format -> MachineFormats.in(format, machine.codec()));
     }
 
     /**

@@ -96,8 +96,9 @@ final class Leaders<S, C, E, R> {
 
     private Ahead<S> decide(Ahead<S> before, List<LogEntry> commands, List<LogEntry> log) {
         Ahead<S> ahead = before;
-        for (LogEntry command : commands)
+        for (LogEntry command : commands) {
             ahead = decide(fire(jump(ahead, command), command, log), command, log);
+        }
         return ahead;
     }
 
@@ -141,8 +142,9 @@ final class Leaders<S, C, E, R> {
 
     private S fold(S before, List<LogEntry> entries) {
         S state = before;
-        for (LogEntry entry : entries)
+        for (LogEntry entry : entries) {
             state = requireNonNull(rules.apply(state, decided.get(entry)), "apply returned null");
+        }
         return state;
     }
 

@@ -1,6 +1,6 @@
 package io.ringfence.testkit;
 
-import io.ringfence.api.internal.codec.TypeCheck;
+import io.ringfence.api.internal.TypeCheck;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -104,8 +104,9 @@ public final class MachineRun<S, C, E, R> {
      * Lets that time pass. Each timer fires at its own time. Returns the events of these timers.
      */
     public List<E> advance(Duration time) {
-        if (time.isNegative())
+        if (time.isNegative()) {
             throw new IllegalArgumentException("the clock never goes back: " + time);
+        }
         int before = events.size();
         long end = Math.addExact(nowMillis, time.toMillis());
         fireUntil(end);
@@ -132,8 +133,9 @@ public final class MachineRun<S, C, E, R> {
         state = decided.after();
         effects = effects.after(EntryId.of(1, index), nowMillis, decided.events(), result);
         events.addAll(fresh);
-        for (String outbox : result.outboxes())
+        for (String outbox : result.outboxes()) {
             published.computeIfAbsent(outbox, name -> new ArrayList<>()).addAll(fresh);
+        }
     }
 
     /**
@@ -156,13 +158,14 @@ public final class MachineRun<S, C, E, R> {
             if (outbox instanceof Outbox.Each<E, C> target) command = target.handler().handle(next);
             else ((Outbox.Batches<E, C>) outbox).handler().handle("test", List.of(next));
             if (command.isPresent()) decide(command.get(), result -> result.acknowledging(done));
-            else
+            else {
                 effects =
                         effects.after(
                                 each.id().entry(),
                                 nowMillis,
                                 List.of(),
                                 EntryEffects.NONE.acknowledging(done));
+            }
         }
     }
 

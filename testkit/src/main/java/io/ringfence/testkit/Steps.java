@@ -5,7 +5,7 @@ import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.api.internal.codec.Difference;
+import io.ringfence.api.internal.values.Difference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

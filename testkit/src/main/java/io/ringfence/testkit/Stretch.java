@@ -5,7 +5,7 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.DataFormat;
-import io.ringfence.api.internal.codec.Difference;
+import io.ringfence.api.internal.values.Difference;
 import io.ringfence.internal.context.ExceptionText;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

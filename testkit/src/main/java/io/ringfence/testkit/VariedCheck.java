@@ -122,8 +122,9 @@ final class VariedCheck<S, C, R> {
             List<String> descriptions = order.stream().map(Variant::description).toList();
             begin("varied commands: " + String.join(", then ", descriptions));
             Replicas<S> state = start;
-            for (Variant variant : order)
+            for (Variant variant : order) {
                 state = steps.submit(state, next(), cast(variant.value()));
+            }
             for (C kind : kinds) steps.submit(state, next(), kind);
         }
     }

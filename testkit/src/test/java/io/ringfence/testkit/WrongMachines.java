@@ -89,8 +89,9 @@ final class WrongMachines {
         @SuppressWarnings("EnumOrdinal") // any number of each does
         int more(Context context, Score command) {
             int order = 0;
-            for (Suit each : new HashSet<>(List.of(Suit.values())))
+            for (Suit each : new HashSet<>(List.of(Suit.values()))) {
                 order = 10 * order + each.ordinal();
+            }
             return order;
         }
     }
@@ -249,8 +250,9 @@ final class WrongMachines {
                     Map<Object, byte[]> shuffled = new HashMap<>();
                     List<byte[]> last = new ArrayList<>();
                     super.encode(state).forEachRemaining(last::add);
-                    for (byte[] each : last.subList(1, last.size()))
+                    for (byte[] each : last.subList(1, last.size())) {
                         shuffled.put(new Object(), each);
+                    }
                     List<byte[]> records = new ArrayList<>(last.subList(0, 1));
                     records.addAll(shuffled.values());
                     return records.iterator();

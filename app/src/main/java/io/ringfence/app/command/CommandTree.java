@@ -1,5 +1,25 @@
 package io.ringfence.app.command;
 
+import io.ringfence.app.command.admin.BackupCommand;
+import io.ringfence.app.command.admin.GroupCommands;
+import io.ringfence.app.command.admin.MemberCommands;
+import io.ringfence.app.command.admin.OutboxCommands;
+import io.ringfence.app.command.admin.StatusCommand;
+import io.ringfence.app.command.data.BenchCommands;
+import io.ringfence.app.command.data.GetCommand;
+import io.ringfence.app.command.data.KeyCommands;
+import io.ringfence.app.command.data.KeyFiles;
+import io.ringfence.app.command.data.LeaseCommands;
+import io.ringfence.app.command.data.LockCommand;
+import io.ringfence.app.command.data.PutCommand;
+import io.ringfence.app.command.data.TransactionCommand;
+import io.ringfence.app.command.data.WatchCommand;
+import io.ringfence.app.command.local.DemoCommand;
+import io.ringfence.app.command.local.JournalCommand;
+import io.ringfence.app.command.local.NodeCommand;
+import io.ringfence.app.command.local.RecoveryCommands;
+import io.ringfence.app.command.support.ClientCommand;
+import io.ringfence.app.command.support.LoadedSettings;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,8 +173,9 @@ final class CommandTree {
     private record Creation(List<Object> given) implements IFactory {
         @Override
         public <K> K create(Class<K> type) throws Exception {
-            if (!Callable.class.isAssignableFrom(type))
+            if (!Callable.class.isAssignableFrom(type)) {
                 return CommandLine.defaultFactory().create(type);
+            }
             Constructor<?> constructor = type.getDeclaredConstructors()[0];
             Object[] wanted = Stream.of(constructor.getParameterTypes()).map(this::find).toArray();
             K command = type.cast(constructor.newInstance(wanted));

@@ -18,12 +18,12 @@ import java.util.function.LongSupplier;
  */
 public record Console(PrintStream out, PrintStream err) {
     /** Whether nobody reads the output any more, as with {@code | head}. */
-    boolean isUnread() {
+    public boolean isUnread() {
         return out.checkError() || Reader.isGone();
     }
 
     /** Shows how far a long operation is. */
-    Progress progress(String what, long total) {
+    public Progress progress(String what, long total) {
         return new Progress(err, what, total, System::nanoTime);
     }
 
@@ -93,7 +93,7 @@ public record Console(PrintStream out, PrintStream err) {
     }
 
     /** Shows the progress of a long operation: a line each second, and one at the end. */
-    static final class Progress {
+    public static final class Progress {
         private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
         private final PrintStream out;
@@ -115,7 +115,7 @@ public record Console(PrintStream out, PrintStream err) {
         }
 
         /** Called whenever more is done; by one thread. */
-        void at(long done) {
+        public void at(long done) {
             long now = nanos.getAsLong();
             if (done < total && now - told < EVERY_NANOS) return;
             told = now;

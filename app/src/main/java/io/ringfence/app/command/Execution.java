@@ -1,11 +1,15 @@
 package io.ringfence.app.command;
 
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Defaults;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.LoadedSettings;
+import io.ringfence.app.command.support.TypedText;
 import java.io.File;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 
 /** Runs a command line, and returns its exit code. */
 public final class Execution {
@@ -48,11 +52,7 @@ public final class Execution {
             LoadedSettings settings = settings(variables, args);
             UnknownSettings.warnings(console, settings, args.length == 0 ? "" : args[0])
                     .forEach(console.err()::println);
-            Defaults defaults = new Defaults(settings, variables);
-            Optional<Callable<Integer>> plain = PlainLine.command(console, defaults, args);
-            return plain.isPresent()
-                    ? result(plain.get())
-                    : RingfenceCommand.execute(console, defaults, args);
+            return RingfenceCommand.execute(console, new Defaults(settings, variables), args);
         } catch (CommandFailure e) {
             return told(console, e);
         }
@@ -73,15 +73,5 @@ public final class Execution {
             if (args[i].equals(CONFIG) && i + 1 < args.length) file = args[i + 1];
         }
         return LoadedSettings.of(Optional.ofNullable(file).map(File::new));
-    }
-
-    private static int result(Callable<Integer> command) {
-        try {
-            return command.call();
-        } catch (RuntimeException e) {
-            throw e;
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.ringfence.app.command;
 
 import static java.util.stream.Collectors.partitioningBy;
 
+import io.ringfence.app.command.support.Exit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,10 @@
 package io.ringfence.app.command;
 
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Defaults;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Input;
+import io.ringfence.app.command.support.LoadedSettings;
 import java.io.File;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -78,7 +83,8 @@ public final class RingfenceCommand {
     }
 
     /** What reads any line, with what this one needs. */
-    @SuppressWarnings("DefaultCharset") // that of the terminal
+    @SuppressWarnings("DefaultCharset")
+    public // that of the terminal
     static CommandLine commandLine(Console console, Defaults defaults, String... args) {
         CommandLine line =
                 new CommandLine(

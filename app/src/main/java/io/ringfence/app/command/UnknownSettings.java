@@ -3,6 +3,8 @@ package io.ringfence.app.command;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import io.ringfence.app.command.support.LoadedSettings;
+import io.ringfence.app.command.support.Table;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

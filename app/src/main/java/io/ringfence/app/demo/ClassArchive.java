@@ -1,8 +1,8 @@
 package io.ringfence.app.demo;
 
-import io.ringfence.app.Main;
+import io.ringfence.app.LogConfiguration;
 import io.ringfence.fence.internal.DurableFile;
-import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.config.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ public final class ClassArchive {
      * @param arguments the file, which is replaced when the new one is complete
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        Main.configureLogging();
+        LogConfiguration.useDefault();
         if (arguments.length != 1) {
             System.err.println("Give one argument: the file to write the archive to.");
             System.exit(2);

@@ -1,8 +1,7 @@
 package io.ringfence.app.demo;
 
-import io.ringfence.app.Main;
 import io.ringfence.app.NodeSettings;
-import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.config.HostPort;
 import io.ringfence.persistence.EmbeddedPostgres;
 import java.io.File;
 import java.io.IOException;
@@ -109,7 +108,8 @@ final class DemoNode {
         command.add(java.toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(jvm);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        command.addAll(
+                List.of("-cp", System.getProperty("java.class.path"), "io.ringfence.app.Main"));
         command.addAll(List.of("node", "--replica", replica, "--stop-at-end-of-input"));
         command.addAll(List.of("--host", cluster.host(), "--port", "" + cluster.port()));
         command.addAll(List.of("--http-host", LOOPBACK, "--http-port", "" + httpPort));

@@ -10,8 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The command line in a JVM of its own, called by a shell. */
-record CommandProcess(HttpGroup group, Path directory, String locale, List<String> jvmOptions) {
-    static final List<String> QUICK_START = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+public record CommandProcess(
+        HttpGroup group, Path directory, String locale, List<String> jvmOptions) {
+    public static final List<String> QUICK_START =
+            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
     /** How it ended, and all that it wrote. */
     record Ended(int exit, String said) {}

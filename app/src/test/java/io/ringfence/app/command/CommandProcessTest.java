@@ -3,6 +3,8 @@ package io.ringfence.app.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.app.Main;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

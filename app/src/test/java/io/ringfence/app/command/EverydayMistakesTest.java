@@ -2,7 +2,9 @@ package io.ringfence.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.TypedText;
+import io.ringfence.internal.config.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

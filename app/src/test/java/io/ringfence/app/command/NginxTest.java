@@ -2,6 +2,7 @@ package io.ringfence.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.app.command.support.Exit;
 import io.ringfence.client.ClientSettings;
 import io.ringfence.client.Outcome;
 import io.ringfence.client.RegistryClient;

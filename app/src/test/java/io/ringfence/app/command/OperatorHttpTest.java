@@ -138,8 +138,9 @@ class OperatorHttpTest {
         try (RegistryClient client = RegistryClient.connect(url("/groups/stock"))) {
             client.put("chair", "3 legs").orElseThrow();
             long end = System.nanoTime() + PATIENCE.toNanos();
-            while (client.nodes().size() < 2 && System.nanoTime() - end < 0)
+            while (client.nodes().size() < 2 && System.nanoTime() - end < 0) {
                 LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+            }
             assertThat(client.nodes())
                     .containsExactly(
                             URI.create(url("/groups/stock")), URI.create(PAGE + "/groups/stock"));

@@ -5,10 +5,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
 /** Commands that ask a group, which serves for all tests of a class. */
-abstract class ServedCommands {
+public abstract class ServedCommands {
     private static HttpGroup group;
 
-    final Terminal terminal = new Terminal();
+    public final Terminal terminal = new Terminal();
 
     @BeforeAll
     static void serve() {
@@ -20,11 +20,11 @@ abstract class ServedCommands {
         group.close();
     }
 
-    static HttpGroup group() {
+    public static HttpGroup group() {
         return group;
     }
 
-    int run(String... line) {
+    public int run(String... line) {
         return terminal.run(group.port(), line);
     }
 }

@@ -6,12 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** Runs commands as a user types them, and keeps what the last one said. */
-final class Terminal {
+public final class Terminal {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     /** The exit code. */
-    int run(Map<String, String> environment, String... line) {
+    public int run(Map<String, String> environment, String... line) {
         out.reset();
         err.reset();
         PrintStream toOut = new PrintStream(out, true, StandardCharsets.UTF_8);
@@ -20,19 +20,19 @@ final class Terminal {
     }
 
     /** Asks the node at that port, with patience for one that is still starting. */
-    int run(int port, String... line) {
+    public int run(int port, String... line) {
         return run(environment(port), line);
     }
 
-    static Map<String, String> environment(int port) {
+    public static Map<String, String> environment(int port) {
         return Map.of("RINGFENCE_URL", "http://127.0.0.1:" + port, "RINGFENCE_TIMEOUT", "30s");
     }
 
-    String out() {
+    public String out() {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    String err() {
+    public String err() {
         return err.toString(StandardCharsets.UTF_8);
     }
 }

@@ -203,8 +203,9 @@ final class Plan {
                     if (kind.isOfServers() && column.subject().isOnlyAnotherClient()) continue;
                     if (kind.isOfRingfence() && !column.subject().isRingfence()) continue;
                     if (kind == Kind.WRK && !column.subject().isClientLibrary()) continue;
-                    if (kind == Kind.DELAYS && column.subject() != Subject.RINGFENCE_DELAYED)
+                    if (kind == Kind.DELAYS && column.subject() != Subject.RINGFENCE_DELAYED) {
                         continue;
+                    }
                     for (int size : keys) {
                         Path directory = benchmarks.resolve("target/runs/" + turns.size());
                         turns.add(turn(kind, column, size, directory));
@@ -220,8 +221,9 @@ final class Plan {
         Path home = benchmarks.getParent();
         Map<String, Path> builds = new LinkedHashMap<>();
         builds.put(Subject.RINGFENCE.title(), home.resolve(JAR));
-        for (Path baseline : baselines)
+        for (Path baseline : baselines) {
             builds.put(baselineTitle(Subject.RINGFENCE, baseline), baseline.resolve(JAR));
+        }
         for (Path jar : jars) {
             boolean distinct = builds.put(jar.getFileName().toString(), jar) == null;
             require(distinct, "--jars", "files with different names");

@@ -73,12 +73,13 @@ final class SeatsCluster implements AutoCloseable {
                         "-Dseats.directory=" + node.dataDirectory(),
                         "-Dseats.port=" + pages.get(node),
                         "-Dseats.operator-port=" + node.httpPort()));
-        for (int i = 0; i < nodes.size(); i++)
+        for (int i = 0; i < nodes.size(); i++) {
             jvm.add(
                     "-Dakka.cluster.seed-nodes."
                             + i
                             + "=akka://ringfence@"
                             + nodes.get(i).address());
+        }
         jvm.addAll(List.of("-cp", release.classPath()));
         node.start(List.of("seats.Main"), jvm);
     }
@@ -137,10 +138,11 @@ final class SeatsCluster implements AutoCloseable {
     /** Waits until all replicas have the snapshot, whose digests they compare. */
     void snapshot() {
         long at = Await.done("a snapshot", () -> leader().client().snapshot());
-        for (Node node : nodes)
+        for (Node node : nodes) {
             await(
                     node.replica() + " has the snapshot",
                     () -> get(node, "/v1/status").at("/snapshot/index").asLong() >= at);
+        }
     }
 
     /** The status of the response; 504 without one. */

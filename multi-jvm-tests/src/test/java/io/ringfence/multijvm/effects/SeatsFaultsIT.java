@@ -143,8 +143,9 @@ class SeatsFaultsIT {
     /** The timers are in the backup. They are due in the new group, whose clocks are ahead. */
     private static List<String> holdAndRestore() {
         List<String> seats = IntStream.range(0, 10).mapToObj(i -> "C" + i).toList();
-        for (int i = 0; i < seats.size(); i++)
+        for (int i = 0; i < seats.size(); i++) {
             cluster.decide("/hold", SeatsCluster.form(seats.get(i), 600 - 10 * i));
+        }
         cluster.ringfence(
                 "backup seats.backup --timeout 30s --url http://127.0.0.1:"
                         + cluster.leader().httpPort());

@@ -31,10 +31,11 @@ final class SeatsLoad implements AutoCloseable {
      */
     SeatsLoad(SeatsCluster cluster, String row, boolean confirms) {
         this.cluster = cluster;
-        for (Node node : cluster.nodes)
+        for (Node node : cluster.nodes) {
             running.add(
                     customers.scheduleWithFixedDelay(
                             () -> book(node, row, confirms), 0, 150, TimeUnit.MILLISECONDS));
+        }
         awaitMore();
     }
 

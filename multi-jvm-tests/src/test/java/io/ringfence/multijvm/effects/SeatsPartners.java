@@ -109,13 +109,14 @@ final class SeatsPartners implements AutoCloseable {
                                 "SELECT seat, status, held_until, changed_at FROM seat_history"
                                         + " ORDER BY n")) {
             List<Row> rows = new ArrayList<>();
-            while (found.next())
+            while (found.next()) {
                 rows.add(
                         new Row(
                                 found.getString(1),
                                 found.getString(2),
                                 found.getTimestamp(3).toInstant(),
                                 found.getTimestamp(4).toInstant()));
+            }
             return rows.stream().filter(row -> row.status().equals(status)).toList();
         } catch (SQLException e) {
             throw new AssertionError(e);

@@ -31,7 +31,7 @@ class ReleaseIT {
     private static final String SOURCES = "https://example.org/ringfence.git";
     private static final List<String> POMS = List.of("bom", "parent");
     private static final List<String> JARS =
-            List.of("protocol", "persistence", "node", "http", "client", "app", "testkit");
+            List.of("api", "protocol", "persistence", "node", "http", "client", "app", "testkit");
     private static final Duration BUILD = Duration.ofMinutes(30);
     private static final Path RELEASED = Path.of("target", "release").toAbsolutePath();
 

@@ -20,8 +20,9 @@ class SeatsExampleIT {
         Path example = Path.of("..", "examples", "seats");
         Files.copy(example.resolve("pom.xml"), root.resolve("pom.xml"));
         try (Stream<Path> sources = Files.walk(example.resolve("src"))) {
-            for (Path each : sources.toList())
+            for (Path each : sources.toList()) {
                 Files.copy(each, root.resolve(example.relativize(each).toString()));
+            }
         }
         LocalRepository.makeOnce();
 

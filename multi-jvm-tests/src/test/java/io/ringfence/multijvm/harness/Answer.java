@@ -43,8 +43,9 @@ public sealed interface Answer<T> {
 
     default <U> Answer<U> map(Function<T, U> change) {
         if (this instanceof Done<T> d) return new Done<>(change.apply(d.value()));
-        if (this instanceof Rejected<T> r)
+        if (this instanceof Rejected<T> r) {
             return new Rejected<>(r.status(), r.detail(), r.problem());
+        }
         if (this instanceof Unknown<T> u) return new Unknown<>(u.reason());
         throw new AssertionError("no such answer: " + this);
     }

@@ -60,8 +60,9 @@ public final class NodeProcess {
     public static NodeProcess start(
             List<String> jvm, List<String> arguments, Path logs, String name) {
         List<String> words = new ArrayList<>(jvm);
-        if (!jvm.contains("-jar") && !jvm.contains("-cp"))
+        if (!jvm.contains("-jar") && !jvm.contains("-cp")) {
             words.addAll(List.of(databaseTemplate(), "-jar", jar().toString()));
+        }
         words.addAll(arguments);
         return launch(words, logs, name);
     }
@@ -159,8 +160,9 @@ public final class NodeProcess {
     /** Waits for its end. */
     public int exitCode(Duration atMost) {
         try {
-            if (process.waitFor(atMost.toMillis(), TimeUnit.MILLISECONDS))
+            if (process.waitFor(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
                 return process.exitValue();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);

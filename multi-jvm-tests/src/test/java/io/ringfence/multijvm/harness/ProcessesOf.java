@@ -72,8 +72,9 @@ public record ProcessesOf(String path) {
     /** Ends whatever lives, at the end of a story: its data is of no more use. */
     public void end() {
         List<ProcessHandle> all = alive();
-        for (ProcessHandle process : all)
+        for (ProcessHandle process : all) {
             (isNode(process) ? Signal.KILL : Signal.QUIT).send(process);
+        }
         all.forEach(Signal.CONT::send);
         if (Await.holds(QUIT, () -> !anyOf(all)) && alive().isEmpty()) return;
         alive().forEach(Signal.KILL::send);

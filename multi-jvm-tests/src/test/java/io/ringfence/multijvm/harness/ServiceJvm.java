@@ -24,8 +24,8 @@ public final class ServiceJvm implements AutoCloseable {
     private static final String MAIN = "io.ringfence.sample.SampleService";
     private static final Duration END = Duration.ofMinutes(1);
 
-    /** Where today's build has {@code ringfence-protocol}. */
-    private static final Path PROTOCOL = Path.of("..", "protocol", "target");
+    /** Where today's build has {@code ringfence-api}. */
+    private static final Path API = Path.of("..", "api", "target");
 
     /** Where today's build has {@code ringfence-client}. */
     private static final Path CLIENT = Path.of("..", "client", "target");
@@ -40,7 +40,7 @@ public final class ServiceJvm implements AutoCloseable {
     }
 
     public static ServiceJvm start(TestCluster cluster) {
-        return start(cluster, NAME, PROTOCOL);
+        return start(cluster, NAME, API);
     }
 
     /**
@@ -64,11 +64,11 @@ public final class ServiceJvm implements AutoCloseable {
     }
 
     /**
-     * @param protocol where a build has {@code ringfence-protocol}
+     * @param api where a build has the module that services depend on
      */
-    public static ServiceJvm start(TestCluster cluster, String name, Path protocol) {
+    public static ServiceJvm start(TestCluster cluster, String name, Path api) {
         List<String> first = List.of(Integer.toString(Ports.free()));
-        return new ServiceJvm(name, launch(cluster, MAIN, name, first, protocol));
+        return new ServiceJvm(name, launch(cluster, MAIN, name, first, api));
     }
 
     /**
@@ -77,7 +77,7 @@ public final class ServiceJvm implements AutoCloseable {
      */
     public static NodeProcess launch(TestCluster cluster, String main, String name, String... jvm) {
         List<String> first = List.of(Integer.toString(Ports.free()));
-        return launch(cluster, main, name, first, PROTOCOL, jvm);
+        return launch(cluster, main, name, first, API, jvm);
     }
 
     /**
@@ -86,7 +86,7 @@ public final class ServiceJvm implements AutoCloseable {
      */
     public static NodeProcess launch(
             TestCluster cluster, String main, String name, List<String> first) {
-        return launch(cluster, main, name, first, PROTOCOL);
+        return launch(cluster, main, name, first, API);
     }
 
     private static NodeProcess launch(
@@ -94,9 +94,9 @@ public final class ServiceJvm implements AutoCloseable {
             String main,
             String name,
             List<String> first,
-            Path protocol,
+            Path api,
             String... jvm) {
-        String classPath = classPath(Path.of("target", "test-classes"), protocol);
+        String classPath = classPath(Path.of("target", "test-classes"), api);
         List<String> words = new ArrayList<>(List.of(jvm));
         words.addAll(List.of(home(cluster, name), "-cp", classPath, main));
         words.addAll(first);

@@ -114,8 +114,9 @@ class PartitionIT {
             tally.verifyEpochsDoNotOverlap();
         }
         // A refused connection means that the process has ended, and then no margin applies.
-        if (loss != Loss.CUT)
+        if (loss != Loss.CUT) {
             assertThat(joinings(cluster)).as("new actor systems").isEqualTo(joinings);
+        }
     }
 
     private static long joinings(TestCluster cluster) {

@@ -79,8 +79,9 @@ class RegistryIT {
     @DisplayName("keys are listed in order, by prefix, page after page")
     void keysAreListed(TestCluster cluster) {
         NodeClient client = cluster.node("r2").client();
-        for (String key : List.of("list/c", "list/a", "list/b", "lisu"))
+        for (String key : List.of("list/c", "list/a", "list/b", "lisu")) {
             client.put(key, key).done();
+        }
         Page two = client.list("list/", 2).done();
         assertThat(two.items()).extracting(Item::key).containsExactly("list/a", "list/b");
         assertThat(two.items()).extracting(Item::bytes).containsOnly(6);

@@ -166,8 +166,9 @@ class LargeStateSoakIT {
         ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
         NodeClient client = cluster.node(leader.replica()).client();
         boolean isFull = client.get("large/" + (VALUES - 1)) instanceof Answer.Done;
-        if (!isFull)
+        if (!isFull) {
             IntStream.range(0, VALUES).forEach(i -> client.put("large/" + i, LARGE).done());
+        }
         cluster.awaitLevel(TestCluster.FORMING);
         report(cluster, "200 MB written");
         return leader;

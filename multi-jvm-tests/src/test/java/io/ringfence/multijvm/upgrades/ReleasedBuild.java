@@ -58,8 +58,8 @@ public record ReleasedBuild(Path root) {
         // The linter takes most of the time of a build, and changes no class.
         Path pom = directory.resolve("pom.xml");
         Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne.*", ""));
-        // The module that makes the jar of a node.
-        String module = Files.exists(directory.resolve("app")) ? "app" : "node";
+        // The module that makes the jar of a node, and the one that it does not depend on.
+        String module = Files.exists(directory.resolve("app")) ? "app,testkit" : "node";
         // What it needs the build of these tests has fetched already, or else Maven does.
         String maven =
                 "%s/bin/mvn -B -ntp package -pl %s -am -Dmaven.test.skip -Dmaven.repo.local='%s'"
@@ -109,7 +109,7 @@ public record ReleasedBuild(Path root) {
 
     /** The module that services have on their class path. */
     Path protocol() {
-        return root.resolve("protocol/target");
+        return root.resolve(Files.exists(root.resolve("api")) ? "api/target" : "protocol/target");
     }
 
     /** Options of a JVM that runs its jar, and not today's. */

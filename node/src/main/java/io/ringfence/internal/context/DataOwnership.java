@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import io.ringfence.OwnershipLost;
 import io.ringfence.OwnershipSetup;
+import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.ReplicaTaken;
 import java.time.Duration;

@@ -3,12 +3,14 @@ package io.ringfence.internal.context;
 import com.typesafe.config.Config;
 import io.ringfence.Failover;
 import io.ringfence.Settings;
+import io.ringfence.internal.config.SkippedSnapshots;
+import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.leader.Candidates;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.Optional;
 
 /**
@@ -82,7 +84,7 @@ public record GroupContext(
     }
 
     /** The replica on this node has decided on an answer: see {@link Candidates#after}. */
-    public void answers(Message.Answer answer, boolean sent) {
+    public void answers(Response answer, boolean sent) {
         long timeoutMillis = settings.leader().electionTimeoutMillis();
         published.candidates(
                 published.candidates().after(answer, sent, timers.nowMillis(), timeoutMillis));

@@ -2,6 +2,8 @@ package io.ringfence.internal.context;
 
 import io.micrometer.core.instrument.Tags;
 import io.ringfence.EffectsStatus;
+import io.ringfence.internal.metrics.EffectsMetrics;
+import io.ringfence.internal.metrics.MeterFactory;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxQueue;
@@ -37,7 +39,7 @@ public final class GroupEffects {
             MeterFactory meterFactory, Tags tags, LongSupplier wallMillis, long outboxBytesMax) {
         this.wallMillis = wallMillis;
         this.outboxBytesMax = outboxBytesMax;
-        this.metrics = new EffectsMetrics(meterFactory, tags, this);
+        this.metrics = new EffectsMetrics(meterFactory, tags, this::status, this::status);
     }
 
     /** Without metrics, and without a limit. */
@@ -69,8 +71,9 @@ public final class GroupEffects {
      * @throws IllegalArgumentException when the outbox already has a handler on this node
      */
     public void addHandler(String outbox) {
-        if (!handled.add(outbox))
+        if (!handled.add(outbox)) {
             throw new IllegalArgumentException("the outbox " + outbox + " already has a handler");
+        }
         metrics.register(Set.of(outbox));
     }
 

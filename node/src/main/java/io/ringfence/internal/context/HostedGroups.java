@@ -2,6 +2,7 @@ package io.ringfence.internal.context;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
+import io.ringfence.internal.config.GuestConfig;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -24,12 +24,18 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
 
     /** Those that the last entries of the log name; empty while this replica is of no group. */
     public Optional<Members> named() {
-        return state().flatMap(s -> s.founding().map(founding -> s.log().members(founding)));
+        return state().flatMap(
+                        s ->
+                                s.founding()
+                                        .map(
+                                                founding ->
+                                                        s.log().memberHistory().members(founding)));
     }
 
     /** Whether the group has other members than it was founded with. */
     public boolean haveChanged() {
-        return state().flatMap(s -> s.founding().flatMap(s.log()::namedMembers)).isPresent();
+        return state().flatMap(s -> s.founding().flatMap(s.log().memberHistory()::namedMembers))
+                .isPresent();
     }
 
     /** The replicas that founded the group, or are to found it. Some may have been removed. */
@@ -73,6 +79,7 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
         if (s.founding().isEmpty()) return Optional.empty();
         Index commit = s.commitIndex().max(volatileState.commitIndex());
         return s.log()
+                .memberHistory()
                 .namedMembers(s.founding().get(), commit)
                 .filter(named -> named.at().index().isAfter(s.since().index()))
                 .filter(named -> !named.members().all().contains(s.replica()))

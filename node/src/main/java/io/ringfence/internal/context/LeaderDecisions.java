@@ -3,6 +3,7 @@ package io.ringfence.internal.context;
 import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.machines.Suite;
 import io.ringfence.protocol.EntryId;
@@ -70,7 +71,7 @@ public final class LeaderDecisions {
         boolean byState = machine instanceof EventSourcedMachine;
         return new LeaderDecisions(
                 machine.version(),
-                isBuiltIn(machine) ? DataFormat.FIRST : DataFormat.known(machine),
+                isBuiltIn(machine) ? DataFormat.FIRST : MachineFormats.known(machine),
                 byState ? Optional.empty() : Optional.of(ReadCommands.of(machine.codec(), errors)),
                 errors,
                 effects,
@@ -167,7 +168,7 @@ public final class LeaderDecisions {
         static ReadCommands of(Codec<?, ?> codec, MachineErrors errors) {
             List<Codec<?, ?>> codecs =
                     IntStream.rangeClosed(DataFormat.FIRST, DataFormat.CURRENT)
-                            .<Codec<?, ?>>mapToObj(format -> DataFormat.in(format, codec))
+                            .<Codec<?, ?>>mapToObj(format -> MachineFormats.in(format, codec))
                             .toList();
             return new ReadCommands(codecs, errors);
         }

@@ -2,6 +2,7 @@ package io.ringfence.internal.context;
 
 import io.ringfence.Failover;
 import io.ringfence.SnapshotFailure;
+import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;

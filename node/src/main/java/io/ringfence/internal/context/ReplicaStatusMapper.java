@@ -1,6 +1,7 @@
 package io.ringfence.internal.context;
 
 import io.ringfence.EffectsStatus;
+import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.RulesStatus;
 import io.ringfence.internal.message.ReplicaView;
@@ -17,21 +18,10 @@ import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
-import java.util.List;
 import java.util.Optional;
 
 /** Turns a replica's internal state into the public {@link ReplicaStatus}. */
 public final class ReplicaStatusMapper {
-    /** The roles of a replica in its group. */
-    static final List<String> ROLES =
-            List.of(
-                    "leader",
-                    "follower",
-                    "learner",
-                    "removed",
-                    "amnesiac",
-                    "quarantined",
-                    "unfounded");
 
     private static final int DIGEST_DIGITS = 12;
 
@@ -56,7 +46,7 @@ public final class ReplicaStatusMapper {
                 shared.group(),
                 s.founding().map(f -> f.group().toString()),
                 s.replica().name(),
-                role(s, volatileState, shared.published()),
+                role(s, volatileState, shared.published()).label(),
                 s.term().value(),
                 s.vote().map(LeaderId::toString),
                 s.log().lastId(),
@@ -98,27 +88,18 @@ public final class ReplicaStatusMapper {
     }
 
     private static NamedMembers members(ReplicaState s, Founding founding) {
-        EntryId at = s.log().namedMembers(founding).map(NamedMembers::at).orElse(EntryId.ZERO);
-        return new NamedMembers(s.log().members(founding), at);
+        EntryId at =
+                s.log()
+                        .memberHistory()
+                        .namedMembers(founding)
+                        .map(NamedMembers::at)
+                        .orElse(EntryId.ZERO);
+        return new NamedMembers(s.log().memberHistory().members(founding), at);
     }
 
     /** Enough to tell two apart by eye. */
     private static String shortened(Digest digest) {
         return digest.hex().substring(0, Math.min(DIGEST_DIGITS, digest.hex().length()));
-    }
-
-    static String role(ReplicaState s, VolatileState volatileState, PublishedState published) {
-        Standing.Kind kind = s.standing().kind();
-        if (kind == Standing.Kind.UNFOUNDED) return "unfounded";
-        if (kind == Standing.Kind.RECOVERING) {
-            return s.recovery().quarantine().isPresent() ? "quarantined" : "amnesiac";
-        }
-        boolean leads = published.phase().filter(LeaderPhase::replicates).isPresent();
-        if (leads) return "leader";
-        if (KnownMembers.removal(s, volatileState).isPresent()) return "removed";
-        return s.log().voter(s.founding().orElseThrow(), s.replica()).isPresent()
-                ? "follower"
-                : "learner";
     }
 
     public ReplicaStatus aged(ReplicaStatus s, long ageMillis) {
@@ -169,7 +150,7 @@ public final class ReplicaStatusMapper {
                 shared.group(),
                 Optional.empty(),
                 replica.name(),
-                "unknown",
+                ReplicaRole.UNKNOWN.label(),
                 0,
                 Optional.empty(),
                 EntryId.ZERO,
@@ -188,5 +169,21 @@ public final class ReplicaStatusMapper {
                 Optional.empty(),
                 false,
                 -1);
+    }
+
+    static ReplicaRole role(ReplicaState s, VolatileState volatileState, PublishedState published) {
+        Standing.Kind kind = s.standing().kind();
+        if (kind == Standing.Kind.UNFOUNDED) return ReplicaRole.UNINITIALIZED;
+        if (kind == Standing.Kind.RECOVERING) {
+            return s.recovery().quarantine().isPresent()
+                    ? ReplicaRole.QUARANTINED
+                    : ReplicaRole.RECOVERING;
+        }
+        boolean leads = published.phase().filter(LeaderPhase::replicates).isPresent();
+        if (leads) return ReplicaRole.LEADER;
+        if (KnownMembers.removal(s, volatileState).isPresent()) return ReplicaRole.REMOVED;
+        return s.log().memberHistory().voter(s.founding().orElseThrow(), s.replica()).isPresent()
+                ? ReplicaRole.FOLLOWER
+                : ReplicaRole.LEARNER;
     }
 }

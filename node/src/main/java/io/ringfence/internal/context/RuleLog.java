@@ -2,6 +2,7 @@ package io.ringfence.internal.context;
 
 import io.ringfence.protocol.leader.LeaderDecision;
 import io.ringfence.protocol.leader.LeaderLines;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.MessageLines;
 import io.ringfence.protocol.replica.Decision;
@@ -16,7 +17,7 @@ public final class RuleLog {
     public static void decided(
             Logger logger, Object who, List<Message> messages, LeaderDecision decision) {
         // Time passes often, and mostly means nothing.
-        if (messages.get(0) instanceof Message.Tick && decision.actions().isEmpty()) return;
+        if (messages.get(0) instanceof Local.Tick && decision.actions().isEmpty()) return;
         if (!logger.isDebugEnabled()) return;
         messages.forEach(m -> logger.debug("{} receives {}", who, MessageLines.message(m)));
         decision.actions().forEach(a -> logger.debug("  {}", LeaderLines.action(a)));
@@ -24,7 +25,7 @@ public final class RuleLog {
 
     public static void decided(
             Logger logger, Object who, List<Message> messages, Decision decision) {
-        if (messages.get(0) instanceof Message.Tick || !logger.isDebugEnabled()) return;
+        if (messages.get(0) instanceof Local.Tick || !logger.isDebugEnabled()) return;
         messages.forEach(m -> logger.debug("{} receives {}", who, MessageLines.message(m)));
         decision.events().forEach(e -> logger.debug("  write {}", ReplicaLines.event(e)));
         decision.actions().forEach(a -> logger.debug("  {}", ReplicaLines.action(a)));

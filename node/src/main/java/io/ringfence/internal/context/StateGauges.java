@@ -2,18 +2,22 @@ package io.ringfence.internal.context;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
+import io.ringfence.ReplicaRole;
+import io.ringfence.internal.metrics.Labels;
+import io.ringfence.internal.metrics.MeterFactory;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
 
 /** Gauges over {@link PublishedState}. They are computed when somebody reads them. */
-final class StateGauges {
+public final class StateGauges {
     private final MeterFactory meterFactory;
     private final Tags tags;
     private final PublishedState published;
@@ -24,7 +28,7 @@ final class StateGauges {
         this.published = published;
     }
 
-    static void register(MeterFactory meterFactory, Tags tags, PublishedState published) {
+    public static void register(MeterFactory meterFactory, Tags tags, PublishedState published) {
         StateGauges gauges = new StateGauges(meterFactory, tags, published);
         gauges.ofTheLog();
         gauges.ofMembers();
@@ -71,7 +75,9 @@ final class StateGauges {
 
     private static int members(PublishedState.View view, ToIntFunction<Members> count) {
         ReplicaState s = view.state();
-        return s.founding().map(f -> count.applyAsInt(s.log().members(f))).orElse(0);
+        return s.founding()
+                .map(f -> count.applyAsInt(s.log().memberHistory().members(f)))
+                .orElse(0);
     }
 
     private void ofSnapshots() {
@@ -120,8 +126,8 @@ final class StateGauges {
         for (String state : List.of("serving", "not-serving", "poisoned")) {
             oneOf("ringfence.serving", "state", state, () -> nameOf(published.serving()));
         }
-        for (String role : ReplicaStatusMapper.ROLES) {
-            oneOf("ringfence.role", "role", role, this::role);
+        for (ReplicaRole role : EnumSet.complementOf(EnumSet.of(ReplicaRole.UNKNOWN))) {
+            oneOf("ringfence.role", "role", role.label(), this::role);
         }
         for (LeaderPhase phase : LeaderPhase.values()) {
             oneOf("ringfence.phase", "phase", Labels.of(phase), this::phase);
@@ -146,6 +152,7 @@ final class StateGauges {
                         view ->
                                 ReplicaStatusMapper.role(
                                         view.state(), view.volatileState(), published))
+                .map(ReplicaRole::label)
                 .orElse("");
     }
 

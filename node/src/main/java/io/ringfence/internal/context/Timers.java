@@ -1,6 +1,6 @@
 package io.ringfence.internal.context;
 
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  */
 public interface Timers {
     /** Time and chance now. */
-    Message.Tick tick();
+    Local.Tick tick();
 
     /** The monotonic clock alone, in milliseconds. */
     long nowMillis();
@@ -22,9 +22,9 @@ public interface Timers {
     }
 
     /** A read by lease, to be looked at now. */
-    default Message.LeaseRead leaseRead(long request) {
-        Message.Tick now = tick();
-        return new Message.LeaseRead(request, now.nowMillis(), now.wallMillis());
+    default Local.LeaseRead leaseRead(long request) {
+        Local.Tick now = tick();
+        return new Local.LeaseRead(request, now.nowMillis(), now.wallMillis());
     }
 
     /** This machine's clocks, the monotonic one from now on, and its source of random numbers. */
@@ -40,10 +40,10 @@ public interface Timers {
     /** See {@link #withWallAhead}. */
     record Shifted(Timers right, long aheadMillis) implements Timers {
         @Override
-        public Message.Tick tick() {
-            Message.Tick tick = right.tick();
+        public Local.Tick tick() {
+            Local.Tick tick = right.tick();
             long wallMillis = tick.wallMillis() + aheadMillis;
-            return new Message.Tick(tick.nowMillis(), wallMillis, tick.chance());
+            return new Local.Tick(tick.nowMillis(), wallMillis, tick.chance());
         }
 
         @Override
@@ -60,8 +60,8 @@ public interface Timers {
         private OfTheSystem() {}
 
         @Override
-        public Message.Tick tick() {
-            return new Message.Tick(nowMillis(), System.currentTimeMillis(), random.nextLong());
+        public Local.Tick tick() {
+            return new Local.Tick(nowMillis(), System.currentTimeMillis(), random.nextLong());
         }
 
         @Override

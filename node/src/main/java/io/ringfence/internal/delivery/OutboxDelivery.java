@@ -2,10 +2,10 @@ package io.ringfence.internal.delivery;
 
 import io.ringfence.LeaderTask;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.ClientRequest;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
-import io.ringfence.api.internal.Requester;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.outbox.Outbox;
@@ -113,8 +113,9 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
             boolean overdue =
                     handled.isAfter(acknowledged)
                             && System.nanoTime() - begun > UNACKNOWLEDGED_NANOS;
-            if (overdue || !leadership.isActive() || !effects.contains(outbox.name(), next.id()))
+            if (overdue || !leadership.isActive() || !effects.contains(outbox.name(), next.id())) {
                 break;
+            }
             Optional<Payload> command;
             try {
                 command =

@@ -2,7 +2,7 @@ package io.ringfence.internal.leader;
 
 import akka.actor.typed.ActorRef;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.RequestBatches;
+import io.ringfence.api.internal.client.RequestBatches;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.Payload;
 import java.util.ArrayList;

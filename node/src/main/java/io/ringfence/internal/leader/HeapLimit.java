@@ -1,7 +1,7 @@
 package io.ringfence.internal.leader;
 
 import io.ringfence.api.Outcome;
-import io.ringfence.internal.context.Heap;
+import io.ringfence.internal.config.Heap;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;

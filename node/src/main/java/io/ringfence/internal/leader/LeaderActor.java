@@ -57,6 +57,7 @@ import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderDecision;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
 import java.util.ArrayList;
@@ -335,7 +336,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         Requests.Asker asker = new Requests.Asker(m.id(), m.replyTo());
         if (drain.begun() || shared.published().fence().isEmpty()) return refuse(asker);
         requests.promotion(asker);
-        decide(new Message.Promote());
+        decide(new Local.Promote());
         return onWake();
     }
 
@@ -428,13 +429,13 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                         successor.chosen().map(next -> ", and " + next + " takes over").orElse(""));
         drain.begin(groupNodes);
         tellServing(state.serving());
-        decide(new Message.EndLease());
+        decide(new Local.EndLease());
         timers.startSingleTimer(new DrainEnds(), shared.settings().drain());
     }
 
     /** If that is for good nothing accepted can be answered; the group's actor says why. */
     private Behavior<LeaderMessage> onLocalReplicaFailed(Failure failure) {
-        decide(new Message.LocalReplicaFailed(failure));
+        decide(new Local.LocalReplicaFailed(failure));
         if (failure instanceof Failure.Permanent f) requests.abandonAll(f.cause());
         return drained();
     }

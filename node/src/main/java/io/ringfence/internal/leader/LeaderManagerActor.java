@@ -18,11 +18,11 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
-import io.ringfence.Settings;
-import io.ringfence.api.internal.DeathWatch;
+import io.ringfence.api.internal.client.DeathWatch;
+import io.ringfence.internal.config.ElectionTimes;
+import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
-import io.ringfence.internal.context.Rosters;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderMessage;
@@ -40,12 +40,11 @@ import io.ringfence.internal.message.LeadershipTransferMessage.YieldLeadership;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.LeaderId;
-import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.leader.Candidacy;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage.LeaderNodeLost;
-import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.replica.VolatileState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,9 +64,6 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     private record Look() implements LeadershipTransferMessage {}
 
     private record Ended(ActorRef<?> leader) implements LeadershipTransferMessage {}
-
-    /** How long each node has its turn. A leader that is well sends its first probe within it. */
-    private static final Duration TURN = Duration.ofMillis(200);
 
     /** How often the time is looked at in the time for which a leader may be silent. */
     private static final int LOOKS = 4;
@@ -122,18 +118,6 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                 .onFailure(SupervisorStrategy.restart());
     }
 
-    /**
-     * Replicas count a leader as alive for the time of an election, and say so when one that is to
-     * follow asks them. So nobody misses it before.
-     */
-    public static Candidacy.Times times(Config config) {
-        LeaderSettings settings = Settings.of(config).leader();
-        long silence = config.getDuration("ringfence.leader.silence").toMillis();
-        long election = settings.electionTimeoutMillis();
-        return new Candidacy.Times(
-                Math.max(silence, election), TURN.toMillis(), election, settings.backoffMillis());
-    }
-
     private LeaderManagerActor(
             ActorContext<LeadershipTransferMessage> context,
             TimerScheduler<LeadershipTransferMessage> timers,
@@ -149,7 +133,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         this.others = DeathWatch.of(context, Ended::new);
         Config config = context.getSystem().settings().config();
         this.reader = Rosters.isReader(config);
-        this.times = times(config);
+        this.times = ElectionTimes.of(config);
         this.transfers = new Transfers(shared, context.getSystem());
         context.getSelf().tell(new Look());
     }
@@ -224,7 +208,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     private Candidacy.Sight sight(PublishedState.View view) {
-        Message.Tick now = shared.timers().tick();
+        Local.Tick now = shared.timers().tick();
         VolatileState volatileState = view.volatileState();
         boolean heardAny = (heard.isPresent() || volatileState.leader().isPresent()) && !leaderLost;
         heardAtMillis = Math.max(heardAtMillis, volatileState.heardAtMillis());

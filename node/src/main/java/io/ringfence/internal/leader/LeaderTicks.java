@@ -10,6 +10,7 @@ import io.ringfence.internal.message.LeaderMessage.TimerDue;
 import io.ringfence.internal.message.LeaderMessage.Wake;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ final class LeaderTicks {
     /** Those messages, after a tick if the time of the rules is out of date. */
     List<Message> inTime(LeaderState state, List<Message> told) {
         boolean old = regular.isOld(state.clock().nowMillis(), clock.nowMillis());
-        if (!old || told.get(0) instanceof Message.Tick) return told;
+        if (!old || told.get(0) instanceof Local.Tick) return told;
         List<Message> messages = new ArrayList<>(told.size() + 1);
         messages.add(clock.tick());
         messages.addAll(told);
@@ -59,8 +60,9 @@ final class LeaderTicks {
         }
         OptionalLong next = draining ? OptionalLong.empty() : LeaderRules.wakeAtMillis(state);
         if (next.isEmpty()
-                || (wakeAtMillis.isPresent() && wakeAtMillis.getAsLong() <= next.getAsLong()))
+                || (wakeAtMillis.isPresent() && wakeAtMillis.getAsLong() <= next.getAsLong())) {
             return;
+        }
         wakeAtMillis = next;
         long now = LeaderRules.timeMillis(state) + clock.nowMillis() - state.clock().nowMillis();
         long delay = Math.max(0, Math.min(next.getAsLong() - now, DELAY_MILLIS_MAX));

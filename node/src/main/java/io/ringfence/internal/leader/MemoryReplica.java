@@ -4,7 +4,9 @@ import io.ringfence.persistence.codec.MessageCodec;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Decision;
 import io.ringfence.protocol.replica.ReplicaRules;
@@ -22,12 +24,12 @@ final class MemoryReplica {
     MemoryReplica(Roster roster, ReplicaId id, long electionTimeoutMillis) {
         this.rules = ReplicaRules.of(roster, electionTimeoutMillis);
         this.state = ReplicaState.blank(id);
-        on(new Message.Start(id.name()));
+        on(new Local.Start(id.name()));
     }
 
     /** The answers to a leader's message. Both are encoded and decoded, as between nodes. */
-    List<Message.Answer> deliver(Message message) {
-        return on(copy(message)).stream().map(answer -> (Message.Answer) copy(answer)).toList();
+    List<Response> deliver(Message message) {
+        return on(copy(message)).stream().map(answer -> (Response) copy(answer)).toList();
     }
 
     private static Message copy(Message message) {
@@ -35,10 +37,10 @@ final class MemoryReplica {
     }
 
     /** Handles a message of the replica's own node. */
-    List<Message.Answer> on(Message message) {
+    List<Response> on(Message message) {
         Decision decision = rules.on(state, volatileState, message);
         state = ReplicaRules.fold(state, decision.events());
-        List<Message.Answer> answers = new ArrayList<>();
+        List<Response> answers = new ArrayList<>();
         for (Action action : decision.actions()) {
             if (action instanceof Action.Keep keep) volatileState = keep.volatileState();
             if (action instanceof Action.Reply reply) answers.add(reply.answer());

@@ -1,11 +1,12 @@
 package io.ringfence.internal.leader;
 
-import io.ringfence.api.internal.SessionFormat;
+import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 
 /** Turns requests into the messages that {@link LeaderRules} takes. */
@@ -18,29 +19,31 @@ final class Proposals {
     static Message of(LeaderMessage request, long number, GroupContext shared) {
         if (request instanceof LeaderMessage.Submit m) {
             Payload command =
-                    shared.published().laterCommands().marked(m.command(), shared.members());
-            return new Message.Propose(number, command, m.session());
+                    shared.published()
+                            .laterCommands()
+                            .marked(m.command(), shared.members()::replicas);
+            return new Local.Propose(number, command, m.session());
         }
         if (request instanceof LeaderMessage.Acknowledge m) {
             return EffectsCodec.acknowledge(number, m.request());
         }
-        if (request instanceof LeaderMessage.Confirm) return new Message.Read(number);
-        if (request instanceof LeaderMessage.TakeSnapshot) return new Message.MarkSnapshot(number);
+        if (request instanceof LeaderMessage.Confirm) return new Local.Read(number);
+        if (request instanceof LeaderMessage.TakeSnapshot) return new Local.MarkSnapshot(number);
         if (request instanceof LeaderMessage.ChangeMembers m) {
             return m.change().size() == 0
-                    ? new Message.Read(number)
+                    ? new Local.Read(number)
                     : MembersFormat.change(number, m.change());
         }
         // Every version that can change members can end sessions.
         boolean known = shared.published().allEndSessions() || shared.members().haveChanged();
         if (request instanceof LeaderMessage.OpenSession) {
-            return new Message.OpenSession(number, shared.settings().sessions(), known);
+            return new Local.OpenSession(number, shared.settings().sessions(), known);
         }
         if (request instanceof LeaderMessage.Query m && m.closes()) {
             // Until every replica knows such entries, the session ends by its time to live.
             return known
-                    ? new Message.CloseSession(number, SessionFormat.toClose(m.query()))
-                    : new Message.Read(number);
+                    ? new Local.CloseSession(number, SessionFormat.toClose(m.query()))
+                    : new Local.Read(number);
         }
         throw new AssertionError("no message for " + request);
     }

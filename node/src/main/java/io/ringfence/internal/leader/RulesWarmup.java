@@ -10,6 +10,7 @@ import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderDecision;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
 import java.util.ArrayDeque;
@@ -54,14 +55,14 @@ final class RulesWarmup {
         long now = 0;
         for (int i = 0; i < TICKS_MAX && leader.phase() != LeaderPhase.SERVING; i++) {
             now += settings.heartbeatMillis();
-            say(new Message.Tick(now, now, i));
+            say(new Local.Tick(now, now, i));
         }
         for (int i = 1; i <= COMMANDS; i++) {
-            say(new Message.Propose(i, Payload.utf8("command " + i)));
-            say(new Message.Read(COMMANDS + i));
+            say(new Local.Propose(i, Payload.utf8("command " + i)));
+            say(new Local.Read(COMMANDS + i));
         }
         now += settings.heartbeatMillis();
-        say(new Message.Tick(now, now, 0));
+        say(new Local.Tick(now, now, 0));
     }
 
     /** Gives the message to the leader, and then all answers that follow from it. */

@@ -223,8 +223,9 @@ public final class DowningActor extends AbstractActorWithTimers {
         for (Member member : members.values()) {
             // Also a member that is down, whose node may have restarted: see JoinBlockers.
             boolean reached = !isSelf(member) && !unreached.contains(member.uniqueAddress());
-            if (reached && member.hasRole(RingfenceConfig.ROLE))
+            if (reached && member.hasRole(RingfenceConfig.ROLE)) {
                 tell(member.uniqueAddress(), report);
+            }
         }
     }
 

@@ -16,7 +16,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.GetCurrentState;
 import akka.cluster.typed.Subscribe;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.api.internal.Asks;
+import io.ringfence.api.internal.client.Asks;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.StatusMessage;

@@ -88,8 +88,9 @@ final class ReachabilityQuorum<M> {
     boolean isAnybodyMissed(Set<ReplicaId> voters, long nowMillis) {
         for (ReplicaId voter : voters) {
             Word<M> word = words.get(voter);
-            if (word != null && isFresh(word, nowMillis) && !word.unreached().isEmpty())
+            if (word != null && isFresh(word, nowMillis) && !word.unreached().isEmpty()) {
                 return true;
+            }
         }
         return false;
     }

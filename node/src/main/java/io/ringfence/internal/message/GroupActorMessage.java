@@ -2,7 +2,7 @@ package io.ringfence.internal.message;
 
 import akka.actor.typed.ActorRef;
 import akka.cluster.Member;
-import io.ringfence.api.internal.ClientRequest;
+import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Term;
 import java.util.ArrayList;
@@ -68,9 +68,9 @@ public interface GroupActorMessage {
         public void takeAll(List<ClientRequest> requests) {
             List<ClientRequest> routed = new ArrayList<>(requests.size());
             for (ClientRequest each : requests) {
-                if (each.kind() == ClientRequest.Kind.WATCH || each.consistency().isByReplica())
+                if (each.kind() == ClientRequest.Kind.WATCH || each.consistency().isByReplica()) {
                     take(each, Runnable::run);
-                else routed.add(each);
+                } else routed.add(each);
             }
             if (!routed.isEmpty()) router.tell(new RouterMessage.TakeAll(routed));
         }
@@ -79,11 +79,11 @@ public interface GroupActorMessage {
          * @param afterOutcomes runs a task when the client has been given its earlier outcomes
          */
         public void take(ClientRequest request, Executor afterOutcomes) {
-            if (request.kind() == ClientRequest.Kind.WATCH)
+            if (request.kind() == ClientRequest.Kind.WATCH) {
                 watchers.tell(new WatchersMessage.Take(request, afterOutcomes));
-            else if (request.consistency().isByReplica())
+            } else if (request.consistency().isByReplica()) {
                 reader.tell(new ReaderMessage.Take(request));
-            else router.tell(new RouterMessage.Take(request));
+            } else router.tell(new RouterMessage.Take(request));
         }
     }
 }

@@ -9,14 +9,14 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.message.MachineMessage;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 
 /** The messages of a group's leader. */
 public interface LeaderMessage {
     /** A replica's answer. */
-    record Answered(Message.Answer answer) implements LeaderMessage, Wire {}
+    record Answered(Response answer) implements LeaderMessage, Wire {}
 
     /** Append this command, with or without a session, and report its outcome. */
     record Submit(

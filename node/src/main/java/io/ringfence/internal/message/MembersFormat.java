@@ -2,7 +2,7 @@ package io.ringfence.internal.message;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.ProtoValues;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.persistence.codec.MembersCodec;
 import io.ringfence.protocol.EntryId;

@@ -1,6 +1,6 @@
 package io.ringfence.internal.message;
 
-import io.ringfence.api.internal.ClientRequest;
+import io.ringfence.api.internal.client.ClientRequest;
 
 /** The messages of the actor that answers reads from this node's replica. */
 public interface ReaderMessage {

@@ -7,6 +7,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.List;
@@ -33,7 +34,7 @@ public interface ReplicaMessage {
     record SnapshotDue() implements ReplicaMessage {}
 
     /** The journal was empty. */
-    record Begin(Message.Start start) implements ReplicaMessage {}
+    record Begin(Local.Start start) implements ReplicaMessage {}
 
     /** The next that waits in the inbox is due. */
     record Next() implements ReplicaMessage {}
@@ -78,7 +79,7 @@ public interface ReplicaMessage {
     record Tell(Message message) implements ReplicaMessage {}
 
     /** A digest or snapshot of the state machine, which may have another state by now. */
-    record Taken(long beginning, Message.Local message) implements ReplicaMessage {}
+    record Taken(long beginning, Local message) implements ReplicaMessage {}
 
     /** The machine's state was read from a snapshot. */
     record Restored(long beginning, SnapshotId snapshot, Runnable goOn) implements ReplicaMessage {}

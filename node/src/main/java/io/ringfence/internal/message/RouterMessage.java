@@ -3,7 +3,7 @@ package io.ringfence.internal.message;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.ClientRequest;
+import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.internal.leader.LeaderActor;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ServingState;

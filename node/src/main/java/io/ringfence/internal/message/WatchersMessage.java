@@ -1,6 +1,6 @@
 package io.ringfence.internal.message;
 
-import io.ringfence.api.internal.ClientRequest;
+import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.protocol.ServingState;
 import java.util.concurrent.Executor;
 

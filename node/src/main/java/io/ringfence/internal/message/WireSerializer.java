@@ -9,12 +9,12 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.SerializerWithStringManifest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
-import io.ringfence.api.internal.Manifests;
-import io.ringfence.api.internal.OutcomeFormat;
-import io.ringfence.api.internal.ProtoValues;
-import io.ringfence.api.internal.RefText;
-import io.ringfence.api.internal.RequestBatches;
-import io.ringfence.api.internal.SessionFormat;
+import io.ringfence.api.internal.client.RequestBatches;
+import io.ringfence.api.internal.wire.Manifests;
+import io.ringfence.api.internal.wire.OutcomeFormat;
+import io.ringfence.api.internal.wire.ProtoValues;
+import io.ringfence.api.internal.wire.RefText;
+import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.internal.message.LeaderMessage.Answered;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.persistence.CorruptRecord;
@@ -26,6 +26,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.Map;
 import java.util.Optional;
@@ -102,8 +103,9 @@ public final class WireSerializer extends SerializerWithStringManifest {
     public byte[] toBinary(Object message) {
         if (message instanceof Answered m) return MessageCodec.encode(m.answer());
         if (message instanceof ReplicaMessage.Deliver m) return record(m).toByteArray();
-        if (message instanceof ReplicaMessage.DeliverChunk m)
+        if (message instanceof ReplicaMessage.DeliverChunk m) {
             return MessageCodec.encode(m.snapshotChunkMessage());
+        }
         if (message instanceof LeaderMessage.Submit m) {
             return m.session()
                     .map(session -> record(m, session))
@@ -226,13 +228,14 @@ public final class WireSerializer extends SerializerWithStringManifest {
     }
 
     private static Answered answered(Message message) {
-        if (message instanceof Message.Answer answer) return new Answered(answer);
+        if (message instanceof Response answer) return new Answered(answer);
         throw new IllegalArgumentException("no answer: " + message.getClass().getSimpleName());
     }
 
     private static ReplicaMessage.DeliverChunk hand(Message message) {
-        if (message instanceof SnapshotChunkMessage snapshotChunkMessage)
+        if (message instanceof SnapshotChunkMessage snapshotChunkMessage) {
             return new ReplicaMessage.DeliverChunk(snapshotChunkMessage);
+        }
         throw new IllegalArgumentException("no piece: " + message.getClass().getSimpleName());
     }
 
@@ -246,7 +249,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
     private ReplicaMessage.Deliver deliver(WireProto.Deliver record) {
         ProtoValues.present(record.hasLeader() && record.hasMessage());
         Message message = MessageCodec.decode(record.getMessage().toByteArray());
-        if (message instanceof Message.Answer || message instanceof SnapshotChunkMessage) {
+        if (message instanceof Response || message instanceof SnapshotChunkMessage) {
             throw new IllegalArgumentException("this is not a message from a leader to a replica");
         }
         return new ReplicaMessage.Deliver(ref(record.getLeader()), message);

@@ -9,7 +9,7 @@ import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.RulesStatus;
 import io.ringfence.SnapshotFailure;
-import io.ringfence.api.internal.ProtoValues;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.persistence.codec.MembersCodec;

@@ -2,10 +2,11 @@ package io.ringfence.internal.replica;
 
 import akka.actor.typed.ActorRef;
 import io.ringfence.api.Outcome;
-import io.ringfence.internal.context.ReplicaMetrics;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
+import io.ringfence.internal.metrics.LeaderMetrics;
+import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Fingerprint;
@@ -18,8 +19,8 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
-import io.ringfence.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -184,8 +185,7 @@ final class Applier<S, C, R> {
                     Digest chain = earlyDigests.getOrDefault(at.index(), machine.chain());
                     Fingerprint taken = new Fingerprint(at, chain, Digest.NONE);
                     replica.tell(
-                            new ReplicaMessage.Taken(
-                                    beginning, new Message.FingerprintTaken(taken)));
+                            new ReplicaMessage.Taken(beginning, new Local.FingerprintTaken(taken)));
                 });
     }
 
@@ -283,7 +283,7 @@ final class Applier<S, C, R> {
     private void applyNow(Log log, Index commit) {
         List<LeaderMessage.Result> results = new ArrayList<>();
         for (Entry entry : log.range(machine.applied().index().next(), commit)) {
-            Optional<Machine.Reply<R>> reply;
+            Optional<Reply<R>> reply;
             metrics.calls().enter("apply");
             try {
                 reply = machine.apply(entry);
@@ -304,8 +304,9 @@ final class Applier<S, C, R> {
         handOver();
     }
 
-    private LeaderMessage.Result result(Machine.Reply<R> reply) {
-        return new LeaderMessage.Result(reply.entry(), machine.outcome(reply), reply.fencesToken());
+    private LeaderMessage.Result result(Reply<R> reply) {
+        return new LeaderMessage.Result(
+                reply.entry(), machine.outcome(reply), LeaderMetrics.isFencedToken(reply.result()));
     }
 
     /** The snapshot follows. The answer names its entry now. */

@@ -89,10 +89,12 @@ final class CannotApply extends RuntimeException {
     }
 
     private static String remedy(Throwable thrown) {
-        if (thrown instanceof StackOverflowError)
+        if (thrown instanceof StackOverflowError) {
             return "Restart this node with a larger stack (-Xss)";
-        if (thrown instanceof OutOfMemoryError)
+        }
+        if (thrown instanceof OutOfMemoryError) {
             return "Restart this node with a larger heap (-Xmx)";
+        }
         if (thrown instanceof LinkageError) return "Check the class path, and restart this node";
         return "Restart this node";
     }

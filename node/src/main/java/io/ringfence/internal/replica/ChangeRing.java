@@ -100,8 +100,9 @@ final class ChangeRing<R> {
         oldest = slot(1);
         size--;
         if (size < objects.size() / 4 && size > CAPACITY_MIN) resizeSlots(objects.size() / 2);
-        if (bufferedBytes() < buffer.length / 4 && buffer.length > 4 * ENCODED_BYTES_MAX)
+        if (bufferedBytes() < buffer.length / 4 && buffer.length > 4 * ENCODED_BYTES_MAX) {
             resizeBuffer(bufferedBytes());
+        }
     }
 
     private int slot(int place) {

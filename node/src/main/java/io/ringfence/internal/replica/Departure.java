@@ -2,9 +2,9 @@ package io.ringfence.internal.replica;
 
 import akka.actor.typed.ActorRef;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.ClientRequest;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.Rosters;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.internal.message.RouterMessage;

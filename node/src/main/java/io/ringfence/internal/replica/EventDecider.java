@@ -7,7 +7,7 @@ import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.MachineErrors;
-import io.ringfence.internal.context.ReplicaMetrics;
+import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.ScheduledTimer;
@@ -103,11 +103,11 @@ record EventDecider<S, C>(
             return new DecidingState<>(
                     this, upgraded, ahead.sessions(), ahead.format(), ahead.effects());
         } catch (Throwable e) {
-            errors().log(Machine.UPGRADING, e);
+            errors().log(MachineCalls.UPGRADING, e);
             // The replicas may succeed, and then have another state than this leader.
             String why =
                     "the leader failed while "
-                            + Machine.UPGRADING
+                            + MachineCalls.UPGRADING
                             + " ("
                             + FailureText.withClass(e)
                             + "): move the leader, or restart its node";

@@ -108,8 +108,9 @@ final class LeaderReservations<S, C, R> {
         if (leader.filter(l -> l.epoch().value() == m.id()).isEmpty()) return List.of();
         List<ReplicaMessage.RunQuery> released = release();
         Optional<Rejection> rejection = add(m.outcome(), machine);
-        if (rejection.isEmpty())
+        if (rejection.isEmpty()) {
             return released.stream().map(LeaderReservations::thatWaited).toList();
+        }
         Outcome<Payload> outcome = new Outcome.Rejected<>(rejection.get());
         released.forEach(query -> tell(query, outcome));
         return List.of();

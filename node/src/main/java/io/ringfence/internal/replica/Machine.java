@@ -10,13 +10,13 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
-import io.ringfence.api.internal.SessionFormat;
-import io.ringfence.api.internal.WatchFormat;
+import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.wire.SessionFormat;
+import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.MachineErrors;
-import io.ringfence.internal.context.ReplicaMetrics;
-import io.ringfence.machines.LeaseReply;
+import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.persistence.snapshot.SnapshotReader;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
@@ -44,13 +44,13 @@ import java.util.function.Supplier;
  */
 public final class Machine<S, C, R> {
     private static final String APPLYING = "applying a command";
-    static final String UPGRADING = "converting the state to the new data format";
     private static final String CHANGING = "computing a change; watches have to start again";
 
     private final StateMachine<S, C, R> rules;
     private final int replyBytesMax;
     private final ChangeHistory<R> changes;
     private final LeaderDecisions decisions;
+    private final MachineCalls calls;
     private final AppliedDigest appliedDigest = new AppliedDigest();
     private S state;
     private Sessions sessions = Sessions.NONE;
@@ -77,6 +77,7 @@ public final class Machine<S, C, R> {
             ChangeHistory<R> changes,
             LeaderDecisions decisions) {
         this.decisions = decisions;
+        this.calls = new MachineCalls(decisions.errors());
         this.rules = rules;
         this.replyBytesMax = replyBytesMax;
         this.changes = changes;
@@ -86,7 +87,7 @@ public final class Machine<S, C, R> {
 
     private void useFormat(int format) {
         this.format = format;
-        Codec<C, R> codec = DataFormat.in(format, rules.codec());
+        Codec<C, R> codec = MachineFormats.in(format, rules.codec());
         replies = new Replies<>(codec, format, replyBytesMax, errors());
         changes.use(format, codec);
     }
@@ -160,7 +161,7 @@ public final class Machine<S, C, R> {
     }
 
     private void checkKnown(int version, int format) {
-        int known = DataFormat.known(rules);
+        int known = MachineFormats.known(rules);
         if (format > known) throw CannotApply.ofFormat(format, known);
         if (version > rules.version()) throw CannotApply.ofVersion(version, rules.version());
     }
@@ -193,7 +194,7 @@ public final class Machine<S, C, R> {
      */
     public PendingWatch news(WatchFormat.OfChanges watch) {
         // Watches ask the first instance, which a restart or a snapshot has replaced since.
-        Codec<C, R> codec = DataFormat.in(changes.format(), rules.codec());
+        Codec<C, R> codec = MachineFormats.in(changes.format(), rules.codec());
         C query = codec.decodeCommand(watch.query().toByteArray());
         return new PendingChanges<>(
                 changes, requireNonNull(rules.watched(query), "watched returned null"), watch);
@@ -234,7 +235,7 @@ public final class Machine<S, C, R> {
         }
         if (entry.content() instanceof Content.VersionRaised c) {
             checkKnown(c.version(), c.format());
-            if (c.reorders()) upgradeState();
+            if (c.reorders()) state = calls.upgrade(rules, state);
             version = c.version();
             useFormat(c.format());
             return Optional.empty();
@@ -245,15 +246,6 @@ public final class Machine<S, C, R> {
                 command.session()
                         .map(session -> once(entry, command.payload(), session))
                         .orElseGet(() -> execute(entry, command.payload()).commit()));
-    }
-
-    private void upgradeState() {
-        try {
-            state = DataFormat.upgraded(rules, state);
-        } catch (Throwable e) {
-            errors().log(UPGRADING, e);
-            throw CannotApply.ofJvm(UPGRADING, e);
-        }
     }
 
     /** What a leader decided on: it was applied before if its session says so. */
@@ -279,8 +271,9 @@ public final class Machine<S, C, R> {
         if (!(rules instanceof EventSourcedMachine<S, C, ?, R> machine)) {
             throw CannotApply.ofEvents();
         }
-        if (!decided.events().isEmpty())
+        if (!decided.events().isEmpty()) {
             change(entry, decided.events(), machine.in(format), computed);
+        }
         effects =
                 computed.isPresent()
                         ? computed.get().effects()
@@ -298,19 +291,10 @@ public final class Machine<S, C, R> {
             Optional<DecidingState<?>> computed) {
         Context context = context(entry);
         S before = state;
-        List<E> events = read(entry, encoded, machine);
-        S after = computed.map(this::own).orElseGet(() -> fold(machine, events));
+        List<E> events = calls.decode(machine, entry, encoded);
+        S after = computed.map(this::own).orElseGet(() -> calls.fold(machine, before, events));
         state = after;
         addChange(entry, () -> machine.rules().change(before, context, events, after));
-    }
-
-    private <E> S fold(EventSourcedMachine<S, C, E, R> machine, List<E> events) {
-        try {
-            return machine.fold(state, events);
-        } catch (Throwable e) {
-            errors().log("applying an event", e);
-            throw CannotApply.inapplicable(e);
-        }
     }
 
     private void addChange(Entry entry, Supplier<Optional<R>> change) {
@@ -390,22 +374,10 @@ public final class Machine<S, C, R> {
         return execute(entry, command);
     }
 
-    @SuppressWarnings("unchecked") // the leader on this node reads by the same codec
+    @SuppressWarnings("unchecked") // the leader on this node decodes with the same codec
     private C read(Entry entry, Payload payload) {
         Object read = entry.takeRead();
         return read == null ? codec().decodeCommand(payload.toByteArray()) : (C) read;
-    }
-
-    @SuppressWarnings("unchecked") // as above
-    private <E> List<E> read(
-            Entry entry, List<Payload> encoded, EventSourcedMachine<?, ?, E, ?> machine) {
-        Object read = entry.takeRead();
-        try {
-            return read == null ? machine.decode(encoded) : (List<E>) read;
-        } catch (Throwable e) {
-            errors().log("decoding an event", e);
-            throw CannotApply.unreadable("an event", e);
-        }
     }
 
     private Execution<R> execute(Entry entry, C command) {
@@ -458,33 +430,6 @@ public final class Machine<S, C, R> {
             return finding.apply(state, decoded).map(result -> replies.answer(result, applied));
         } catch (Throwable e) {
             return Optional.of(new Outcome.Rejected<>(rejection("answering a query", e)));
-        }
-    }
-
-    /**
-     * The outcome of a command.
-     *
-     * @param result null when it failed, or was not executed
-     * @param thrown by the machine
-     * @param told the outcome when the session decided it
-     */
-    record Reply<R>(
-            EntryId entry, R result, Optional<Throwable> thrown, Optional<Outcome<Payload>> told) {
-        /** Whether it was refused now, for its token does not hold the lease. */
-        boolean fencesToken() {
-            return result instanceof LeaseReply.Fenced;
-        }
-
-        private static <R> Reply<R> of(EntryId entry, R result) {
-            return new Reply<>(entry, result, Optional.empty(), Optional.empty());
-        }
-
-        private static <R> Reply<R> thrown(EntryId entry, Throwable e) {
-            return new Reply<>(entry, null, Optional.of(e), Optional.empty());
-        }
-
-        private static <R> Reply<R> told(EntryId entry, Outcome<Payload> outcome) {
-            return new Reply<>(entry, null, Optional.empty(), Optional.of(outcome));
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.ringfence.internal.replica;
 
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.ReplicaMetrics;
+import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Event;

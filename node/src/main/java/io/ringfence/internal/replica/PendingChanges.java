@@ -3,7 +3,7 @@ package io.ringfence.internal.replica;
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.WatchFormat;
+import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;

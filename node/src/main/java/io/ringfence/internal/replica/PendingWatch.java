@@ -1,7 +1,7 @@
 package io.ringfence.internal.replica;
 
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.WatchFormat;
+import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.protocol.Payload;
 import java.util.Optional;
 

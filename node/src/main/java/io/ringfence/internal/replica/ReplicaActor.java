@@ -19,13 +19,12 @@ import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
 import com.typesafe.config.Config;
 import io.ringfence.api.StateMachine;
+import io.ringfence.internal.config.Rosters;
+import io.ringfence.internal.config.SkippedSnapshots;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PermanentFailure;
 import io.ringfence.internal.context.PublishedState;
-import io.ringfence.internal.context.ReplicaMetrics;
-import io.ringfence.internal.context.Rosters;
 import io.ringfence.internal.context.RuleLog;
-import io.ringfence.internal.context.SkippedSnapshots;
 import io.ringfence.internal.context.Ticks;
 import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.message.GroupActorMessage;
@@ -47,6 +46,7 @@ import io.ringfence.internal.message.ReplicaMessage.Unwritten;
 import io.ringfence.internal.message.ReplicaMessage.Wake;
 import io.ringfence.internal.message.ReplicaView;
 import io.ringfence.internal.message.RouterMessage;
+import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.persistence.Retention;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Failure;
@@ -55,7 +55,9 @@ import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.SnapshotSkipping;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Decision;
 import io.ringfence.protocol.replica.Event;
@@ -271,8 +273,9 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     private void catchUpWithTime() {
         long now = shared.timers().nowMillis();
-        if (ticks.isOld(volatileState.nowMillis(), now))
+        if (ticks.isOld(volatileState.nowMillis(), now)) {
             volatileState = rules.at(volatileState, now);
+        }
     }
 
     private EffectBuilder<Event, ReplicaState> decide(ReplicaState state, Message message) {
@@ -341,7 +344,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     }
 
     /** Durable is not enough: who was superseded while it was stopped says nothing. */
-    private void answer(ActorRef<LeaderMessage> to, Message.Answer answer) {
+    private void answer(ActorRef<LeaderMessage> to, Response answer) {
         storage.ownership().prove(() -> to.tell(new LeaderMessage.Answered(answer)));
     }
 
@@ -369,7 +372,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     private Effect<Event, ReplicaState> onUnrestored(ReplicaState state, Unrestored m) {
         if (!applier.isCurrent(m.beginning())) return Effect().none();
-        return decide(state, new Message.SnapshotLost(m.snapshot(), m.reason()));
+        return decide(state, new Local.SnapshotLost(m.snapshot(), m.reason()));
     }
 
     /** The sender of an open stream leads, so this node's clients are sent there. */
@@ -423,13 +426,13 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         volatileState = VolatileState.NONE;
         written = state;
         applier.reset();
-        Decision decision = rules.on(state, volatileState, new Message.Recovered());
+        Decision decision = rules.on(state, volatileState, new Local.Recovered());
         decision.actions().forEach(action -> perform(state, action, Optional.empty()));
         show(state);
         context.getLog().info("recovered: {}", ReplicaLines.replica(state, volatileState));
         // Answers name the incarnation, so a replica without one does not answer.
         if (state.incarnation().isEmpty()) {
-            context.getSelf().tell(new Begin(new Message.Start(UUID.randomUUID().toString())));
+            context.getSelf().tell(new Begin(new Local.Start(UUID.randomUUID().toString())));
         } else {
             inbox.open();
         }

@@ -37,7 +37,7 @@ record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors 
      * @param version the active state machine version
      * @throws CannotApply when other replicas may be able to encode the reply
      */
-    Kept toRemember(Machine.Reply<R> reply, int version) {
+    Kept toRemember(Reply<R> reply, int version) {
         if (reply.thrown().isPresent()) {
             Throwable thrown = reply.thrown().get();
             Remembered what = new Remembered.Failed(ExceptionText.remembered(thrown, format));
@@ -60,13 +60,14 @@ record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors 
     Outcome<Payload> outcome(Remembered what) {
         if (what instanceof Remembered.Kept r) return done(r.reply(), r.at());
         if (what instanceof Remembered.Failed r) return failed(r.message());
-        if (what instanceof Remembered.Lost r)
+        if (what instanceof Remembered.Lost r) {
             return new Outcome.Unknown<>(FailureText.cut(r.why()));
+        }
         throw new AssertionError("no outcome of " + what);
     }
 
     /** The outcome of a command that was applied, for its client. */
-    Outcome<Payload> outcome(Machine.Reply<R> reply) {
+    Outcome<Payload> outcome(Reply<R> reply) {
         if (reply.told().isPresent()) return reply.told().get();
         if (reply.thrown().isPresent()) return failed(FailureText.of(reply.thrown().get()));
         try {

@@ -20,7 +20,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +50,7 @@ final class SnapshotChunks {
 
     private final ReplicaId replica;
     private final Executor executor;
-    private final Consumer<Message.Local> tell;
+    private final Consumer<Local> tell;
     private final CompletableFuture<ChunkStore> store;
     private final AtomicBoolean storeClosed = new AtomicBoolean();
     private volatile boolean closed;
@@ -65,7 +65,7 @@ final class SnapshotChunks {
             ReplicaId replica,
             Supplier<ChunkStore> opening,
             Executor executor,
-            Consumer<Message.Local> tell) {
+            Consumer<Local> tell) {
         this.replica = replica;
         this.executor = executor;
         this.tell = tell;
@@ -197,14 +197,14 @@ final class SnapshotChunks {
         then(
                 "looking for chunks",
                 s -> s.present(ChunkNames.of(snapshot.id())).thenApply(PresentChunks::firstMissing),
-                stored -> new Message.ChunksFound(snapshot.id(), stored));
+                stored -> new Local.ChunksFound(snapshot.id(), stored));
     }
 
     void store(SnapshotId id, int chunk, Payload bytes) {
         then(
                 "storing a chunk",
                 s -> s.write(ChunkNames.of(id), chunk, bytes),
-                done -> new Message.ChunkStored(id, chunk));
+                done -> new Local.ChunkStored(id, chunk));
     }
 
     /** Whether the snapshot is whole, and what its name says. */
@@ -212,7 +212,7 @@ final class SnapshotChunks {
         then(
                 "checking a snapshot",
                 s -> CompletableFuture.supplyAsync(() -> flaw(s, snapshot.id()), executor),
-                flaw -> new Message.SnapshotChecked(snapshot.id(), flaw));
+                flaw -> new Local.SnapshotChecked(snapshot.id(), flaw));
     }
 
     /**
@@ -230,7 +230,7 @@ final class SnapshotChunks {
                         .thenAccept(
                                 flaw -> {
                                     if (flaw.isEmpty()) decode(id, codec, undecodable);
-                                    else tell.accept(new Message.SnapshotChecked(id, flaw));
+                                    else tell.accept(new Local.SnapshotChecked(id, flaw));
                                 }));
     }
 
@@ -243,7 +243,7 @@ final class SnapshotChunks {
                                 Optional<String> flaw =
                                         Optional.ofNullable(failure)
                                                 .map(e -> cause(e).getMessage());
-                                tell.accept(new Message.SnapshotChecked(id, flaw));
+                                tell.accept(new Local.SnapshotChecked(id, flaw));
                             } else {
                                 undecodable.accept(cause(failure));
                             }
@@ -359,7 +359,7 @@ final class SnapshotChunks {
     private <T> void then(
             String what,
             Function<ChunkStore, CompletionStage<T>> work,
-            Function<T, Message.Local> message) {
+            Function<T, Local> message) {
         report(what, inTurn(what, work).thenAccept(value -> tell.accept(message.apply(value))));
     }
 

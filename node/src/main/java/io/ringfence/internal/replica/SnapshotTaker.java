@@ -3,8 +3,8 @@ package io.ringfence.internal.replica;
 import akka.actor.typed.ActorRef;
 import io.ringfence.SnapshotFailure;
 import io.ringfence.api.SnapshotCodec;
-import io.ringfence.internal.context.ReplicaMetrics;
 import io.ringfence.internal.message.ReplicaMessage;
+import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.internal.replica.SnapshotVerifier.Coverage;
 import io.ringfence.persistence.ChunkNames;
 import io.ringfence.persistence.ChunkedSnapshot;
@@ -13,7 +13,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -125,7 +125,7 @@ final class SnapshotTaker {
             if (!ended.complete(null)) return;
             if (coverage == Coverage.SLICES) warnOfSlices(request.content().codec());
             metrics.snapshotWritten(written.bytes(), beganAt);
-            Message.Local message = told(request.at(), request.chain(), version, written);
+            Local message = told(request.at(), request.chain(), version, written);
             replica.tell(new ReplicaMessage.Taken(request.beginning(), message));
         }
 
@@ -150,9 +150,8 @@ final class SnapshotTaker {
                 codec.getClass().getName());
     }
 
-    private static Message.Local told(
-            LogPosition at, Digest chain, int version, ChunkedSnapshot written) {
-        return new Message.SnapshotWritten(
+    private static Local told(LogPosition at, Digest chain, int version, ChunkedSnapshot written) {
+        return new Local.SnapshotWritten(
                 new Snapshot(
                         at,
                         chain,

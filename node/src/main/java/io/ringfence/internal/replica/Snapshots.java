@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.ActorContext;
 import io.ringfence.SnapshotFailure;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.membership.GroupNodes;
@@ -16,6 +17,7 @@ import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.MessageLines;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
@@ -126,7 +128,8 @@ final class Snapshots {
      */
     private void check(ReplicaState state, Snapshot snapshot) {
         LogPosition at = snapshot.position();
-        boolean later = at.version() > machine.version() || at.format() > DataFormat.known(machine);
+        boolean later =
+                at.version() > machine.version() || at.format() > MachineFormats.known(machine);
         if (later || state.snapshots().ids().contains(snapshot.id())) {
             chunks.check(snapshot);
             return;
@@ -141,7 +144,7 @@ final class Snapshots {
     /** The rules fetch a snapshot again at once when they learn of a flaw, so they learn late. */
     void on(ReplicaMessage.Undecodable m) {
         report(SnapshotFailures.unreadable(m.snapshot().at(), m.cause()), m.cause());
-        later(new Message.SnapshotChecked(m.snapshot(), Optional.of("it cannot be decoded")));
+        later(new Local.SnapshotChecked(m.snapshot(), Optional.of("it cannot be decoded")));
     }
 
     /** The rules never learn of that snapshot, so the log stays. */
@@ -151,7 +154,7 @@ final class Snapshots {
         report(m.failure(), m.cause());
         applier.taker().writeNext();
         // Without this very one its group cannot be founded.
-        if (state.beginsAs().isPresent()) later(new Message.Recovered());
+        if (state.beginsAs().isPresent()) later(new Local.Recovered());
     }
 
     private void report(SnapshotFailure failure, Throwable cause) {

@@ -13,7 +13,7 @@ import com.typesafe.config.Config;
 import io.ringfence.persistence.Journal;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.replica.Decision;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaRules;
@@ -35,7 +35,7 @@ public final class StoppedReplica implements AutoCloseable {
     private final ActorSystem<Tell> system;
     private final CompletableFuture<ReplicaState> recovered;
 
-    private record Tell(Message.Local message, CompletableFuture<ReplicaState> written) {}
+    private record Tell(Local message, CompletableFuture<ReplicaState> written) {}
 
     private StoppedReplica(ActorSystem<Tell> system, CompletableFuture<ReplicaState> recovered) {
         this.system = system;
@@ -81,7 +81,7 @@ public final class StoppedReplica implements AutoCloseable {
      *
      * @throws CompletionException when it may be written or not
      */
-    public ReplicaState tell(Message.Local message) {
+    public ReplicaState tell(Local message) {
         CompletableFuture<ReplicaState> written = new CompletableFuture<>();
         endsWithTheSystem(written);
         system.tell(new Tell(message, written));

@@ -25,8 +25,9 @@ final class UnreadableState extends RuntimeException {
                 return "give the node more heap (-Xmx), and start it again";
             }
         }
-        if (!(failure instanceof ChunkFailure.Unreadable))
+        if (!(failure instanceof ChunkFailure.Unreadable)) {
             return "correct that, and start the node again";
+        }
         String versions = " (it is of version %d, this one writes %d)".formatted(written, known);
         return "start the release that wrote it, or a later one"
                 + (written == known ? "" : versions);

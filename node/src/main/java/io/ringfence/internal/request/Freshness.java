@@ -1,7 +1,7 @@
 package io.ringfence.internal.request;
 
 import io.ringfence.protocol.Index;
-import io.ringfence.protocol.message.Message.Tick;
+import io.ringfence.protocol.message.Local.Tick;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

@@ -11,7 +11,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.ClientRequest;
+import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.LeaderMessage;
@@ -23,7 +23,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.message.Message.Tick;
+import io.ringfence.protocol.message.Local.Tick;
 import io.ringfence.protocol.replica.ReplicaReads;
 import io.ringfence.protocol.replica.ReplicaReads.Verdict;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -225,8 +225,9 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         freshness.confirmed(m.asked(), done.at().index());
         checkAll();
         // Later reads need another question.
-        if (readings.values().stream().anyMatch(r -> !r.running() && r.questions() >= m.number()))
+        if (readings.values().stream().anyMatch(r -> !r.running() && r.questions() >= m.number())) {
             confirm();
+        }
         return this;
     }
 

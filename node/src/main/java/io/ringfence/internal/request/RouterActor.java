@@ -13,10 +13,10 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.ClientRequest;
-import io.ringfence.api.internal.DeathWatch;
-import io.ringfence.api.internal.PendingRequests;
-import io.ringfence.api.internal.RequestBatches;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.DeathWatch;
+import io.ringfence.api.internal.client.PendingRequests;
+import io.ringfence.api.internal.client.RequestBatches;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -191,8 +191,9 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
             timers.startTimerWithFixedDelay(new Wake(), shared.settings().tick());
         }
         long nowMillis = shared.timers().nowMillis();
-        for (ClientRequest each : requests)
+        for (ClientRequest each : requests) {
             add(shared.metrics().router().measured(each), nowMillis);
+        }
         if (!gathering) getContext().getSelf().tell(new Dispatch());
         gathering = true;
         return this;

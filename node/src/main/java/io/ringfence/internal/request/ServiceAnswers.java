@@ -1,8 +1,8 @@
 package io.ringfence.internal.request;
 
 import akka.actor.typed.ActorRef;
-import io.ringfence.api.internal.ClientWire;
-import io.ringfence.api.internal.RequestBatches;
+import io.ringfence.api.internal.client.RequestBatches;
+import io.ringfence.api.internal.wire.ClientWire;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

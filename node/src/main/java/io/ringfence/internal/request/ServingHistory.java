@@ -1,7 +1,7 @@
 package io.ringfence.internal.request;
 
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.WatchFormat;
+import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.internal.replica.PendingWatch;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;

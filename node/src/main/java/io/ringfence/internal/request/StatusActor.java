@@ -9,7 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.cluster.typed.Cluster;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.api.internal.Asks;
+import io.ringfence.api.internal.client.Asks;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.ReplicaStatusMapper;
 import io.ringfence.internal.context.ThisProcess;

@@ -64,9 +64,9 @@ public final class ShutdownSequence {
         try {
             Duration grace = grace(exitingStack());
             if (ended.await(grace.toSeconds(), TimeUnit.SECONDS)) return;
-            if (grace.isZero())
+            if (grace.isZero()) {
                 LOG.error("exiting after a fatal error, without leaving the cluster");
-            else LOG.error("did not stop cleanly within {} s", grace.toSeconds());
+            } else LOG.error("did not stop cleanly within {} s", grace.toSeconds());
             // A process that goes on keeps its data until its actor system can no longer write.
             if (exitingStack().isEmpty()) return;
             runner.interrupt();

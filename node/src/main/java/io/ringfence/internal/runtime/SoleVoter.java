@@ -1,6 +1,7 @@
 package io.ringfence.internal.runtime;
 
 import com.typesafe.config.Config;
+import io.ringfence.internal.replica.StoredState;
 import io.ringfence.persistence.Database;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -58,7 +59,7 @@ final class SoleVoter {
     static boolean decidesAlone(ReplicaState state, ReplicaId replica) {
         return state.standing().isVoter()
                 && state.founding()
-                        .map(state.log()::members)
+                        .map(state.log().memberHistory()::members)
                         .filter(members -> members.quorum().isMetBy(Set.of(replica)))
                         .isPresent();
     }

@@ -10,6 +10,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
+import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.Roster;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

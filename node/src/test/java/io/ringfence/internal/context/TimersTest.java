@@ -2,7 +2,7 @@ package io.ringfence.internal.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,8 +12,8 @@ class TimersTest {
     /** At 5 ms of its own, a second after 1970. */
     private record Still() implements Timers {
         @Override
-        public Message.Tick tick() {
-            return new Message.Tick(5, 1_000, 42);
+        public Local.Tick tick() {
+            return new Local.Tick(5, 1_000, 42);
         }
 
         @Override
@@ -26,7 +26,7 @@ class TimersTest {
     @ValueSource(longs = {250, -250, 3_600_000})
     void aClockThatIsSetOffDiffersInNothingElse(long millis) {
         Timers off = new Still().withWallAhead(Duration.ofMillis(millis));
-        assertThat(off.tick()).isEqualTo(new Message.Tick(5, 1_000 + millis, 42));
+        assertThat(off.tick()).isEqualTo(new Local.Tick(5, 1_000 + millis, 42));
         assertThat(off.nowMillis()).isEqualTo(5);
     }
 

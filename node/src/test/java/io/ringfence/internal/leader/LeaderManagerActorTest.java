@@ -20,7 +20,6 @@ import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.TestNode;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.GroupMetrics;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.Timers;
@@ -33,6 +32,7 @@ import io.ringfence.internal.message.LeadershipTransferMessage.TakeOver;
 import io.ringfence.internal.message.LeadershipTransferMessage.Transfer;
 import io.ringfence.internal.message.LeadershipTransferMessage.Transferred;
 import io.ringfence.internal.message.ReplicaMessage;
+import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.replica.ChangeHistory;
 import io.ringfence.internal.replica.Machine;
 import io.ringfence.internal.replica.ReplicaActor;
@@ -48,7 +48,9 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Event;
 import java.time.Duration;
 import java.util.TreeMap;
@@ -194,7 +196,7 @@ class LeaderManagerActorTest {
         await(() -> assertThat(DISK.isWriting()).isTrue());
         assertNoLeaderFor(ELECTION_MILLIS - TICK_MILLIS);
         DISK.heal();
-        assertThat(answer()).isInstanceOf(Message.Granted.class);
+        assertThat(answer()).isInstanceOf(Response.Granted.class);
 
         // The cluster removes the node whose process had ended.
         loseR1();
@@ -225,11 +227,11 @@ class LeaderManagerActorTest {
         awaitManager();
     }
 
-    private Message.Answer probe(LeaderId by) {
+    private Response probe(LeaderId by) {
         return say(new Message.Probe(new Nonce(1), by, ROSTER));
     }
 
-    private Message.Answer say(Message message) {
+    private Response say(Message message) {
         tell(message);
         return answer();
     }
@@ -238,7 +240,7 @@ class LeaderManagerActorTest {
         replica.tell(new ReplicaMessage.Deliver(remote.getRef(), message));
     }
 
-    private Message.Answer answer() {
+    private Response answer() {
         return remote.expectMessageClass(LeaderMessage.Answered.class, TestNode.PATIENCE).answer();
     }
 
@@ -287,8 +289,8 @@ class LeaderManagerActorTest {
 
     private record Clock(AtomicLong millis) implements Timers {
         @Override
-        public Message.Tick tick() {
-            return new Message.Tick(nowMillis(), nowMillis(), 0);
+        public Local.Tick tick() {
+            return new Local.Tick(nowMillis(), nowMillis(), 0);
         }
 
         @Override

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.api.Outcome;
-import io.ringfence.internal.context.GroupMetrics;
-import io.ringfence.internal.context.MeterFactory;
-import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.LeaderMessage.QueryAnswered;
 import io.ringfence.internal.message.RouterMessage;
+import io.ringfence.internal.metrics.GroupMetrics;
+import io.ringfence.internal.metrics.MeterFactory;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
@@ -31,7 +31,8 @@ class RequestsTest {
     private final Requests requests =
             new Requests(
                     0,
-                    GroupMetrics.of(meterFactory, "g", "r1", new PublishedState()).leader(),
+                    GroupMetrics.of(meterFactory, "g", Tags.of("group", "g", "replica", "r1"))
+                            .leader(),
                     answers);
     private final TestInbox<RouterMessage> router = TestInbox.create();
 

@@ -25,7 +25,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,9 +114,9 @@ class GuestFramesTest {
                         settings.leader().batchBytesMax());
     }
 
-    private static Message.Answer fetched(List<Entry> entries) {
+    private static Response fetched(List<Entry> entries) {
         Standing from =
                 new Standing(ReplicaId.of("r1"), Incarnation.first("i"), Standing.Kind.VOTER);
-        return new Message.LogFetched(from, Term.of(1), ReplicaFixture.L1, EntryId.ZERO, entries);
+        return new Response.LogFetched(from, Term.of(1), ReplicaFixture.L1, EntryId.ZERO, entries);
     }
 }

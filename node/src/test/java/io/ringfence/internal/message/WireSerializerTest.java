@@ -35,7 +35,7 @@ import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -150,10 +150,10 @@ class WireSerializerTest {
                 .isInstanceOf(CorruptRecord.class);
     }
 
-    private static Message.Answer answer() {
+    private static Response answer() {
         Standing from =
                 new Standing(ReplicaId.of("r1"), Incarnation.first("i"), Standing.Kind.VOTER);
-        return new Message.VoteTaken(from, Term.of(2), ReplicaFixture.L1, ReplicaFixture.L2);
+        return new Response.VoteTaken(from, Term.of(2), ReplicaFixture.L1, ReplicaFixture.L2);
     }
 
     private static List<Outcome<Payload>> outcomes() {

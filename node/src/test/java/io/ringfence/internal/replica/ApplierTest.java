@@ -15,10 +15,10 @@ import io.ringfence.TestNode;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
-import io.ringfence.internal.context.GroupMetrics;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
+import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.persistence.MemoryChunks;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.EntryId;
@@ -31,6 +31,7 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -114,7 +115,7 @@ class ApplierTest {
     void theStateBeforeIsLetGoOfBeforeTheNextIsRead() {
         applier.takeSnapshot(new LogPosition(EntryId.of(1, 1), 0, 0, List.of()));
         ReplicaMessage.Taken taken = replica.expectMessageClass(ReplicaMessage.Taken.class);
-        Snapshot snapshot = ((Message.SnapshotWritten) taken.message()).snapshot();
+        Snapshot snapshot = ((Local.SnapshotWritten) taken.message()).snapshot();
         restore(snapshot);
         assertThat(last.refersTo(null)).isFalse();
         restore(snapshot);
@@ -139,7 +140,7 @@ class ApplierTest {
         TestProbe<LeaderMessage> leader = kit.createTestProbe(LeaderMessage.class);
         deciding.take(new ReplicaMessage.HandOverState(fence, 1_000, leader.getRef()));
 
-        deciding.restore(((Message.SnapshotWritten) taken.message()).snapshot());
+        deciding.restore(((Local.SnapshotWritten) taken.message()).snapshot());
         replica.expectMessageClass(ReplicaMessage.Restored.class, TestNode.PATIENCE).goOn().run();
 
         assertThat(leader.expectMessageClass(LeaderMessage.StateTaken.class).state().at())

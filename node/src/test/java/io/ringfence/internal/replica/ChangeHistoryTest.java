@@ -11,7 +11,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.WatchFormat;
+import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;

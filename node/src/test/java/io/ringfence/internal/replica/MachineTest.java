@@ -13,6 +13,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.internal.context.ExceptionText;
+import io.ringfence.internal.metrics.LeaderMetrics;
 import io.ringfence.machines.LeaseCommand.Renew;
 import io.ringfence.machines.WriterLease;
 import io.ringfence.protocol.Digest;
@@ -221,8 +222,14 @@ class MachineTest {
         leases.apply(opening(1, 0));
         Renew stale = new Renew("jobs", EntryId.of(1, 1), OptionalLong.empty());
         Payload command = Payload.wrap(WriterLease.codec().encodeCommand(stale));
-        assertThat(leases.apply(inSession(2, 1, 1, command)).orElseThrow().fencesToken()).isTrue();
-        assertThat(leases.apply(inSession(3, 2, 1, command)).orElseThrow().fencesToken()).isFalse();
+        assertThat(
+                        LeaderMetrics.isFencedToken(
+                                leases.apply(inSession(2, 1, 1, command)).orElseThrow().result()))
+                .isTrue();
+        assertThat(
+                        LeaderMetrics.isFencedToken(
+                                leases.apply(inSession(3, 2, 1, command)).orElseThrow().result()))
+                .isFalse();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +71,7 @@ class OwnershipTest {
         assertThat(r1.disk().size()).isEqualTo(rows + 1);
         r1.leader().expectNoMessage();
         asked.answer();
-        assertThat(r1.answer()).isInstanceOf(Message.Granted.class);
+        assertThat(r1.answer()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
@@ -91,8 +92,8 @@ class OwnershipTest {
         assertThat(r1.disk().size()).isEqualTo(rows);
         r1.leader().expectNoMessage();
         asked.answer();
-        assertThat(r1.answer()).isInstanceOf(Message.Appended.class);
-        assertThat(r1.answer()).isInstanceOf(Message.Fenced.class);
+        assertThat(r1.answer()).isInstanceOf(Response.Appended.class);
+        assertThat(r1.answer()).isInstanceOf(Response.Fenced.class);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.ringfence.internal.replica;
 
 import io.ringfence.internal.context.Timers;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -15,11 +15,10 @@ public final class PassingClock implements Timers {
     }
 
     @Override
-    public Message.Tick tick() {
-        Message.Tick tick = system.tick();
+    public Local.Tick tick() {
+        Local.Tick tick = system.tick();
         long passed = passedMillis.get();
-        return new Message.Tick(
-                tick.nowMillis() + passed, tick.wallMillis() + passed, tick.chance());
+        return new Local.Tick(tick.nowMillis() + passed, tick.wallMillis() + passed, tick.chance());
     }
 
     @Override

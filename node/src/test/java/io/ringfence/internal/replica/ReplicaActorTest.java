@@ -29,6 +29,7 @@ import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -80,10 +81,10 @@ class ReplicaActorTest {
     @Test
     @DisplayName("V3 a vote that was granted is spent, also after a restart")
     void aSpentVoteStaysSpent() {
-        assertThat(r1.say(vote(7, L1, ROSTER))).isInstanceOf(Message.Granted.class);
+        assertThat(r1.say(vote(7, L1, ROSTER))).isInstanceOf(Response.Granted.class);
         r1.restart();
-        assertThat(r1.say(vote(7, L2, ROSTER))).isInstanceOf(Message.VoteTaken.class);
-        assertThat(r1.say(vote(7, L1, ROSTER))).isInstanceOf(Message.Granted.class);
+        assertThat(r1.say(vote(7, L2, ROSTER))).isInstanceOf(Response.VoteTaken.class);
+        assertThat(r1.say(vote(7, L1, ROSTER))).isInstanceOf(Response.Granted.class);
     }
 
     @Test
@@ -96,7 +97,7 @@ class ReplicaActorTest {
         r1.kill();
         r1.disk().heal();
         r1.start();
-        assertThat(r1.say(vote(7, L2, ROSTER))).isInstanceOf(Message.VoteTaken.class);
+        assertThat(r1.say(vote(7, L2, ROSTER))).isInstanceOf(Response.VoteTaken.class);
         r1.leader().expectNoMessage();
     }
 
@@ -188,8 +189,8 @@ class ReplicaActorTest {
     void theFenceOutlivesTheProcess() {
         r1.say(append(6, L1, EntryId.ZERO, 0));
         r1.restart();
-        Message.Answer answer = r1.say(append(5, L2, EntryId.ZERO, 0));
-        assertThat(answer).isInstanceOf(Message.Fenced.class);
+        Response answer = r1.say(append(5, L2, EntryId.ZERO, 0));
+        assertThat(answer).isInstanceOf(Response.Fenced.class);
         assertThat(answer.term()).isEqualTo(Term.of(6));
     }
 
@@ -221,9 +222,9 @@ class ReplicaActorTest {
         ReplicaState state = r1.look().state();
         assertThat(state.term()).isEqualTo(Term.of(5));
         assertThat(state.log().lastId()).isEqualTo(EntryId.of(5, 3));
-        assertThat(r1.say(append(4, L1, EntryId.ZERO, 0))).isInstanceOf(Message.Fenced.class);
-        assertThat(r1.say(vote(5, L1, ROSTER))).isInstanceOf(Message.VoteTaken.class);
-        assertThat(r1.say(vote(6, L1, ROSTER))).isInstanceOf(Message.Granted.class);
+        assertThat(r1.say(append(4, L1, EntryId.ZERO, 0))).isInstanceOf(Response.Fenced.class);
+        assertThat(r1.say(vote(5, L1, ROSTER))).isInstanceOf(Response.VoteTaken.class);
+        assertThat(r1.say(vote(6, L1, ROSTER))).isInstanceOf(Response.Granted.class);
         r1.restart();
         assertThat(r1.look().state().vote()).contains(L1);
         assertThat(r1.look().state().log().lastId()).isEqualTo(EntryId.of(5, 3));
@@ -270,7 +271,7 @@ class ReplicaActorTest {
         r1.restart();
         assertThat(r1.look().state().standing().kind()).isEqualTo(Standing.Kind.RECOVERING);
         assertThat(r1.look().state().log().lastId()).isEqualTo(EntryId.of(1, 2));
-        assertThat(r1.say(vote(8, L2, ROSTER))).isInstanceOf(Message.Refused.class);
+        assertThat(r1.say(vote(8, L2, ROSTER))).isInstanceOf(Response.Refused.class);
     }
 
     @Test
@@ -286,7 +287,7 @@ class ReplicaActorTest {
                         () -> assertThat(r1.look().state().standing().isRecovering()).isTrue());
         r1.restart();
         assertThat(r1.look().state().recovery().quarantine()).isPresent();
-        assertThat(r1.say(vote(8, L1, ROSTER))).isInstanceOf(Message.Refused.class);
+        assertThat(r1.say(vote(8, L1, ROSTER))).isInstanceOf(Response.Refused.class);
     }
 
     @Test
@@ -295,15 +296,15 @@ class ReplicaActorTest {
         r1.found();
         Snapshot whole = r1.stored(EntryId.of(1, 9), 42);
         r1.disk().hold(Event.SnapshotInstalled.class);
-        Message.Answer offered =
+        Response offered =
                 r1.say(
                         new Message.InstallSnapshot(
                                 Term.of(1), L1, new StreamId(1), whole, ReplicaId.of("r2")));
-        assertThat(offered).isInstanceOf(Message.SnapshotProgress.class);
+        assertThat(offered).isInstanceOf(Response.SnapshotProgress.class);
         r1.leader().awaitAssert(() -> assertThat(r1.disk().isWriting()).isTrue());
         r1.leader().expectNoMessage();
         r1.disk().heal();
-        assertThat(((Message.Appended) r1.answer()).match()).isEqualTo(Index.of(9));
+        assertThat(((Response.Appended) r1.answer()).match()).isEqualTo(Index.of(9));
         r1.restart();
         assertThat(r1.look().state().snapshot()).contains(whole);
     }

@@ -18,13 +18,13 @@ import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.GroupMetrics;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.ReplicaView;
 import io.ringfence.internal.message.RouterMessage;
+import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.persistence.ChunkNames;
 import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.ChunkedSnapshot;
@@ -46,6 +46,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.session.Sessions;
 import java.util.List;
 import java.util.Map;
@@ -185,12 +186,12 @@ public final class ReplicaFixture implements AutoCloseable {
     }
 
     /** Says something to the replica, and waits for what it answers. */
-    Message.Answer say(Message message) {
+    Response say(Message message) {
         tell(message);
         return answer();
     }
 
-    Message.Answer answer() {
+    Response answer() {
         LeaderMessage told = leader.receiveMessage();
         // What a leader on this node is told of a failed write is no answer.
         while (told instanceof LeaderMessage.LocalReplicaFailed) told = leader.receiveMessage();
@@ -213,7 +214,7 @@ public final class ReplicaFixture implements AutoCloseable {
     void found() {
         say(Messages.vote(1, L1, ROSTER));
         assertThat(say(new Message.Found(Term.of(1), L1, founding(1))))
-                .isInstanceOf(Message.FoundAccepted.class);
+                .isInstanceOf(Response.FoundAccepted.class);
         say(Messages.open(1, L1, look().state().founding().get()));
     }
 

@@ -14,7 +14,7 @@ import io.ringfence.internal.message.ReplicaView;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Term;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Event;
 import java.time.Duration;
 import java.util.List;
@@ -139,7 +139,7 @@ class ReplicaWhileWritingTest {
         }
         r1.disk().heal();
         for (int i = 1; i <= 4; i++) {
-            assertThat(((Message.Appended) r1.answer()).match()).isEqualTo(Index.of(i));
+            assertThat(((Response.Appended) r1.answer()).match()).isEqualTo(Index.of(i));
         }
         assertThat(r1.disk().writes()).isEqualTo(writes + 2);
         assertThat(r1.look().state().log().lastId()).isEqualTo(EntryId.of(1, 4));

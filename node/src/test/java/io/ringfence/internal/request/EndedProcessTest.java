@@ -13,13 +13,13 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.ClientRequest;
+import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.GroupMetrics;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
+import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Roster;
@@ -110,8 +110,9 @@ class EndedProcessTest {
     private List<Planned> planned() {
         List<Planned> all = new ArrayList<>();
         for (Effect effect : router.getAllEffects()) {
-            if (effect instanceof Effect.Scheduled<?> e)
+            if (effect instanceof Effect.Scheduled<?> e) {
                 all.add(new Planned(e.duration(), (RouterMessage) e.message()));
+            }
         }
         all.sort(Comparator.comparing(Planned::delay));
         return all;

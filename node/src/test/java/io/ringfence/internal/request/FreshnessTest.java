@@ -3,7 +3,7 @@ package io.ringfence.internal.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Index;
-import io.ringfence.protocol.message.Message.Tick;
+import io.ringfence.protocol.message.Local.Tick;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 

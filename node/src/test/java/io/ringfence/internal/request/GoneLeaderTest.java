@@ -9,13 +9,13 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.ClientRequest;
+import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.GroupMetrics;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
+import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
@@ -119,8 +119,9 @@ class GoneLeaderTest {
         /** What the router planned for later happens. */
         private void timePasses() {
             for (Effect effect : router.getAllEffects()) {
-                if (effect instanceof Effect.Scheduled<?> planned)
+                if (effect instanceof Effect.Scheduled<?> planned) {
                     router.run((RouterMessage) planned.message());
+                }
             }
         }
     }

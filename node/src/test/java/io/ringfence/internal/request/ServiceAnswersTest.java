@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.ClientWire;
+import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import java.util.ArrayDeque;

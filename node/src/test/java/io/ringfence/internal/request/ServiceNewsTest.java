@@ -10,7 +10,7 @@ import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.api.internal.ClientWire;
+import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.internal.membership.ProcessProbes;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.ServingState;

@@ -3,9 +3,9 @@ package io.ringfence.internal.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.WatchFormat;
-import io.ringfence.api.internal.WatchFormat.OfServing;
-import io.ringfence.api.internal.WatchFormat.ServingStates;
+import io.ringfence.api.internal.wire.WatchFormat;
+import io.ringfence.api.internal.wire.WatchFormat.OfServing;
+import io.ringfence.api.internal.wire.WatchFormat.ServingStates;
 import io.ringfence.internal.replica.PendingWatch;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;

@@ -28,31 +28,31 @@ import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.LogPosition;
-import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
+import io.ringfence.protocol.message.Response;
 import java.util.Optional;
 
 /** Encodes a replica's answers as part of a message. */
 final class AnswerCodec {
     private AnswerCodec() {}
 
-    static Proto.Answer record(Message.Answer answer) {
+    static Proto.Answer record(Response answer) {
         Proto.Answer.Builder record =
                 Proto.Answer.newBuilder()
                         .setFrom(proto(answer.from()))
                         .setTerm(answer.term().value())
                         .setLeader(proto(answer.leader()));
-        if (answer instanceof Message.ProbeAnswer m) {
+        if (answer instanceof Response.ProbeAnswer m) {
             record.setProbeAnswer(probeAnswer(m));
-        } else if (answer instanceof Message.Granted m) {
+        } else if (answer instanceof Response.Granted m) {
             record.setGranted(granted(m));
-        } else if (answer instanceof Message.VoteTaken m) {
+        } else if (answer instanceof Response.VoteTaken m) {
             record.getVoteTakenBuilder().setTakenBy(proto(m.takenBy()));
-        } else if (answer instanceof Message.Fenced m) {
+        } else if (answer instanceof Response.Fenced m) {
             record.getFencedBuilder().setBoundary(proto(m.boundary())).setStale(m.stale().value());
-        } else if (answer instanceof Message.Refused m) {
+        } else if (answer instanceof Response.Refused m) {
             record.getRefusedBuilder().setBoundary(proto(m.boundary())).setReason(m.reason());
-        } else if (answer instanceof Message.FoundAccepted m) {
+        } else if (answer instanceof Response.FoundAccepted m) {
             record.getFoundAcceptedBuilder().setGroup(proto(m.group()));
             if (m.version() > 0) {
                 record.getFoundAcceptedBuilder().setVersion(rules(m.version()));
@@ -64,14 +64,14 @@ final class AnswerCodec {
         return record.build();
     }
 
-    private static void ofLog(Proto.Answer.Builder record, Message.Answer answer) {
-        if (answer instanceof Message.LogFetched m) {
+    private static void ofLog(Proto.Answer.Builder record, Response answer) {
+        if (answer instanceof Response.LogFetched m) {
             record.getLogFetchedBuilder()
                     .setAfter(proto(m.after()))
                     .addAllEntries(EntryCodec.encodeAll(m.entries()));
-        } else if (answer instanceof Message.FetchMismatch m) {
+        } else if (answer instanceof Response.FetchMismatch m) {
             record.setFetchMismatch(fetchMismatch(m));
-        } else if (answer instanceof Message.StreamOpened m) {
+        } else if (answer instanceof Response.StreamOpened m) {
             record.getStreamOpenedBuilder()
                     .setStream(m.stream().value())
                     .setLast(proto(m.last()))
@@ -81,25 +81,25 @@ final class AnswerCodec {
             if (version > 0) record.getStreamOpenedBuilder().setVersion(rules(version));
             int format = m.program().format();
             if (format > 0) record.getStreamOpenedBuilder().setFormat(dataFormat(format));
-        } else if (answer instanceof Message.StreamUnknown m) {
+        } else if (answer instanceof Response.StreamUnknown m) {
             record.getStreamUnknownBuilder().setStream(m.stream().value());
-        } else if (answer instanceof Message.Appended m) {
+        } else if (answer instanceof Response.Appended m) {
             record.setAppended(appended(m));
-        } else if (answer instanceof Message.Mismatch m) {
+        } else if (answer instanceof Response.Mismatch m) {
             record.getMismatchBuilder()
                     .setStream(m.stream().value())
                     .setHint(m.hint().value())
                     .setRound(m.round().value());
-        } else if (answer instanceof Message.SnapshotProgress m) {
+        } else if (answer instanceof Response.SnapshotProgress m) {
             record.setSnapshotProgress(snapshotProgress(m));
-        } else if (answer instanceof Message.VoteHeld m) {
+        } else if (answer instanceof Response.VoteHeld m) {
             record.getVoteHeldBuilder().setStream(m.stream().value()).setRound(m.round().value());
         } else {
             throw new AssertionError("no codec for " + answer);
         }
     }
 
-    static Message.Answer answer(Proto.Answer record) {
+    static Response answer(Proto.Answer record) {
         Header header =
                 new Header(
                         standing(record.hasFrom(), record.getFrom()),
@@ -153,7 +153,7 @@ final class AnswerCodec {
         throw new IllegalArgumentException("the answer is of no kind known here");
     }
 
-    private static Proto.ProbeAnswer probeAnswer(Message.ProbeAnswer m) {
+    private static Proto.ProbeAnswer probeAnswer(Response.ProbeAnswer m) {
         Proto.ProbeAnswer.Builder record =
                 Proto.ProbeAnswer.newBuilder().setNonce(m.nonce().value()).setLast(proto(m.last()));
         m.hears().ifPresent(leader -> record.setHears(proto(leader)));
@@ -162,7 +162,7 @@ final class AnswerCodec {
         return record.build();
     }
 
-    private static Proto.Granted granted(Message.Granted m) {
+    private static Proto.Granted granted(Response.Granted m) {
         Proto.Granted.Builder record =
                 Proto.Granted.newBuilder()
                         .setLast(proto(m.last()))
@@ -173,7 +173,7 @@ final class AnswerCodec {
         return record.build();
     }
 
-    private static Proto.FetchMismatch fetchMismatch(Message.FetchMismatch m) {
+    private static Proto.FetchMismatch fetchMismatch(Response.FetchMismatch m) {
         Proto.FetchMismatch.Builder record =
                 Proto.FetchMismatch.newBuilder()
                         .setAfter(proto(m.after()))
@@ -182,7 +182,7 @@ final class AnswerCodec {
         return record.build();
     }
 
-    private static Proto.Appended appended(Message.Appended m) {
+    private static Proto.Appended appended(Response.Appended m) {
         Proto.Appended.Builder record =
                 Proto.Appended.newBuilder()
                         .setStream(m.stream().value())
@@ -196,7 +196,7 @@ final class AnswerCodec {
         return record.build();
     }
 
-    private static Proto.SnapshotProgress snapshotProgress(Message.SnapshotProgress m) {
+    private static Proto.SnapshotProgress snapshotProgress(Response.SnapshotProgress m) {
         Proto.SnapshotProgress.Builder record =
                 Proto.SnapshotProgress.newBuilder()
                         .setStream(m.stream().value())
@@ -209,8 +209,8 @@ final class AnswerCodec {
 
     /** The beginning of every answer. Also makes the answer of each kind. */
     private record Header(Standing from, Term term, LeaderId leader) {
-        Message.Answer probeAnswer(Proto.ProbeAnswer p) {
-            return new Message.ProbeAnswer(
+        Response probeAnswer(Proto.ProbeAnswer p) {
+            return new Response.ProbeAnswer(
                     from,
                     term,
                     leader,
@@ -225,8 +225,8 @@ final class AnswerCodec {
             return optional(present, p, members -> MembersCodec.members(true, members));
         }
 
-        Message.Answer granted(Proto.Granted p) {
-            return new Message.Granted(
+        Response granted(Proto.Granted p) {
+            return new Response.Granted(
                     from,
                     term,
                     leader,
@@ -238,13 +238,13 @@ final class AnswerCodec {
                     members(p.hasMembers(), p.getMembers()));
         }
 
-        Message.Answer voteTaken(Proto.VoteTaken p) {
+        Response voteTaken(Proto.VoteTaken p) {
             LeaderId takenBy = ValueCodec.leader(p.hasTakenBy(), p.getTakenBy(), "vote's owner");
-            return new Message.VoteTaken(from, term, leader, takenBy);
+            return new Response.VoteTaken(from, term, leader, takenBy);
         }
 
-        Message.Answer fenced(Proto.Fenced p) {
-            return new Message.Fenced(
+        Response fenced(Proto.Fenced p) {
+            return new Response.Fenced(
                     from,
                     term,
                     leader,
@@ -252,8 +252,8 @@ final class AnswerCodec {
                     ValueCodec.term(p.hasStale(), p.getStale(), "stale term"));
         }
 
-        Message.Answer refused(Proto.Refused p) {
-            return new Message.Refused(
+        Response refused(Proto.Refused p) {
+            return new Response.Refused(
                     from,
                     term,
                     leader,
@@ -261,8 +261,8 @@ final class AnswerCodec {
                     text(p.hasReason(), p.getReason(), "reason"));
         }
 
-        Message.Answer foundAccepted(Proto.FoundAccepted p) {
-            return new Message.FoundAccepted(
+        Response foundAccepted(Proto.FoundAccepted p) {
+            return new Response.FoundAccepted(
                     from,
                     term,
                     leader,
@@ -271,14 +271,14 @@ final class AnswerCodec {
                     dataFormat(p.hasFormat(), p.getFormat()));
         }
 
-        Message.Answer logFetched(Proto.LogFetched p) {
+        Response logFetched(Proto.LogFetched p) {
             EntryId after = entryId(p.hasAfter(), p.getAfter(), "entry before");
-            return new Message.LogFetched(
+            return new Response.LogFetched(
                     from, term, leader, after, EntryCodec.decodeAll(after, p.getEntriesList()));
         }
 
-        Message.Answer fetchMismatch(Proto.FetchMismatch p) {
-            return new Message.FetchMismatch(
+        Response fetchMismatch(Proto.FetchMismatch p) {
+            return new Response.FetchMismatch(
                     from,
                     term,
                     leader,
@@ -289,8 +289,8 @@ final class AnswerCodec {
                             : LogPosition.ZERO);
         }
 
-        Message.Answer streamOpened(Proto.StreamOpened p) {
-            return new Message.StreamOpened(
+        Response streamOpened(Proto.StreamOpened p) {
+            return new Response.StreamOpened(
                     from,
                     term,
                     leader,
@@ -303,13 +303,13 @@ final class AnswerCodec {
                             dataFormat(p.hasFormat(), p.getFormat())));
         }
 
-        Message.Answer streamUnknown(Proto.StreamUnknown p) {
-            return new Message.StreamUnknown(
+        Response streamUnknown(Proto.StreamUnknown p) {
+            return new Response.StreamUnknown(
                     from, term, leader, stream(p.hasStream(), p.getStream()));
         }
 
-        Message.Answer appended(Proto.Appended p) {
-            return new Message.Appended(
+        Response appended(Proto.Appended p) {
+            return new Response.Appended(
                     from,
                     term,
                     leader,
@@ -328,8 +328,8 @@ final class AnswerCodec {
                             p.hasHalted() ? Optional.of(p.getHalted()) : Optional.empty()));
         }
 
-        Message.Answer snapshotProgress(Proto.SnapshotProgress p) {
-            return new Message.SnapshotProgress(
+        Response snapshotProgress(Proto.SnapshotProgress p) {
+            return new Response.SnapshotProgress(
                     from,
                     term,
                     leader,
@@ -340,8 +340,8 @@ final class AnswerCodec {
                     p.hasTrouble() ? Optional.of(p.getTrouble()) : Optional.empty());
         }
 
-        Message.Answer voteHeld(Proto.VoteHeld p) {
-            return new Message.VoteHeld(
+        Response voteHeld(Proto.VoteHeld p) {
+            return new Response.VoteHeld(
                     from,
                     term,
                     leader,
@@ -349,8 +349,8 @@ final class AnswerCodec {
                     round(p.hasRound(), p.getRound()));
         }
 
-        Message.Answer mismatch(Proto.Mismatch p) {
-            return new Message.Mismatch(
+        Response mismatch(Proto.Mismatch p) {
+            return new Response.Mismatch(
                     from,
                     term,
                     leader,

@@ -194,8 +194,9 @@ public final class EffectsCodec {
     public static void verify(PendingEffects written, Iterator<byte[]> records) {
         for (Iterator<byte[]> part : encode(written)) {
             while (part.hasNext()) {
-                if (!Arrays.equals(part.next(), records.next()))
+                if (!Arrays.equals(part.next(), records.next())) {
                     throw new IllegalArgumentException("the timers or the outboxes differ");
+                }
             }
         }
     }

@@ -12,8 +12,8 @@ import static io.ringfence.persistence.codec.ValueCodec.term;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.ringfence.api.internal.FieldReader;
-import io.ringfence.api.internal.FieldWriter;
+import io.ringfence.api.internal.wire.FieldReader;
+import io.ringfence.api.internal.wire.FieldWriter;
 import io.ringfence.persistence.proto.Proto;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;

@@ -5,6 +5,7 @@ import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.Optional;
@@ -35,13 +36,13 @@ public final class FormatVersion {
     }
 
     public static int of(Message message) {
-        if (message instanceof Message.Appended m) return of(m.report().snapshot());
-        if (message instanceof Message.ProbeAnswer m) return ofMembers(m.members().isPresent());
-        if (message instanceof Message.Granted m) {
+        if (message instanceof Response.Appended m) return of(m.report().snapshot());
+        if (message instanceof Response.ProbeAnswer m) return ofMembers(m.members().isPresent());
+        if (message instanceof Response.Granted m) {
             return Math.max(ofMembers(m.members().isPresent()), of(m.snapshot()));
         }
         if (message instanceof Message.InstallSnapshot m) return of(m.snapshot());
-        return message instanceof Message.FetchMismatch m ? of(m.base()) : FIRST;
+        return message instanceof Response.FetchMismatch m ? of(m.base()) : FIRST;
     }
 
     static int of(ReplicaState state) {

@@ -10,13 +10,15 @@ import io.ringfence.persistence.CorruptRecord;
 import io.ringfence.persistence.proto.Proto;
 import io.ringfence.persistence.proto.Proto.MessageRecord;
 import io.ringfence.protocol.Nonce;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.Map;
 
 /**
  * Messages between nodes as bytes and back. What the shell tells the rules of its own node ({@link
- * Message.Local}) never leaves it, and is refused.
+ * Local}) never leaves it, and is refused.
  */
 public final class MessageCodec {
     /** Messages, version 1. */
@@ -43,20 +45,20 @@ public final class MessageCodec {
                     entry(Message.InstallSnapshot.class, "M1:InstallSnapshot"),
                     entry(Message.Quarantine.class, "M1:Quarantine"),
                     entry(Message.HoldVote.class, "M1:HoldVote"),
-                    entry(Message.ProbeAnswer.class, "M1:ProbeAnswer"),
-                    entry(Message.Granted.class, "M1:Granted"),
-                    entry(Message.VoteTaken.class, "M1:VoteTaken"),
-                    entry(Message.Fenced.class, "M1:Fenced"),
-                    entry(Message.Refused.class, "M1:Refused"),
-                    entry(Message.FoundAccepted.class, "M1:FoundAccepted"),
-                    entry(Message.LogFetched.class, "M1:LogFetched"),
-                    entry(Message.FetchMismatch.class, "M1:FetchMismatch"),
-                    entry(Message.StreamOpened.class, "M1:StreamOpened"),
-                    entry(Message.StreamUnknown.class, "M1:StreamUnknown"),
-                    entry(Message.Appended.class, "M1:Appended"),
-                    entry(Message.Mismatch.class, "M1:Mismatch"),
-                    entry(Message.VoteHeld.class, "M1:VoteHeld"),
-                    entry(Message.SnapshotProgress.class, "M1:SnapshotProgress"),
+                    entry(Response.ProbeAnswer.class, "M1:ProbeAnswer"),
+                    entry(Response.Granted.class, "M1:Granted"),
+                    entry(Response.VoteTaken.class, "M1:VoteTaken"),
+                    entry(Response.Fenced.class, "M1:Fenced"),
+                    entry(Response.Refused.class, "M1:Refused"),
+                    entry(Response.FoundAccepted.class, "M1:FoundAccepted"),
+                    entry(Response.LogFetched.class, "M1:LogFetched"),
+                    entry(Response.FetchMismatch.class, "M1:FetchMismatch"),
+                    entry(Response.StreamOpened.class, "M1:StreamOpened"),
+                    entry(Response.StreamUnknown.class, "M1:StreamUnknown"),
+                    entry(Response.Appended.class, "M1:Appended"),
+                    entry(Response.Mismatch.class, "M1:Mismatch"),
+                    entry(Response.VoteHeld.class, "M1:VoteHeld"),
+                    entry(Response.SnapshotProgress.class, "M1:SnapshotProgress"),
                     entry(SnapshotChunkMessage.FetchChunk.class, "M1:FetchChunk"),
                     entry(SnapshotChunkMessage.ChunkFetched.class, "M1:ChunkFetched"),
                     entry(SnapshotChunkMessage.ChunkRefused.class, "M1:ChunkRefused"));
@@ -95,7 +97,7 @@ public final class MessageCodec {
         if (message instanceof Message.FromLeader m) {
             return record.setFromLeader(FromLeaderCodec.record(m)).build();
         }
-        if (message instanceof Message.Answer m) {
+        if (message instanceof Response m) {
             return record.setAnswer(AnswerCodec.record(m)).build();
         }
         if (message instanceof Message.Probe m) return record.setProbe(probe(m)).build();

@@ -74,8 +74,9 @@ final class PostgresArchive {
     private void unpack(TarArchiveEntry entry, InputStream content, Path directory)
             throws IOException {
         Path target = directory.resolve(entry.getName()).normalize();
-        if (!target.startsWith(directory))
+        if (!target.startsWith(directory)) {
             throw new IOException(resource + " has an entry outside: " + entry.getName());
+        }
         Files.createDirectories(entry.isDirectory() ? target : target.getParent());
         if (entry.isSymbolicLink()) {
             if (Files.isSymbolicLink(target)) return;
@@ -124,8 +125,9 @@ final class PostgresArchive {
         try (InputStream packed = open(resource)) {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             byte[] buffer = new byte[BUFFER_BYTES];
-            for (int read = packed.read(buffer); read >= 0; read = packed.read(buffer))
+            for (int read = packed.read(buffer); read >= 0; read = packed.read(buffer)) {
                 digest.update(buffer, 0, read);
+            }
             return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError("every Java has SHA-256", e);

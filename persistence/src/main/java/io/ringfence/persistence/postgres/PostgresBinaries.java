@@ -141,8 +141,9 @@ public final class PostgresBinaries {
     private static void checkOwner(Path place) throws IOException {
         Path probe = Files.createTempFile(place, "owner", "");
         try {
-            if (!Files.getOwner(probe).equals(Files.getOwner(place)))
+            if (!Files.getOwner(probe).equals(Files.getOwner(place))) {
                 throw new IOException("it belongs to another user");
+            }
         } finally {
             Files.delete(probe);
         }
@@ -172,8 +173,9 @@ public final class PostgresBinaries {
     public static void delete(Path root) throws IOException {
         if (!Files.exists(root)) return;
         try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : (Iterable<Path>) files.sorted(Comparator.reverseOrder())::iterator)
+            for (Path file : (Iterable<Path>) files.sorted(Comparator.reverseOrder())::iterator) {
                 Files.delete(file);
+            }
         }
     }
 

@@ -220,8 +220,9 @@ public final class PostgresDataDirectory {
      */
     void removeMisleadingPidFile() throws IOException {
         Optional<Long> pid = pidFileLine(0).filter(line -> line.matches("\\d+")).map(Long::valueOf);
-        if (pid.isEmpty() || ProcessHandle.of(pid.get()).isPresent())
+        if (pid.isEmpty() || ProcessHandle.of(pid.get()).isPresent()) {
             Files.deleteIfExists(pidFile());
+        }
     }
 
     /** The port of the last start. */

@@ -1,7 +1,7 @@
 package io.ringfence.persistence.postgres;
 
-import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.persistence.StartupException;
+import io.ringfence.persistence.jdbc.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -43,16 +43,19 @@ public final class PostgresLauncher {
                 ServerSettings.of(settings.server(), dataDirectory, binaries.digest());
     }
 
-    public EmbeddedPostgres launch() throws InterruptedException {
+    /**
+     * @param adopted whether an earlier process had left the server running
+     */
+    public record Server(int port, boolean adopted) {}
+
+    public Server launch() throws InterruptedException {
         Deadline begun = Deadline.after(settings.startLimit());
         OptionalInt leftover =
                 new ServerAdoption(dataDirectory, settings, serverSettings.fingerprint())
                         .takeOver();
         int port = leftover.isPresent() ? leftover.getAsInt() : startAnew();
         ServerQueries.createDatabase(dataDirectory, port);
-        EmbeddedPostgres server =
-                new EmbeddedPostgres(
-                        dataDirectory, port, leftover.isPresent(), settings.stopLimit());
+        Server server = new Server(port, leftover.isPresent());
         LOG.info(
                 "PostgreSQL in {} {} in {} ms, on port {}",
                 dataDirectory.directory(),
@@ -142,9 +145,10 @@ public final class PostgresLauncher {
     private int freePort(OptionalInt wanted) throws IOException {
         int port = wanted.orElseGet(() -> ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX));
         for (int tried = 0; !isFree(port); tried++) {
-            if (tried == PORTS_ASKED_MAX)
+            if (tried == PORTS_ASKED_MAX) {
                 throw new IOException(
                         "no port between " + PORT_MIN + " and " + PORT_MAX + " is free");
+            }
             port = ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX);
         }
         return port;

@@ -1,6 +1,7 @@
 package io.ringfence.persistence.postgres;
 
 import io.ringfence.persistence.StartupException;
+import io.ringfence.persistence.jdbc.Deadline;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
@@ -58,8 +59,9 @@ public final class PostgresStopper {
                         .awaitThroughInterrupts(
                                 () -> {
                                     ServerProcesses processes = dataDirectory.processes();
-                                    if (!processes.none())
+                                    if (!processes.none()) {
                                         OsProcess.signal("KILL", processes.all());
+                                    }
                                     return processes.none();
                                 });
         if (!ended) {

@@ -1,5 +1,6 @@
 package io.ringfence.persistence.postgres;
 
+import io.ringfence.persistence.jdbc.Deadline;
 import java.sql.SQLException;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -56,10 +57,11 @@ final class ServerAdoption {
         while (!limit.passed() && dataDirectory.processes().postmaster().isPresent()) {
             OptionalInt port = dataDirectory.port();
             try {
-                if (port.isPresent())
+                if (port.isPresent()) {
                     return ServerQueries.claim(dataDirectory, port.getAsInt(), fingerprint)
                             ? port
                             : OptionalInt.empty();
+                }
             } catch (SQLException e) {
                 LOG.info(
                         "PostgreSQL in {} does not answer yet: {}",

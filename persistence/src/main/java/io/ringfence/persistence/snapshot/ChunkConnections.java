@@ -22,6 +22,11 @@ public final class ChunkConnections implements AutoCloseable {
         T on(Connection connection) throws SQLException;
     }
 
+    /** A lock whose own connection can run work, which then takes effect only while it is held. */
+    public interface LockSession {
+        <T> T run(String doing, Work<T> work);
+    }
+
     private final Database database;
     private final ChunkSettings settings;
     private final HikariDataSource pool;

@@ -6,7 +6,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
-import io.ringfence.persistence.postgres.SessionSettings;
+import io.ringfence.persistence.jdbc.SessionSettings;
 
 /**
  * The section {@code ringfence.chunk-store}: what each setting means is written in {@code

@@ -9,7 +9,6 @@ import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.PresentChunks;
 import io.ringfence.persistence.Schema;
-import io.ringfence.persistence.SessionLock;
 import io.ringfence.persistence.snapshot.ChunkSql.Key;
 import io.ringfence.persistence.snapshot.ChunkSql.Lot;
 import io.ringfence.persistence.snapshot.ChunkSql.Stored;
@@ -102,7 +101,7 @@ public final class DatabaseChunkStore implements ChunkStore {
             Runnable closing) {
         ChunkSql sql = new ChunkSql(persistenceId, true);
         long claim =
-                ownership instanceof SessionLock lock
+                ownership instanceof ChunkConnections.LockSession lock
                         ? lock.run(CLAIMING, sql::claim)
                         : connections.runHere(CLAIMING, sql::claim);
         return new DatabaseChunkStore(sql, connections, claim, closing);

@@ -126,8 +126,9 @@ public final class SnapshotReader implements Iterator<byte[]> {
         if (version >= 2) SessionCodec.verify(written, this);
         else if (!written.isEmpty()) throw new IllegalArgumentException("the sessions are missing");
         if (version >= 3) EffectsCodec.verify(pending, this);
-        else if (!pending.isEmpty())
+        else if (!pending.isEmpty()) {
             throw new IllegalArgumentException("the timers and the outboxes are missing");
+        }
     }
 
     /** Throws the failure of the chunk store again, if there was one. */
@@ -148,8 +149,9 @@ public final class SnapshotReader implements Iterator<byte[]> {
     }
 
     private int takeLength() {
-        if (chunk.remaining() < RecordStream.LENGTH_BYTES)
+        if (chunk.remaining() < RecordStream.LENGTH_BYTES) {
             return ByteBuffer.wrap(take(RecordStream.LENGTH_BYTES)).getInt();
+        }
         left -= RecordStream.LENGTH_BYTES;
         return chunk.getInt();
     }

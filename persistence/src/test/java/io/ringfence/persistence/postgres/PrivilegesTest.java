@@ -61,6 +61,7 @@ class PrivilegesTest {
                                 .withFallback(ConfigFactory.load()));
         PostgresBinaries binaries =
                 PostgresBinaries.ready(Optional.of(temporary.resolve("programs")), privileges);
-        return new PostgresLauncher(dataDirectory, settings, binaries).launch().database();
+        int port = new PostgresLauncher(dataDirectory, settings, binaries).launch().port();
+        return dataDirectory.database(port, PostgresDataDirectory.DATABASE);
     }
 }

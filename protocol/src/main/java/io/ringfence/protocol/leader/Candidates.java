@@ -4,7 +4,9 @@ import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Optional;
@@ -49,11 +51,10 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
      * @param sent false before that write, true after it
      * @param timeoutMillis the election timeout
      */
-    public Candidates after(
-            Message.Answer answer, boolean sent, long nowMillis, long timeoutMillis) {
+    public Candidates after(Response answer, boolean sent, long nowMillis, long timeoutMillis) {
         ReplicaId here = answer.from().replica();
         ReplicaId candidate = answer.leader().replica();
-        if (answer instanceof Message.Appended) return ledBy(candidate, answer.term());
+        if (answer instanceof Response.Appended) return ledBy(candidate, answer.term());
         long stage = stage(answer);
         long rank = 2 * stage + (sent ? 1 : 0);
         Step last = steps.get(candidate);
@@ -65,16 +66,16 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
         return new Candidates(answer.term(), led, Collections.unmodifiableSortedMap(next));
     }
 
-    private static long stage(Message.Answer answer) {
-        if (answer instanceof Message.ProbeAnswer m) {
+    private static long stage(Response answer) {
+        if (answer instanceof Response.ProbeAnswer m) {
             // A probe that is told of a live leader leads to no campaign. The local one may be
             // repeated until a lease is over, and keeps its place meanwhile.
             boolean local = m.leader().replica().equals(m.from().replica());
             return local || m.hears().isEmpty() ? PRE_VOTE : NO_STEP;
         }
-        if (answer instanceof Message.Granted) return VOTE;
-        if (answer instanceof Message.FoundAccepted) return BOOTSTRAP;
-        if (answer instanceof Message.LogFetched m) return FETCH + m.after().index().value();
+        if (answer instanceof Response.Granted) return VOTE;
+        if (answer instanceof Response.FoundAccepted) return BOOTSTRAP;
+        if (answer instanceof Response.LogFetched m) return FETCH + m.after().index().value();
         return NO_STEP;
     }
 
@@ -122,8 +123,8 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
     public Optional<LeaderAction.End> end(LeaderState leader, Message next) {
         if (!isAboutToCampaign(leader, next)) return Optional.empty();
         ReplicaId here = leader.seat().localReplica();
-        long now = next instanceof Message.Tick m ? m.nowMillis() : leader.clock().nowMillis();
-        Message.ProbeAnswer local = leader.election().probed().get(here);
+        long now = next instanceof Local.Tick m ? m.nowMillis() : leader.clock().nowMillis();
+        Response.ProbeAnswer local = leader.election().probed().get(here);
         boolean outdated =
                 leader.phase() == LeaderPhase.PROBING
                         && local != null
@@ -134,9 +135,9 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
     }
 
     private static boolean isAboutToCampaign(LeaderState leader, Message next) {
-        if (leader.phase() == LeaderPhase.PROBING) return next instanceof Message.ProbeAnswer;
+        if (leader.phase() == LeaderPhase.PROBING) return next instanceof Response.ProbeAnswer;
         return leader.phase() == LeaderPhase.WAITING
-                && next instanceof Message.Tick m
+                && next instanceof Local.Tick m
                 && m.nowMillis() >= leader.wakeAtMillis()
                 && !(leader.serving() instanceof ServingState.Poisoned);
     }

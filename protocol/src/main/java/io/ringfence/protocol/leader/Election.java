@@ -6,7 +6,7 @@ import io.ringfence.protocol.Nonce;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.Optional;
@@ -32,8 +32,8 @@ import java.util.TreeMap;
         enableWither = false)
 public record Election(
         Nonce nonce,
-        SortedMap<ReplicaId, Message.ProbeAnswer> probed,
-        SortedMap<ReplicaId, Message.Granted> grants,
+        SortedMap<ReplicaId, Response.ProbeAnswer> probed,
+        SortedMap<ReplicaId, Response.Granted> grants,
         SortedMap<ReplicaId, String> refusals,
         SortedMap<ReplicaId, LeaderId> taken,
         Optional<Founding> founding,
@@ -48,7 +48,7 @@ public record Election(
      * @param reading the log that is being read
      * @param log what was read so far
      */
-    record Recovery(Message.Granted source, Message.Granted reading, Log log) {}
+    record Recovery(Response.Granted source, Response.Granted reading, Log log) {}
 
     static Election begin(Nonce nonce, long now) {
         return new Election(
@@ -70,11 +70,11 @@ public record Election(
         return Collections.unmodifiableSortedMap(copy);
     }
 
-    Election probed(Message.ProbeAnswer m) {
+    Election probed(Response.ProbeAnswer m) {
         return ElectionBuilder.builder(this).probed(put(probed, m.from().replica(), m)).build();
     }
 
-    Election granted(Message.Granted m) {
+    Election granted(Response.Granted m) {
         return ElectionBuilder.builder(this).grants(put(grants, m.from().replica(), m)).build();
     }
 

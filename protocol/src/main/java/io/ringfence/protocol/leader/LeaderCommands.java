@@ -9,9 +9,9 @@ import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.message.Local.Propose;
 import io.ringfence.protocol.message.MachineMessage.Acknowledge;
 import io.ringfence.protocol.message.Message;
-import io.ringfence.protocol.message.Message.Propose;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.DecidingState.Acknowledged;
 import java.util.Optional;
@@ -24,10 +24,12 @@ final class LeaderCommands {
     /** Timers and deferred requests in one step, so that the leader keeps responding. */
     private static final int STEP_ENTRIES_MAX = 256;
 
-    private final LeaderReplication replication;
+    private final LeaderAdmission admission;
+    private final LeaderEntries entries;
 
-    LeaderCommands(LeaderReplication replication) {
-        this.replication = replication;
+    LeaderCommands(LeaderAdmission admission, LeaderEntries entries) {
+        this.admission = admission;
+        this.entries = entries;
     }
 
     void onPropose(LeaderStep step, Propose m) {
@@ -36,11 +38,11 @@ final class LeaderCommands {
 
     void onAcknowledge(LeaderStep step, Acknowledge m) {
         if (m.command().isPresent()) take(step, m.request(), m, m.command().get().size());
-        else if (replication.admits(step, m.request(), 0)) acknowledge(step, m, now(step));
+        else if (admission.admits(step, m.request(), 0)) acknowledge(step, m, now(step));
     }
 
     private void take(LeaderStep step, long request, Message message, int bytes) {
-        if (!replication.admits(step, request, bytes)) return;
+        if (!admission.admits(step, request, bytes)) return;
         DeferredRequests deferred = step.replication().deferred();
         long now = now(step);
         if (deferred.isEmpty() && nextTimerMillis(step.replication()) > now) {
@@ -63,8 +65,8 @@ final class LeaderCommands {
     void proceed(LeaderStep step, boolean ticked) {
         if (step.state().phase() != LeaderPhase.SERVING) return;
         if (!ticked && step.replication().deferred().isEmpty()) return;
-        if (replication.isLeaving(step)) {
-            step.rejectDeferred(LeaderReplication.leaving(step));
+        if (admission.isLeaving(step)) {
+            step.rejectDeferred(LeaderAdmission.leaving(step));
             return;
         }
         for (int i = 0; i < STEP_ENTRIES_MAX && hasRoom(step.state()); i++) {
@@ -118,7 +120,7 @@ final class LeaderCommands {
         StateAhead.Decided decided =
                 r.ahead().orElseThrow().decide(command, r.log().version(), r.log().format());
         if (r.log().format() < EntryEffects.FORMAT && hasEffects(decided.entry())) {
-            if (replication.activateEffects(step)) {
+            if (entries.activateEffects(step)) {
                 // The command has another entry id now.
                 propose(step, m, now(step));
                 return;
@@ -219,6 +221,6 @@ final class LeaderCommands {
     }
 
     private static long now(LeaderStep step) {
-        return LeaderReplication.timeMillis(step.state());
+        return LeaderEntries.timeMillis(step.state());
     }
 }

@@ -3,7 +3,7 @@ package io.ringfence.protocol.leader;
 import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.Optional;
 
 /**
@@ -57,16 +57,16 @@ final class LeaderFailures {
     /**
      * A local replica that can be read and not written is not well: only what it wrote shows that.
      */
-    void onLocalReplicaAnswered(LeaderStep step, Message.Answer m) {
+    void onLocalReplicaAnswered(LeaderStep step, Response m) {
         RetryState retryState = step.state().retryState();
         boolean tried = retryState.retry().filter(RetryState.Retry::tried).isPresent();
         if (tried && showsThatItIsWell(step, m)) step.become(step.state().with(retryState.well()));
     }
 
-    private static boolean showsThatItIsWell(LeaderStep step, Message.Answer m) {
-        if (m instanceof Message.StreamOpened || m instanceof Message.VoteHeld) return false;
-        if (m instanceof Message.StreamUnknown || m instanceof Message.Mismatch) return false;
-        if (!(m instanceof Message.Appended a) || !step.state().phase().replicates()) return true;
+    private static boolean showsThatItIsWell(LeaderStep step, Response m) {
+        if (m instanceof Response.StreamOpened || m instanceof Response.VoteHeld) return false;
+        if (m instanceof Response.StreamUnknown || m instanceof Response.Mismatch) return false;
+        if (!(m instanceof Response.Appended a) || !step.state().phase().replicates()) return true;
         Replication r = step.replication();
         Index known = r.progress().get(step.localReplica()).match();
         return a.match().isAfter(known) || a.match().equals(r.log().lastId().index());

@@ -6,10 +6,10 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Moment;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Round;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.Local.LeaseRead;
 import io.ringfence.protocol.message.Message.HoldVote;
-import io.ringfence.protocol.message.Message.LeaseRead;
-import io.ringfence.protocol.message.Message.VoteHeld;
+import io.ringfence.protocol.message.Response.VoteHeld;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +91,7 @@ final class LeaderLease {
             step.act(new LeaderAction.AnswerRead(m.request(), commit));
             become(step, step.state().reads().lease().answering());
         } else {
-            reads.onRead(step, new Message.Read(m.request()));
+            reads.onRead(step, new Local.Read(m.request()));
         }
     }
 

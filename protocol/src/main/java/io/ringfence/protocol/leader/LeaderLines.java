@@ -23,10 +23,12 @@ public final class LeaderLines {
     }
 
     public static String action(LeaderAction action) {
-        if (action instanceof LeaderAction.Send a)
+        if (action instanceof LeaderAction.Send a) {
             return "send " + a.to() + ": " + MessageLines.message(a.message());
-        if (action instanceof LeaderAction.Publish a)
+        }
+        if (action instanceof LeaderAction.Publish a) {
             return "publish " + Describe.serving(a.state());
+        }
         if (action instanceof LeaderAction.Accept a) {
             return "accept #" + a.request() + " as " + a.entry();
         }

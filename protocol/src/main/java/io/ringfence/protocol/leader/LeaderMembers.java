@@ -43,12 +43,12 @@ final class LeaderMembers {
     /** What to append for that request, if anything. It is answered when the change is over. */
     Optional<Members> onChange(LeaderStep step, ChangeMembers m) {
         if (!step.state().phase().replicates() || !rules.mayChangeIn(step.state().phase())) {
-            String reason = LeaderReplication.notServing(step.state());
+            String reason = LeaderAdmission.notServing(step.state());
             step.act(new LeaderAction.Reject(m.request(), new Rejection.NotServing(reason)));
             return Optional.empty();
         }
         if (isLeaving(step)) {
-            step.act(new LeaderAction.Reject(m.request(), LeaderReplication.leaving(step)));
+            step.act(new LeaderAction.Reject(m.request(), LeaderAdmission.leaving(step)));
             return Optional.empty();
         }
         Membership now = step.replication().membership();

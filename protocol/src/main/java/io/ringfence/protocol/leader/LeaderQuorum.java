@@ -44,8 +44,9 @@ final class LeaderQuorum {
         }
         Progress localReplica = r.progress().get(step.localReplica());
         String name = "the local replica " + step.localReplica();
-        if (!isRecent(step, localReplica))
+        if (!isRecent(step, localReplica)) {
             return Optional.of(name + " was silent for " + limit + " ms");
+        }
         boolean recovering = localReplica.standing().filter(Standing::isRecovering).isPresent();
         return recovering || !(mayCount(r, localReplica) || isRemoved(step))
                 ? Optional.of(name + " is not a voter now")

@@ -7,7 +7,7 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Round;
 import io.ringfence.protocol.Standing;
-import io.ringfence.protocol.message.Message.Read;
+import io.ringfence.protocol.message.Local.Read;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +26,7 @@ final class LeaderReads {
 
     void onRead(LeaderStep step, Read m) {
         if (step.state().phase() != LeaderPhase.SERVING) {
-            String reason = LeaderReplication.notServing(step.state());
+            String reason = LeaderAdmission.notServing(step.state());
             step.act(new LeaderAction.Reject(m.request(), new Rejection.NotServing(reason)));
             return;
         }

@@ -1,35 +1,27 @@
 package io.ringfence.protocol.leader;
 
-import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Members;
-import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Readmission;
-import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Round;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
-import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Content;
-import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.MembershipMessage.ChangeMembers;
-import io.ringfence.protocol.message.Message.Appended;
-import io.ringfence.protocol.message.Message.CloseSession;
-import io.ringfence.protocol.message.Message.MarkSnapshot;
-import io.ringfence.protocol.message.Message.Mismatch;
-import io.ringfence.protocol.message.Message.OpenSession;
-import io.ringfence.protocol.message.Message.Refused;
-import io.ringfence.protocol.message.Message.SnapshotProgress;
-import io.ringfence.protocol.message.Message.StreamOpened;
-import io.ringfence.protocol.message.Message.StreamUnknown;
+import io.ringfence.protocol.message.Response.Appended;
+import io.ringfence.protocol.message.Response.Mismatch;
+import io.ringfence.protocol.message.Response.Refused;
+import io.ringfence.protocol.message.Response.SnapshotProgress;
+import io.ringfence.protocol.message.Response.StreamOpened;
+import io.ringfence.protocol.message.Response.StreamUnknown;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +39,7 @@ final class LeaderReplication {
     private final LeaderHistory history;
     private final LeaderQuorum quorum;
     private final LeaderMembers members;
+    private final LeaderEntries entries;
     private final LeaderStreams streams;
     private final LeaderReadiness readiness;
 
@@ -54,13 +47,16 @@ final class LeaderReplication {
             SafetyRules rules,
             LeaderReads reads,
             LeaderSnapshots snapshots,
-            LeaderReadiness readiness) {
+            LeaderReadiness readiness,
+            LeaderMembers members,
+            LeaderEntries entries) {
         this.rules = rules;
         this.reads = reads;
         this.snapshots = snapshots;
         this.history = new LeaderHistory(rules);
         this.quorum = new LeaderQuorum(rules);
-        this.members = new LeaderMembers(rules, reads);
+        this.members = members;
+        this.entries = entries;
         this.streams = new LeaderStreams(quorum, history);
         this.readiness = readiness;
     }
@@ -89,65 +85,15 @@ final class LeaderReplication {
                         0,
                         history,
                         step.now(),
-                        Membership.of(members, named(adopted, group), step.now()),
+                        Membership.of(members, LeaderEntries.named(adopted, group), step.now()),
                         readiness.given(),
                         DeferredRequests.NONE);
         step.become(s.in(LeaderPhase.FENCING).with(r).with(Reads.NONE));
         step.publish(new ServingState.NotServing("fencing epoch " + s.term()), s.retryState());
-        appendEntry(step, new Content.NoOp());
-        raiseVersion(step);
+        entries.append(step, new Content.NoOp());
+        entries.raiseVersion(step);
         for (Progress p : progress.values()) streams.open(step, p);
         readiness.begin(step);
-    }
-
-    /** Activates the version and the data format that all members know by now. */
-    private void raiseVersion(LeaderStep step) {
-        raiseVersion(step, LeaderVersions.wantedFormat(step.replication()));
-    }
-
-    /** False while some member has not reported the data format of timers and outboxes. */
-    boolean activateEffects(LeaderStep step) {
-        if (!LeaderVersions.allKnow(step, EntryEffects.FORMAT)) return false;
-        raiseVersion(step, EntryEffects.FORMAT);
-        return step.replication().log().format() >= EntryEffects.FORMAT;
-    }
-
-    private void raiseVersion(LeaderStep step, int formatMax) {
-        Optional<Content.VersionRaised> raised = LeaderVersions.next(step, snapshots, formatMax);
-        if (raised.isEmpty()) return;
-        Log before = step.replication().log();
-        boolean first = before.version() == 0 && before.lastId().index().isAfter(Index.of(1));
-        appendEntry(step, raised.get());
-        // A command before the first version that nobody could read has failed. A later release may
-        // read it: its replicas begin behind it.
-        if (first) appendEntry(step, new Content.SnapshotMarker());
-        step.appended();
-    }
-
-    private EntryId appendEntry(LeaderStep step, Content content) {
-        Entry entry = following(step, content);
-        step.become(step.replication().append(entry, step.now()));
-        boolean names = content instanceof Content.MembersChanged;
-        if (names || content instanceof Content.Readmitted) onNamed(step);
-        return entry.id();
-    }
-
-    /** The entry that would follow the last one. */
-    private static Entry following(LeaderStep step, Content content) {
-        Index index = step.replication().log().lastId().index().next();
-        return Entry.of(new EntryId(step.state().term(), index), timeMillis(step.state()), content);
-    }
-
-    /** An entry that says who votes counts from now on. */
-    private void onNamed(LeaderStep step) {
-        Replication r = step.replication();
-        Members members = rules.members(r.log(), r.founding(), r.commitIndex());
-        EntryId named = named(r.log(), r.founding());
-        step.become(r.membership().now(members, named, step.now()));
-    }
-
-    private static EntryId named(Log log, Founding founding) {
-        return log.namedMembers(founding).map(NamedMembers::at).orElse(EntryId.ZERO);
     }
 
     void onChangeMembers(LeaderStep step, ChangeMembers m) {
@@ -155,7 +101,7 @@ final class LeaderReplication {
     }
 
     private void change(LeaderStep step, Members next) {
-        appendEntry(step, new Content.MembersChanged(next));
+        entries.append(step, new Content.MembersChanged(next));
         for (ReplicaId each : next.all()) {
             if (step.replication().progress().containsKey(each)) continue;
             streams.openFirst(step, each);
@@ -185,84 +131,10 @@ final class LeaderReplication {
         }
     }
 
-    /**
-     * The replicated clock never falls. It goes at the speed of time, also where it is ahead of the
-     * leader's wall clock; where that is ahead, one entry moves it only so far.
-     */
-    static long timeMillis(LeaderState s) {
-        long wall = s.clock().wallMillis();
-        Replication r = s.replication().orElse(null);
-        if (r == null || r.log().stampMillis() == 0) return Math.max(0, wall);
-        long last = r.log().stampMillis();
-        long passed = Math.max(0, s.clock().nowMillis() - r.stampedAtMillis());
-        long jump = last + s.seat().settings().clockJumpMaxMillis();
-        return Math.max(last + passed, Math.min(wall, jump));
-    }
-
-    void onOpenSession(LeaderStep step, OpenSession m) {
-        propose(step, m.request(), new Content.OpenSession(m.limits(), m.takesRoom()));
-    }
-
-    void onCloseSession(LeaderStep step, CloseSession m) {
-        propose(step, m.request(), new Content.CloseSession(m.session()));
-    }
-
-    /** All replicas have this entry at one index, so they take their snapshots at the same. */
-    void onMark(LeaderStep step, MarkSnapshot m) {
-        propose(step, m.request(), new Content.SnapshotMarker());
-    }
-
-    private void propose(LeaderStep step, long request, Content content) {
-        if (!admits(step, request, 0)) return;
-        step.act(new LeaderAction.Accept(request, appendEntry(step, content)));
-        step.appended();
-    }
-
-    /** Rejects the request, and returns false, if nothing of that size can be appended now. */
-    boolean admits(LeaderStep step, long request, int bytes) {
-        Optional<Rejection> why = rejection(step, bytes);
-        why.ifPresent(rejection -> step.act(new LeaderAction.Reject(request, rejection)));
-        return why.isEmpty();
-    }
-
-    boolean isLeaving(LeaderStep step) {
-        return members.isLeaving(step);
-    }
-
     /** Entries of messages that arrived together are sent together. */
     void onAppendedAll(LeaderStep step) {
         if (!step.state().phase().replicates()) return;
         for (Progress p : step.replication().progress().values()) LeaderAppends.fill(step, p);
-    }
-
-    /** Over a limit is an answer, and nothing is appended. */
-    private Optional<Rejection> rejection(LeaderStep step, int bytes) {
-        LeaderSettings settings = step.settings();
-        if (bytes > settings.commandBytesMax()) {
-            return Optional.of(new Rejection.TooLarge(bytes, settings.commandBytesMax()));
-        }
-        if (step.state().phase() != LeaderPhase.SERVING) {
-            return Optional.of(new Rejection.NotServing(notServing(step.state())));
-        }
-        if (members.isLeaving(step)) return Optional.of(leaving(step));
-        Replication r = step.replication();
-        long pending = r.log().lastId().index().minus(r.commitIndex());
-        boolean full =
-                pending >= settings.pendingEntriesMax()
-                        || r.pendingBytes() + bytes > settings.pendingBytesMax();
-        return full
-                ? Optional.of(new Rejection.Overloaded(settings.heartbeatMillis()))
-                : Optional.empty();
-    }
-
-    static Rejection leaving(LeaderStep step) {
-        return new Rejection.NotServing(
-                step.localReplica() + " was removed, and another replica leads next");
-    }
-
-    static String notServing(LeaderState s) {
-        ServingState said = s.serving().elsewhere();
-        return said instanceof ServingState.NotServing n ? n.reason() : s.phase().name();
     }
 
     void onStreamOpened(LeaderStep step, StreamOpened m) {
@@ -286,7 +158,7 @@ final class LeaderReplication {
         }
         advance(step);
         if (!step.state().phase().replicates()) return;
-        raiseVersion(step);
+        entries.raiseVersion(step);
         replicateTo(step, m.from().replica());
         // A replica that was sent nothing may still have a different end of its log.
         Progress current = step.replication().progress().get(m.from().replica());
@@ -398,8 +270,9 @@ final class LeaderReplication {
         if (!serving || standing == null || !standing.isRecovering()) return;
         if (step.members().voter(replica).isEmpty()) {
             // Nobody needs its log or its vote, so it joins instead.
-            if (p.open() && LeaderStreams.joins(step, replica).isPresent())
+            if (p.open() && LeaderStreams.joins(step, replica).isPresent()) {
                 streams.reopen(step, p, standing);
+            }
             return;
         }
         boolean whole = r.history().restored().contains(replica);
@@ -407,11 +280,12 @@ final class LeaderReplication {
         Content.Readmitted entry = new Content.Readmitted(replica, standing.incarnation());
         boolean named =
                 r.log()
+                        .memberHistory()
                         .readmissionOf(replica, r.founding())
                         .map(Readmission::incarnation)
                         .equals(Optional.of(standing.incarnation()));
         if (named) return;
-        appendEntry(step, entry);
+        entries.append(step, entry);
         for (Progress each : step.replication().progress().values()) LeaderAppends.fill(step, each);
     }
 
@@ -434,7 +308,7 @@ final class LeaderReplication {
         Index named = step.replication().membership().named().index();
         boolean confirmed = named.isAfter(step.replication().commitIndex());
         step.become(step.replication().committed(index));
-        if (confirmed) onNamed(step);
+        if (confirmed) entries.onNamed(step);
         readiness.serveIfMay(step);
         if (!step.state().phase().replicates()) return;
         // The local replica answers the clients, so it learns the commit index at once. The others
@@ -446,9 +320,9 @@ final class LeaderReplication {
     /** Begins again with the local replica, which failed and forgot its stream. */
     void reopenLocalStream(LeaderStep step) {
         Progress localReplica = step.replication().progress().get(step.localReplica());
-        if (localReplica.open())
+        if (localReplica.open()) {
             streams.reopen(step, localReplica, localReplica.standing().orElseThrow());
-        else streams.openAgain(step, localReplica);
+        } else streams.openAgain(step, localReplica);
     }
 
     void onTick(LeaderStep step) {
@@ -462,7 +336,7 @@ final class LeaderReplication {
             snapshots.onTick(step, p.replica());
         }
         LeaderMembers.forgetRemoved(step);
-        raiseVersion(step);
+        entries.raiseVersion(step);
         readiness.serveIfMay(step);
         advanceMembers(step);
     }

@@ -7,36 +7,36 @@ import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.message.Local.CloseSession;
+import io.ringfence.protocol.message.Local.EndLease;
+import io.ringfence.protocol.message.Local.LeaseRead;
+import io.ringfence.protocol.message.Local.LocalReplicaFailed;
+import io.ringfence.protocol.message.Local.MarkSnapshot;
+import io.ringfence.protocol.message.Local.OpenSession;
+import io.ringfence.protocol.message.Local.Promote;
+import io.ringfence.protocol.message.Local.Propose;
+import io.ringfence.protocol.message.Local.Read;
+import io.ringfence.protocol.message.Local.Tick;
 import io.ringfence.protocol.message.MachineMessage.Acknowledge;
 import io.ringfence.protocol.message.MachineMessage.StateTaken;
 import io.ringfence.protocol.message.MembershipMessage.ChangeMembers;
 import io.ringfence.protocol.message.MembershipMessage.LeaderResigned;
 import io.ringfence.protocol.message.MembershipMessage.ReplicasPresent;
 import io.ringfence.protocol.message.Message;
-import io.ringfence.protocol.message.Message.Answer;
-import io.ringfence.protocol.message.Message.Appended;
-import io.ringfence.protocol.message.Message.CloseSession;
-import io.ringfence.protocol.message.Message.EndLease;
-import io.ringfence.protocol.message.Message.FetchMismatch;
-import io.ringfence.protocol.message.Message.FoundAccepted;
-import io.ringfence.protocol.message.Message.Granted;
-import io.ringfence.protocol.message.Message.LeaseRead;
-import io.ringfence.protocol.message.Message.LocalReplicaFailed;
-import io.ringfence.protocol.message.Message.LogFetched;
-import io.ringfence.protocol.message.Message.MarkSnapshot;
-import io.ringfence.protocol.message.Message.Mismatch;
-import io.ringfence.protocol.message.Message.OpenSession;
-import io.ringfence.protocol.message.Message.ProbeAnswer;
-import io.ringfence.protocol.message.Message.Promote;
-import io.ringfence.protocol.message.Message.Propose;
-import io.ringfence.protocol.message.Message.Read;
-import io.ringfence.protocol.message.Message.Refused;
-import io.ringfence.protocol.message.Message.SnapshotProgress;
-import io.ringfence.protocol.message.Message.StreamOpened;
-import io.ringfence.protocol.message.Message.StreamUnknown;
-import io.ringfence.protocol.message.Message.Tick;
-import io.ringfence.protocol.message.Message.VoteHeld;
-import io.ringfence.protocol.message.Message.VoteTaken;
+import io.ringfence.protocol.message.Response;
+import io.ringfence.protocol.message.Response.Appended;
+import io.ringfence.protocol.message.Response.FetchMismatch;
+import io.ringfence.protocol.message.Response.FoundAccepted;
+import io.ringfence.protocol.message.Response.Granted;
+import io.ringfence.protocol.message.Response.LogFetched;
+import io.ringfence.protocol.message.Response.Mismatch;
+import io.ringfence.protocol.message.Response.ProbeAnswer;
+import io.ringfence.protocol.message.Response.Refused;
+import io.ringfence.protocol.message.Response.SnapshotProgress;
+import io.ringfence.protocol.message.Response.StreamOpened;
+import io.ringfence.protocol.message.Response.StreamUnknown;
+import io.ringfence.protocol.message.Response.VoteHeld;
+import io.ringfence.protocol.message.Response.VoteTaken;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Collections;
 import java.util.List;
@@ -51,6 +51,7 @@ public final class LeaderRules {
     private final LeaderElection election;
     private final LeaderRecovery recovery;
     private final LeaderReplication replication;
+    private final LeaderAdmission admission;
     private final LeaderCommands commands;
     private final LeaderReads reads;
     private final LeaderLease lease;
@@ -75,8 +76,12 @@ public final class LeaderRules {
         this.lease = new LeaderLease(rules, reads, leaseMillis);
         LeaderSnapshots snapshots = new LeaderSnapshots(rules, settings, skipping);
         this.readiness = new LeaderReadiness(rules, ahead);
-        this.replication = new LeaderReplication(rules, reads, snapshots, readiness);
-        this.commands = new LeaderCommands(replication);
+        LeaderMembers members = new LeaderMembers(rules, reads);
+        LeaderEntries entries = new LeaderEntries(rules, snapshots);
+        this.replication =
+                new LeaderReplication(rules, reads, snapshots, readiness, members, entries);
+        this.admission = new LeaderAdmission(entries, members);
+        this.commands = new LeaderCommands(admission, entries);
         this.recovery = new LeaderRecovery(rules, replication);
         this.election = new LeaderElection(rules, recovery);
         this.failures = new LeaderFailures(election, recovery, replication);
@@ -131,7 +136,7 @@ public final class LeaderRules {
 
     /** The replicated clock, which stamps the next entry. */
     public static long timeMillis(LeaderState state) {
-        return LeaderReplication.timeMillis(state);
+        return LeaderEntries.timeMillis(state);
     }
 
     /**
@@ -161,21 +166,21 @@ public final class LeaderRules {
         if (message instanceof Tick m) onTick(step, m);
         else if (message instanceof Propose m) commands.onPropose(step, m);
         else if (message instanceof Acknowledge m) commands.onAcknowledge(step, m);
-        else if (message instanceof OpenSession m) replication.onOpenSession(step, m);
-        else if (message instanceof CloseSession m) replication.onCloseSession(step, m);
-        else if (message instanceof MarkSnapshot m) replication.onMark(step, m);
+        else if (message instanceof OpenSession m) admission.onOpenSession(step, m);
+        else if (message instanceof CloseSession m) admission.onCloseSession(step, m);
+        else if (message instanceof MarkSnapshot m) admission.onMark(step, m);
         else if (message instanceof Promote) election.onPromote(step);
         else if (message instanceof ChangeMembers m) replication.onChangeMembers(step, m);
         else if (message instanceof ReplicasPresent m) onPresent(step, m);
-        else if (message instanceof LeaderResigned m)
+        else if (message instanceof LeaderResigned m) {
             step.become(step.state().succeeding(m.leader()));
-        else if (message instanceof Read m) reads.onRead(step, m);
+        } else if (message instanceof Read m) reads.onRead(step, m);
         else if (message instanceof LeaseRead m) lease.onLeaseRead(step, m);
         else if (message instanceof EndLease) lease.onEndLease(step);
-        else if (message instanceof LocalReplicaFailed m)
+        else if (message instanceof LocalReplicaFailed m) {
             failures.onLocalReplicaFailed(step, m.failure());
-        else if (message instanceof StateTaken m) readiness.onStateTaken(step, m);
-        else if (message instanceof Answer m) onAnswer(step, m);
+        } else if (message instanceof StateTaken m) readiness.onStateTaken(step, m);
+        else if (message instanceof Response m) onAnswer(step, m);
         else throw new AssertionError("no rule of a leader for " + message);
     }
 
@@ -204,7 +209,7 @@ public final class LeaderRules {
     }
 
     /** An answer with a newer term ends a leader of an older one. */
-    private void onAnswer(LeaderStep step, Answer m) {
+    private void onAnswer(LeaderStep step, Response m) {
         // Ignores answers of replicas that are not part of the group.
         boolean known =
                 step.state().phase().replicates()
@@ -227,12 +232,13 @@ public final class LeaderRules {
             step.become(step.state().late());
             return;
         }
-        if (m.from().replica().equals(step.localReplica()))
+        if (m.from().replica().equals(step.localReplica())) {
             failures.onLocalReplicaAnswered(step, m);
+        }
         dispatch(step, m);
     }
 
-    private void dispatch(LeaderStep step, Answer m) {
+    private void dispatch(LeaderStep step, Response m) {
         LeaderPhase phase = step.state().phase();
         if (m instanceof ProbeAnswer a && phase == LeaderPhase.PROBING) {
             election.onProbeAnswer(step, a);

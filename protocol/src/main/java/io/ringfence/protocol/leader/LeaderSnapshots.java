@@ -9,7 +9,7 @@ import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPositions;
 import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.message.Message.InstallSnapshot;
-import io.ringfence.protocol.message.Message.SnapshotProgress;
+import io.ringfence.protocol.message.Response.SnapshotProgress;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Optional;
 import java.util.Set;
@@ -110,9 +110,9 @@ final class LeaderSnapshots {
             if (step.members().voter(p.replica()).isEmpty()) continue;
             Fingerprint said = here.get(p.replica());
             if (said != null && said.contradicts(snapshot.fingerprint())) contradicted = true;
-            else if (said != null && said.state().equals(snapshot.state()))
+            else if (said != null && said.state().equals(snapshot.state())) {
                 agreeing.add(p.replica());
-            else if (mayYetSpeak(step, p, snapshot.index())) open++;
+            } else if (mayYetSpeak(step, p, snapshot.index())) open++;
         }
         boolean vouched = rules.quorum(step.members()).isMetBy(agreeing);
         return rules.mayResynchronise(vouched, contradicted, open > 0 && recovering);

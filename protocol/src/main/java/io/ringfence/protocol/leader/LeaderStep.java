@@ -147,8 +147,9 @@ final class LeaderStep {
 
     /** Deferred requests have no entry, so they are certainly not applied. */
     void rejectDeferred(Rejection why) {
-        for (long request : replication().deferred().numbers())
+        for (long request : replication().deferred().numbers()) {
             act(new LeaderAction.Reject(request, why));
+        }
         become(replication().with(DeferredRequests.NONE));
     }
 

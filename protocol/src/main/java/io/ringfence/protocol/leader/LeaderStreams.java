@@ -46,7 +46,7 @@ final class LeaderStreams {
     static Optional<EntryId> joins(LeaderStep step, ReplicaId replica) {
         if (step.state().phase() != LeaderPhase.SERVING) return Optional.empty();
         Replication r = step.replication();
-        Members committed = r.log().members(r.founding(), r.commitIndex());
+        Members committed = r.log().memberHistory().members(r.founding(), r.commitIndex());
         boolean votes =
                 step.members().voter(replica).isPresent() || committed.voter(replica).isPresent();
         return votes ? Optional.empty() : r.log().idAt(r.commitIndex());

@@ -6,7 +6,7 @@ import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.message.LogSummary;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.List;
 import java.util.Set;
@@ -56,7 +56,7 @@ final class LocalReplicaFailure {
     /** They granted the term, and the local replica did not. */
     static boolean othersVote(LeaderStep step) {
         if (step.state().phase() != LeaderPhase.CAMPAIGNING) return false;
-        SortedMap<ReplicaId, Message.Granted> grants = step.election().grants();
+        SortedMap<ReplicaId, Response.Granted> grants = step.election().grants();
         if (grants.containsKey(step.localReplica())) return false;
         List<LogSummary> logs = grants.values().stream().map(LogSummary::of).toList();
         return new LogChoice(SafetyRules.ALL, step.localReplica(), logs).anywhere().isPresent();

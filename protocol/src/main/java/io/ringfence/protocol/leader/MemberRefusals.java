@@ -93,8 +93,9 @@ final class MemberRefusals {
     private static Optional<String> unfit(Replication r, ReplicaId learner) {
         Progress p = r.progress().get(learner);
         if (p == null) return Optional.empty();
-        if (p.program().reader())
+        if (p.program().reader()) {
             return Optional.of(learner + " was started as a read-only replica, and never votes");
+        }
         boolean recovering = p.standing().filter(Standing::isRecovering).isPresent();
         return recovering
                 ? Optional.of(learner + " is a recovering replica: wait until it has its log again")

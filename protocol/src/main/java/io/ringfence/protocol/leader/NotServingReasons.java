@@ -11,7 +11,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.LogSummary;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -162,7 +162,7 @@ final class NotServingReasons {
 
     private static String standings(LeaderState s) {
         List<String> all = new ArrayList<>();
-        for (Message.ProbeAnswer a : s.election().probed().values()) {
+        for (Response.ProbeAnswer a : s.election().probed().values()) {
             String of = a.founding().map(f -> " of " + f.group()).orElse("");
             boolean apart = LogSummary.of(a).isApart();
             String is = apart ? "the recovery source, up to " + a.last() : kind(a.from().kind());

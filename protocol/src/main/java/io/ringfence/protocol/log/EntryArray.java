@@ -89,8 +89,9 @@ final class EntryArray {
 
     private static void pack(Segment[] segments, int newest) {
         int number = newest;
-        while (number >= Math.max(0, newest - RETRIED_SEGMENTS) && segments[number].pack())
+        while (number >= Math.max(0, newest - RETRIED_SEGMENTS) && segments[number].pack()) {
             number--;
+        }
     }
 
     /** The same entries, for another thread to append to. */

@@ -31,8 +31,9 @@ public record SnapshotSkipping(long spacingBytesMax, long busyMillis) {
         }
         Index newest = SnapshotPositions.newestMarker(log, from, to);
         Index multiple = SnapshotPositions.newestMultiple(settings.everyEntries(), from, to);
-        if (multiple.isAfter(newest) && isWorthwhile(settings, log, multiple, stateBytes))
+        if (multiple.isAfter(newest) && isWorthwhile(settings, log, multiple, stateBytes)) {
             newest = multiple;
+        }
         return newest.max(
                 SnapshotPositions.newestBySize(spacing(settings, stateBytes), log, from, to));
     }

@@ -24,15 +24,15 @@ public record LogSummary(
         this(from, last, founding, Optional.empty());
     }
 
-    public static LogSummary of(Message.ProbeAnswer m) {
+    public static LogSummary of(Response.ProbeAnswer m) {
         return new LogSummary(m.from(), m.last(), m.founding(), m.members());
     }
 
-    public static LogSummary of(Message.Granted m) {
+    public static LogSummary of(Response.Granted m) {
         return new LogSummary(m.from(), m.last(), m.founding(), m.members());
     }
 
-    public static List<LogSummary> ofAll(SortedMap<ReplicaId, Message.ProbeAnswer> probed) {
+    public static List<LogSummary> ofAll(SortedMap<ReplicaId, Response.ProbeAnswer> probed) {
         return probed.values().stream().map(LogSummary::of).toList();
     }
 

@@ -17,38 +17,42 @@ public final class MessageLines {
 
     public static String message(Message message) {
         if (message instanceof Message.FromLeader m) return fromLeader(m);
-        if (message instanceof Message.Answer m) return answer(m);
+        if (message instanceof Response m) return answer(m);
         if (message instanceof Message.Probe m) return "Probe nonce=" + m.nonce();
         if (message instanceof SnapshotChunkMessage m) return piece(m);
-        if (message instanceof Message.Start m) return "Start nonce=" + m.nonce();
-        if (message instanceof Message.Tick m) return "Tick now=" + m.nowMillis();
-        if (message instanceof Message.Promote) return "Promote";
-        if (message instanceof Message.LocalReplicaFailed m)
+        if (message instanceof Local.Start m) return "Start nonce=" + m.nonce();
+        if (message instanceof Local.Tick m) return "Tick now=" + m.nowMillis();
+        if (message instanceof Local.Promote) return "Promote";
+        if (message instanceof Local.LocalReplicaFailed m) {
             return "LocalReplicaFailed " + failure(m.failure());
+        }
         if (message instanceof MachineMessage.StateTaken m) return "StateTaken at " + m.at();
-        if (message instanceof MachineMessage.Halted m)
+        if (message instanceof MachineMessage.Halted m) {
             return "Halted at " + m.at() + ": " + m.reason();
+        }
         if (message instanceof MachineMessage.Acknowledge m) {
             Acknowledgement a = m.acknowledgement();
             return "Acknowledge #" + m.request() + " " + a.outbox() + " " + a.upTo();
         }
-        if (message instanceof Message.MarkSnapshot m) return "MarkSnapshot #" + m.request();
-        if (message instanceof Message.Propose m) {
+        if (message instanceof Local.MarkSnapshot m) return "MarkSnapshot #" + m.request();
+        if (message instanceof Local.Propose m) {
             return "Propose #" + m.request() + " " + LogLines.command(m.payload(), m.session());
         }
-        if (message instanceof Message.OpenSession m) return "OpenSession #" + m.request();
-        if (message instanceof Message.CloseSession m) {
+        if (message instanceof Local.OpenSession m) return "OpenSession #" + m.request();
+        if (message instanceof Local.CloseSession m) {
             return "CloseSession #" + m.request() + " " + m.session();
         }
-        if (message instanceof Message.Read m) return "Read #" + m.request();
-        if (message instanceof Message.LeaseRead m) {
+        if (message instanceof Local.Read m) return "Read #" + m.request();
+        if (message instanceof Local.LeaseRead m) {
             return "LeaseRead #" + m.request() + " now=" + m.nowMillis();
         }
-        if (message instanceof Message.EndLease) return "EndLease";
-        if (message instanceof MembershipMessage.ReplicasPresent m)
+        if (message instanceof Local.EndLease) return "EndLease";
+        if (message instanceof MembershipMessage.ReplicasPresent m) {
             return "ReplicasPresent " + m.replicas();
-        if (message instanceof MembershipMessage.LeaderResigned m)
+        }
+        if (message instanceof MembershipMessage.LeaderResigned m) {
             return "LeaderResigned " + m.leader();
+        }
         if (message instanceof MembershipMessage.ChangeMembers m) {
             String ifAt = m.ifAt().map(at -> " if=" + at).orElse("");
             return "ChangeMembers #" + m.request() + " " + Describe.change(m.change()) + ifAt;
@@ -64,31 +68,32 @@ public final class MessageLines {
     }
 
     private static String local(Message message) {
-        if (message instanceof Message.Recovered) return "Recovered";
-        if (message instanceof Message.FoundAnew m) {
+        if (message instanceof Local.Recovered) return "Recovered";
+        if (message instanceof Local.FoundAnew m) {
             return "FoundAnew nonce=" + m.nonce() + (m.quarantined() ? " quarantined" : "");
         }
-        if (message instanceof Message.RestoreBackup m) {
+        if (message instanceof Local.RestoreBackup m) {
             return "RestoreBackup nonce=" + m.nonce() + " snapshot=" + m.snapshot().id();
         }
-        if (message instanceof MembershipMessage.LeaderNodeLost m)
+        if (message instanceof MembershipMessage.LeaderNodeLost m) {
             return "LeaderNodeLost replica=" + m.localReplica();
-        if (message instanceof Message.FingerprintTaken m) {
+        }
+        if (message instanceof Local.FingerprintTaken m) {
             return "FingerprintTaken " + Describe.applied(m.fingerprint());
         }
-        if (message instanceof Message.SnapshotWritten m) {
+        if (message instanceof Local.SnapshotWritten m) {
             return "SnapshotWritten " + LogLines.snapshot(m.snapshot());
         }
-        if (message instanceof Message.ChunksFound m) {
+        if (message instanceof Local.ChunksFound m) {
             return "ChunksFound snapshot=" + m.snapshot() + " stored=" + m.stored();
         }
-        if (message instanceof Message.ChunkStored m) {
+        if (message instanceof Local.ChunkStored m) {
             return "ChunkStored snapshot=" + m.snapshot() + " chunk=" + m.chunk();
         }
-        if (message instanceof Message.SnapshotChecked m) {
+        if (message instanceof Local.SnapshotChecked m) {
             return "SnapshotChecked snapshot=" + m.snapshot() + " " + m.flaw().orElse("sound");
         }
-        if (message instanceof Message.SnapshotLost m) {
+        if (message instanceof Local.SnapshotLost m) {
             return "SnapshotLost snapshot=" + m.snapshot() + ": " + m.reason();
         }
         throw new AssertionError("no line for " + message);
@@ -100,15 +105,17 @@ public final class MessageLines {
         if (m instanceof SnapshotChunkMessage.ChunkFetched p) {
             return "ChunkFetched" + of + " bytes=" + p.bytes().size();
         }
-        if (m instanceof SnapshotChunkMessage.ChunkRefused p)
+        if (m instanceof SnapshotChunkMessage.ChunkRefused p) {
             return "ChunkRefused" + of + ": " + p.reason();
+        }
         throw new AssertionError("no line for " + m);
     }
 
     private static String report(Report report) {
         StringBuilder text = new StringBuilder();
-        for (Fingerprint f : report.fingerprints())
+        for (Fingerprint f : report.fingerprints()) {
             text.append(" applied=").append(Describe.applied(f));
+        }
         report.snapshot().ifPresent(s -> text.append(" snapshot=").append(s.id()));
         if (report.restoring()) text.append(" restoring");
         return text.toString();
@@ -177,8 +184,8 @@ public final class MessageLines {
         throw new AssertionError("no line for " + message);
     }
 
-    private static String answer(Message.Answer message) {
-        if (message instanceof Message.ProbeAnswer m) {
+    private static String answer(Response message) {
+        if (message instanceof Response.ProbeAnswer m) {
             String hears = m.hears().map(LeaderId::toString).orElse("none");
             return "ProbeAnswer term="
                     + m.term()
@@ -190,7 +197,7 @@ public final class MessageLines {
                     + Describe.founding(m.founding())
                     + members(m.members());
         }
-        if (message instanceof Message.Granted m) {
+        if (message instanceof Response.Granted m) {
             return "Granted term="
                     + m.term()
                     + " last="
@@ -202,7 +209,7 @@ public final class MessageLines {
                     + Describe.founding(m.founding())
                     + members(m.members());
         }
-        if (message instanceof Message.VoteTaken m) {
+        if (message instanceof Response.VoteTaken m) {
             return "VoteTaken term=" + m.term() + " by=" + m.takenBy();
         }
         return refusal(message);
@@ -212,8 +219,8 @@ public final class MessageLines {
         return members.map(m -> " members=" + Describe.members(m)).orElse("");
     }
 
-    private static String refusal(Message.Answer message) {
-        if (message instanceof Message.Fenced m) {
+    private static String refusal(Response message) {
+        if (message instanceof Response.Fenced m) {
             return "Fenced boundary="
                     + m.boundary().name().toLowerCase(Locale.ROOT)
                     + " term="
@@ -221,7 +228,7 @@ public final class MessageLines {
                     + " stale="
                     + m.stale();
         }
-        if (message instanceof Message.Refused m) {
+        if (message instanceof Response.Refused m) {
             return "Refused boundary="
                     + m.boundary().name().toLowerCase(Locale.ROOT)
                     + " term="
@@ -232,11 +239,11 @@ public final class MessageLines {
         return logAnswer(message);
     }
 
-    private static String logAnswer(Message.Answer message) {
-        if (message instanceof Message.FoundAccepted m) {
+    private static String logAnswer(Response message) {
+        if (message instanceof Response.FoundAccepted m) {
             return "FoundAccepted term=" + m.term() + " group=" + m.group();
         }
-        if (message instanceof Message.LogFetched m) {
+        if (message instanceof Response.LogFetched m) {
             return "LogFetched term="
                     + m.term()
                     + " after="
@@ -244,7 +251,7 @@ public final class MessageLines {
                     + " entries="
                     + LogLines.entries(m.entries());
         }
-        if (message instanceof Message.FetchMismatch m) {
+        if (message instanceof Response.FetchMismatch m) {
             boolean cut = !m.base().equals(LogPosition.ZERO);
             return "FetchMismatch term="
                     + m.term()
@@ -257,8 +264,8 @@ public final class MessageLines {
         return streamAnswer(message);
     }
 
-    private static String streamAnswer(Message.Answer message) {
-        if (message instanceof Message.StreamOpened m) {
+    private static String streamAnswer(Response message) {
+        if (message instanceof Response.StreamOpened m) {
             return "StreamOpened term="
                     + m.term()
                     + " stream="
@@ -271,10 +278,10 @@ public final class MessageLines {
                     + (m.program().version() > 0 ? " version=" + m.program().version() : "")
                     + (m.program().format() > 0 ? " format=" + m.program().format() : "");
         }
-        if (message instanceof Message.StreamUnknown m) {
+        if (message instanceof Response.StreamUnknown m) {
             return "StreamUnknown term=" + m.term() + " stream=" + m.stream();
         }
-        if (message instanceof Message.Appended m) {
+        if (message instanceof Response.Appended m) {
             return "Appended term="
                     + m.term()
                     + " stream="
@@ -285,10 +292,10 @@ public final class MessageLines {
                     + m.round()
                     + report(m.report());
         }
-        if (message instanceof Message.VoteHeld m) {
+        if (message instanceof Response.VoteHeld m) {
             return "VoteHeld term=" + m.term() + " stream=" + m.stream() + " round=" + m.round();
         }
-        if (message instanceof Message.Mismatch m) {
+        if (message instanceof Response.Mismatch m) {
             return "Mismatch term="
                     + m.term()
                     + " stream="
@@ -301,8 +308,8 @@ public final class MessageLines {
         return progress(message);
     }
 
-    private static String progress(Message.Answer message) {
-        if (message instanceof Message.SnapshotProgress m) {
+    private static String progress(Response message) {
+        if (message instanceof Response.SnapshotProgress m) {
             return "SnapshotProgress term="
                     + m.term()
                     + " stream="

@@ -8,7 +8,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.List;
 
@@ -18,7 +18,7 @@ public sealed interface Action {
      * Send the answer to the leader that it names. Results of snapshots also go to the leader,
      * whose node {@link LeaderId#replica} names.
      */
-    record Reply(Message.Answer answer) implements Action {}
+    record Reply(Response answer) implements Action {}
 
     /** Remember this of the leader until the process ends. */
     record Keep(VolatileState volatileState) implements Action {}

@@ -8,7 +8,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,8 +47,9 @@ public final class FoundingAnew {
         }
         if (s.standing().isVoter()) return Optional.empty();
         boolean curing = s.recovery().started();
-        if (quarantined && s.recovery().quarantine().isPresent() && !curing)
+        if (quarantined && s.recovery().quarantine().isPresent() && !curing) {
             return Optional.empty();
+        }
         String why =
                 s.recovery()
                         .quarantine()
@@ -101,7 +102,7 @@ public final class FoundingAnew {
     }
 
     /** Without a time, the next group's entries follow the log as it is. */
-    static Decision on(ReplicaState s, Message.FoundAnew m) {
+    static Decision on(ReplicaState s, Local.FoundAnew m) {
         Optional<String> refusal = refusal(s, m.quarantined());
         if (refusal.isPresent()) {
             return Decision.act(new Action.Report(s.replica() + ": " + refusal.get()));
@@ -145,7 +146,7 @@ public final class FoundingAnew {
     }
 
     /** It has what the backup has, as if it had been a replica of that group, and is set apart. */
-    static Decision on(ReplicaState s, Message.RestoreBackup m) {
+    static Decision on(ReplicaState s, Local.RestoreBackup m) {
         if (s.incarnation().isPresent()) {
             return Decision.act(new Action.Report(s.replica() + " is not empty"));
         }

@@ -6,8 +6,8 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.log.Committed;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Message.Append;
+import io.ringfence.protocol.message.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ final class ReplicaAppend {
     Decision on(ReplicaState s, VolatileState volatileState, Append m) {
         if (!rules.streamIsOpen(volatileState, m.leader(), m.term(), m.stream())) {
             return ReplicaRules.reply(
-                    new Message.StreamUnknown(s.standing(), s.term(), m.leader(), m.stream()));
+                    new Response.StreamUnknown(s.standing(), s.term(), m.leader(), m.stream()));
         }
         Optional<String> malformed = malformed(m);
         if (malformed.isPresent()) {
@@ -39,8 +39,9 @@ final class ReplicaAppend {
         }
         Append beyond = skipBase(s.log(), m);
         Index commit = s.commitIndex().max(volatileState.commitIndex());
-        if (rules.isSucceeded(s, commit))
+        if (rules.isSucceeded(s, commit)) {
             return ReplicaRules.quarantine(volatileState, succeeded(s));
+        }
         EntryId base = s.log().base();
         boolean atBase = beyond.previous().index().equals(base.index());
         if (atBase && !beyond.previous().equals(base)) {
@@ -132,7 +133,7 @@ final class ReplicaAppend {
         return Decision.act(
                 new Action.Keep(volatileState.heard(Index.ZERO)),
                 new Action.Reply(
-                        new Message.Mismatch(
+                        new Response.Mismatch(
                                 s.standing(), s.term(), m.leader(), m.stream(), hint, m.round())));
     }
 
@@ -199,7 +200,7 @@ final class ReplicaAppend {
         if (m.quiet()) return actions;
         actions.add(
                 new Action.Reply(
-                        new Message.Appended(
+                        new Response.Appended(
                                 after.standing(),
                                 after.term(),
                                 m.leader(),

@@ -2,8 +2,8 @@ package io.ringfence.protocol.replica;
 
 import io.ringfence.protocol.Members.Aim;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.message.Message.SnapshotChecked;
-import io.ringfence.protocol.message.Message.SnapshotLost;
+import io.ringfence.protocol.message.Local.SnapshotChecked;
+import io.ringfence.protocol.message.Local.SnapshotLost;
 import io.ringfence.protocol.replica.VolatileState.DiskCheck;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ final class ReplicaDiskCheck {
     private static boolean isToVote(ReplicaState s) {
         if (s.standing().isRecovering()) return s.recovery().started();
         return s.founding()
-                .flatMap(f -> s.log().namedMembers(f))
+                .flatMap(f -> s.log().memberHistory().namedMembers(f))
                 .map(named -> named.members().learners().get(s.replica()))
                 .filter(Aim::votes)
                 .isPresent();
@@ -59,8 +59,9 @@ final class ReplicaDiskCheck {
         VolatileState again = volatileState.with(DiskCheck.DUE);
         boolean newest = s.snapshot().map(Snapshot::id).equals(Optional.of(m.snapshot()));
         if (!newest) return Decision.act(new Action.Keep(again));
-        if (rules.isSound(m))
+        if (rules.isSound(m)) {
             return Decision.act(new Action.Keep(volatileState.with(DiskCheck.PASSED)));
+        }
         return restore.onLost(s, again, new SnapshotLost(m.snapshot(), m.flaw().orElseThrow()));
     }
 }

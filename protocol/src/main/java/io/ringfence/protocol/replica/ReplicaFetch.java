@@ -4,8 +4,8 @@ import io.ringfence.protocol.Boundary;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Message.FetchLog;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,7 +23,7 @@ final class ReplicaFetch {
         if (!log.holds(m.after())) {
             Index hint = ReplicaAppend.hint(log, m.after(), log.base().index());
             return ReplicaRules.reply(
-                    new Message.FetchMismatch(
+                    new Response.FetchMismatch(
                             s.standing(), s.term(), m.leader(), m.after(), hint, log.origin()));
         }
         Index from = m.after().index().next();
@@ -32,7 +32,7 @@ final class ReplicaFetch {
                         ? log.localSlice(from, m.entriesMax(), m.bytesMax())
                         : log.slice(from, m.entriesMax(), m.bytesMax());
         return ReplicaRules.reply(
-                new Message.LogFetched(s.standing(), s.term(), m.leader(), m.after(), entries));
+                new Response.LogFetched(s.standing(), s.term(), m.leader(), m.after(), entries));
     }
 
     /**

@@ -5,8 +5,8 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Program;
-import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Message.OpenStream;
+import io.ringfence.protocol.message.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +28,9 @@ final class ReplicaHandshake {
     Decision on(ReplicaState s, VolatileState volatileState, OpenStream m) {
         boolean sameTerm = volatileState.term().equals(m.term());
         if (sameTerm && volatileState.leader().isPresent()) {
-            if (!volatileState.leader().get().equals(m.leader()))
+            if (!volatileState.leader().get().equals(m.leader())) {
                 return second(s, volatileState, m);
+            }
             // A late copy of an older handshake must not close the stream that followed it.
             if (m.stream().compareTo(volatileState.stream()) < 0) return Decision.NOTHING;
         }
@@ -61,7 +62,7 @@ final class ReplicaHandshake {
         }
         actions.add(
                 new Action.Reply(
-                        new Message.StreamOpened(
+                        new Response.StreamOpened(
                                 after.standing(),
                                 after.term(),
                                 m.leader(),

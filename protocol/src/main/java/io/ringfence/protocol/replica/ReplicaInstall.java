@@ -9,11 +9,11 @@ import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.TermFence;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.message.Message;
-import io.ringfence.protocol.message.Message.ChunkStored;
-import io.ringfence.protocol.message.Message.ChunksFound;
+import io.ringfence.protocol.message.Local.ChunkStored;
+import io.ringfence.protocol.message.Local.ChunksFound;
+import io.ringfence.protocol.message.Local.SnapshotChecked;
 import io.ringfence.protocol.message.Message.InstallSnapshot;
-import io.ringfence.protocol.message.Message.SnapshotChecked;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.message.SnapshotChunkMessage.ChunkFetched;
 import io.ringfence.protocol.message.SnapshotChunkMessage.ChunkRefused;
@@ -48,7 +48,7 @@ final class ReplicaInstall {
     Decision onOffer(ReplicaState s, VolatileState volatileState, InstallSnapshot m) {
         if (!rules.streamIsOpen(volatileState, m.leader(), m.term(), m.stream())) {
             return ReplicaRules.reply(
-                    new Message.StreamUnknown(s.standing(), s.term(), m.leader(), m.stream()));
+                    new Response.StreamUnknown(s.standing(), s.term(), m.leader(), m.stream()));
         }
         Snapshot offered = m.snapshot();
         if (offered.at().epoch().isAfter(m.term())) {
@@ -98,7 +98,7 @@ final class ReplicaInstall {
 
     private static Action acknowledged(ReplicaState s, VolatileState volatileState, Snapshot at) {
         return new Action.Reply(
-                new Message.Appended(
+                new Response.Appended(
                         s.standing(),
                         s.term(),
                         volatileState.leader().orElseThrow(),
@@ -125,7 +125,7 @@ final class ReplicaInstall {
 
     private static Action progress(ReplicaState s, VolatileState volatileState, Transfer t) {
         return new Action.Reply(
-                new Message.SnapshotProgress(
+                new Response.SnapshotProgress(
                         s.standing(),
                         s.term(),
                         volatileState.leader().orElseThrow(),
@@ -204,8 +204,9 @@ final class ReplicaInstall {
 
     private Transfer asked(ReplicaState s, VolatileState volatileState, SnapshotChunkMessage m) {
         TermFence.Verdict verdict = rules.classify(s, Boundary.SNAPSHOT, m.term());
-        if (verdict instanceof TermFence.Fenced || !volatileState.isOf(m.leader(), m.term()))
+        if (verdict instanceof TermFence.Fenced || !volatileState.isOf(m.leader(), m.term())) {
             return null;
+        }
         Transfer t = running(volatileState, m.snapshot(), Transfer.Stage.FETCHING);
         return t != null && t.asked().containsKey(m.chunk()) ? t : null;
     }
@@ -224,8 +225,9 @@ final class ReplicaInstall {
         if (t == null) return diskCheck.onChecked(s, volatileState, m);
         // Entries may have come another way meanwhile: what has that name may be our own.
         if (isCovered(s, volatileState, t)) return held(s, volatileState, t.snapshot());
-        if (!rules.isSound(m))
+        if (!rules.isSound(m)) {
             return restartTransfer(s, volatileState, t, m.flaw().orElse("it is not sound"));
+        }
         return install(s, volatileState, t.snapshot());
     }
 

@@ -4,8 +4,8 @@ import io.ringfence.protocol.Boundary;
 import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Term;
-import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Message.HoldVote;
+import io.ringfence.protocol.message.Response;
 import java.util.Optional;
 
 /**
@@ -28,7 +28,7 @@ final class ReplicaLease {
         if (m.millis() == 0) return release(volatileState, m.leader());
         if (!rules.streamIsOpen(volatileState, m.leader(), m.term(), m.stream())) {
             return ReplicaRules.reply(
-                    new Message.StreamUnknown(s.standing(), s.term(), m.leader(), m.stream()));
+                    new Response.StreamUnknown(s.standing(), s.term(), m.leader(), m.stream()));
         }
         if (m.millis() > leaseMillis) {
             String reason =
@@ -42,7 +42,7 @@ final class ReplicaLease {
         return Decision.act(
                 new Action.Keep(volatileState.promising(VoteHold.to(m.leader()))),
                 new Action.Reply(
-                        new Message.VoteHeld(
+                        new Response.VoteHeld(
                                 s.standing(), s.term(), m.leader(), m.stream(), m.round())));
     }
 

@@ -131,8 +131,9 @@ public final class ReplicaLines {
         if (action instanceof Action.StoreChunk a) {
             return "store chunk " + a.chunk() + " of " + a.snapshot();
         }
-        if (action instanceof Action.CheckSnapshot a)
+        if (action instanceof Action.CheckSnapshot a) {
             return "check " + LogLines.snapshot(a.snapshot());
+        }
         throw new AssertionError("no line for " + action);
     }
 }

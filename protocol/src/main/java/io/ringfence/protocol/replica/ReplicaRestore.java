@@ -5,8 +5,8 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.message.Message.FingerprintTaken;
-import io.ringfence.protocol.message.Message.SnapshotLost;
+import io.ringfence.protocol.message.Local.FingerprintTaken;
+import io.ringfence.protocol.message.Local.SnapshotLost;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -125,7 +125,7 @@ final class ReplicaRestore {
     private static boolean isAlone(ReplicaState s) {
         Set<ReplicaId> alone = Collections.singleton(s.replica());
         return s.founding()
-                .filter(f -> s.log().members(f).quorum().all().equals(alone))
+                .filter(f -> s.log().memberHistory().members(f).quorum().all().equals(alone))
                 .isPresent();
     }
 
@@ -150,8 +150,9 @@ final class ReplicaRestore {
         if (difference.isPresent()) return ReplicaRules.quarantine(volatileState, difference.get());
         List<Action> actions = new ArrayList<>();
         actions.add(new Action.Keep(volatileState.applied(m.fingerprint())));
-        if (ReplicaSnapshots.waits(s, volatileState))
+        if (ReplicaSnapshots.waits(s, volatileState)) {
             actions.addAll(remaking(s, commit(s, volatileState)));
+        }
         return new Decision(List.of(), actions);
     }
 }

@@ -12,6 +12,9 @@ import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.TermFence;
 import io.ringfence.protocol.log.Committed;
+import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.Local.Start;
+import io.ringfence.protocol.message.Local.Tick;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
@@ -25,8 +28,7 @@ import io.ringfence.protocol.message.Message.OpenStream;
 import io.ringfence.protocol.message.Message.Probe;
 import io.ringfence.protocol.message.Message.Quarantine;
 import io.ringfence.protocol.message.Message.RequestVote;
-import io.ringfence.protocol.message.Message.Start;
-import io.ringfence.protocol.message.Message.Tick;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,19 +159,21 @@ public final class ReplicaRules {
         if (!newest.commitIndex().isAfter(volatileState.commitIndex())) return Optional.empty();
         boolean behind = newest.commitIndex().isAfter(written.log().lastId().index());
         ReplicaState ahead = written;
-        if (behind && !ReplicaAppend.isBacklog(waiting))
+        if (behind && !ReplicaAppend.isBacklog(waiting)) {
             ahead = fold(written, on(written, volatileState, List.copyOf(waiting)).events());
+        }
         return append.meanwhile(ahead, volatileState, newest);
     }
 
     private Decision decide(ReplicaState state, VolatileState volatileState, Message message) {
         if (message instanceof Start m) return onStart(state, m);
-        if (message instanceof Tick m)
+        if (message instanceof Tick m) {
             return onTick(state, lease.onTick(volatileState.at(m.nowMillis())));
+        }
         if (message instanceof Probe m) return onProbe(state, volatileState, m);
         if (message instanceof FromLeader m) return onLeader(state, volatileState, m);
         if (message instanceof SnapshotChunkMessage m) return onChunk(state, volatileState, m);
-        if (message instanceof Message.Local m) return onLocal(state, volatileState, m);
+        if (message instanceof Local m) return onLocal(state, volatileState, m);
         if (message instanceof MachineMessage.Halted m) return onHalted(volatileState, m);
         if (message instanceof MembershipMessage.LeaderNodeLost m) {
             return onLeaderNodeLost(volatileState, m);
@@ -179,30 +183,36 @@ public final class ReplicaRules {
 
     private Decision onChunk(
             ReplicaState s, VolatileState volatileState, SnapshotChunkMessage message) {
-        if (message instanceof SnapshotChunkMessage.FetchChunk m)
+        if (message instanceof SnapshotChunkMessage.FetchChunk m) {
             return snapshots.onFetchChunk(s, volatileState, m);
-        if (message instanceof SnapshotChunkMessage.ChunkFetched m)
+        }
+        if (message instanceof SnapshotChunkMessage.ChunkFetched m) {
             return install.onFetched(s, volatileState, m);
-        if (message instanceof SnapshotChunkMessage.ChunkRefused m)
+        }
+        if (message instanceof SnapshotChunkMessage.ChunkRefused m) {
             return install.onRefused(s, volatileState, m);
+        }
         throw new AssertionError("no rule of a replica for " + message);
     }
 
-    private Decision onLocal(ReplicaState s, VolatileState volatileState, Message.Local message) {
-        if (message instanceof Message.Recovered) return restore.onRecovered(s, volatileState);
-        if (message instanceof Message.FoundAnew m) return FoundingAnew.on(s, m);
-        if (message instanceof Message.RestoreBackup m) return FoundingAnew.on(s, m);
-        if (message instanceof Message.FingerprintTaken m) {
+    private Decision onLocal(ReplicaState s, VolatileState volatileState, Local message) {
+        if (message instanceof Local.Recovered) return restore.onRecovered(s, volatileState);
+        if (message instanceof Local.FoundAnew m) return FoundingAnew.on(s, m);
+        if (message instanceof Local.RestoreBackup m) return FoundingAnew.on(s, m);
+        if (message instanceof Local.FingerprintTaken m) {
             return restore.onFingerprint(s, volatileState, m);
         }
-        if (message instanceof Message.SnapshotWritten m)
+        if (message instanceof Local.SnapshotWritten m) {
             return snapshots.onWritten(s, volatileState, m);
-        if (message instanceof Message.ChunksFound m)
+        }
+        if (message instanceof Local.ChunksFound m) {
             return install.onChunksFound(s, volatileState, m);
-        if (message instanceof Message.ChunkStored m) return install.onStored(s, volatileState, m);
-        if (message instanceof Message.SnapshotChecked m)
+        }
+        if (message instanceof Local.ChunkStored m) return install.onStored(s, volatileState, m);
+        if (message instanceof Local.SnapshotChecked m) {
             return install.onChecked(s, volatileState, m);
-        if (message instanceof Message.SnapshotLost m) return restore.onLost(s, volatileState, m);
+        }
+        if (message instanceof Local.SnapshotLost m) return restore.onLost(s, volatileState, m);
         throw new AssertionError("no rule of a replica for " + message);
     }
 
@@ -242,7 +252,7 @@ public final class ReplicaRules {
 
     private static Decision fence(ReplicaState s, FromLeader m, TermFence.Fenced fenced) {
         return reply(
-                new Message.Fenced(
+                new Response.Fenced(
                         s.standing(), s.term(), m.leader(), fenced.boundary(), fenced.stale()));
     }
 
@@ -258,7 +268,7 @@ public final class ReplicaRules {
         Optional<String> hindrance = misfit.or(() -> FoundingAnew.unready(s));
         if (hindrance.isPresent()) return refuse(s, m.asker(), Boundary.VOTE, hindrance.get());
         return reply(
-                new Message.ProbeAnswer(
+                new Response.ProbeAnswer(
                         s.standing(),
                         s.term(),
                         m.asker(),
@@ -320,7 +330,7 @@ public final class ReplicaRules {
         }
         if (!newer && !rules.voteIsFree(s, m.leader())) {
             LeaderId taken = s.vote().orElseThrow();
-            return reply(new Message.VoteTaken(s.standing(), s.term(), m.leader(), taken));
+            return reply(new Response.VoteTaken(s.standing(), s.term(), m.leader(), taken));
         }
         return grant(s, volatileState, m)
                 .after(again ? List.of() : rules.recordVote(m.term(), m.leader()));
@@ -328,7 +338,7 @@ public final class ReplicaRules {
 
     private Decision grant(ReplicaState s, VolatileState volatileState, RequestVote m) {
         return reply(
-                new Message.Granted(
+                new Response.Granted(
                         s.standing(),
                         m.term(),
                         m.leader(),
@@ -344,7 +354,7 @@ public final class ReplicaRules {
         Index commit = s.commitIndex().max(volatileState.commitIndex());
         boolean joined = !s.since().equals(EntryId.ZERO);
         return s.founding()
-                .filter(f -> joined || s.log().namedMembers(f).isPresent())
+                .filter(f -> joined || s.log().memberHistory().namedMembers(f).isPresent())
                 .map(f -> rules.members(s.log(), f, commit));
     }
 
@@ -355,7 +365,10 @@ public final class ReplicaRules {
      * @param changes whether the asker knows that members can change
      */
     private Optional<String> misfit(ReplicaState s, Roster asked, boolean changes) {
-        boolean changed = s.founding().filter(f -> s.log().namedMembers(f).isPresent()).isPresent();
+        boolean changed =
+                s.founding()
+                        .filter(f -> s.log().memberHistory().namedMembers(f).isPresent())
+                        .isPresent();
         if (changed && !changes) {
             return Optional.of(
                     "the members of this group have changed, and the candidate runs a release that"
@@ -386,7 +399,7 @@ public final class ReplicaRules {
                 known ? List.of() : List.<Event>of(new Event.GroupFounded(m.founding()));
         ReplicaState founded = fold(s, events);
         return reply(
-                        new Message.FoundAccepted(
+                        new Response.FoundAccepted(
                                 founded.standing(),
                                 s.term(),
                                 m.leader(),
@@ -399,7 +412,8 @@ public final class ReplicaRules {
     /** The leader compared digests, and this replica differs from a majority. */
     private Decision onQuarantine(ReplicaState s, VolatileState volatileState, Quarantine m) {
         if (!rules.streamIsOpen(volatileState, m.leader(), m.term(), m.stream())) {
-            return reply(new Message.StreamUnknown(s.standing(), s.term(), m.leader(), m.stream()));
+            return reply(
+                    new Response.StreamUnknown(s.standing(), s.term(), m.leader(), m.stream()));
         }
         return s.standing().isVoter() ? quarantine(volatileState, m.reason()) : Decision.NOTHING;
     }
@@ -454,11 +468,11 @@ public final class ReplicaRules {
         return folded;
     }
 
-    static Decision reply(Message.Answer answer) {
+    static Decision reply(Response answer) {
         return Decision.act(new Action.Reply(answer));
     }
 
     static Decision refuse(ReplicaState s, LeaderId leader, Boundary boundary, String reason) {
-        return reply(new Message.Refused(s.standing(), s.term(), leader, boundary, reason));
+        return reply(new Response.Refused(s.standing(), s.term(), leader, boundary, reason));
     }
 }

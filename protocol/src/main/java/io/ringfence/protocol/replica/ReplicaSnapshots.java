@@ -8,7 +8,7 @@ import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPositions;
 import io.ringfence.protocol.log.SnapshotSkipping;
-import io.ringfence.protocol.message.Message.SnapshotWritten;
+import io.ringfence.protocol.message.Local.SnapshotWritten;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.message.SnapshotChunkMessage.FetchChunk;
@@ -59,7 +59,9 @@ final class ReplicaSnapshots {
     /** An only voter needs the snapshot before its newest, because no replica can rebuild it. */
     private static boolean maySkip(ReplicaState s, SnapshotSkipping skipping) {
         return !skipping.equals(SnapshotSkipping.NONE)
-                && s.founding().filter(f -> s.log().members(f).voters().size() > 1).isPresent();
+                && s.founding()
+                        .filter(f -> s.log().memberHistory().members(f).voters().size() > 1)
+                        .isPresent();
     }
 
     /**
@@ -179,8 +181,9 @@ final class ReplicaSnapshots {
     List<Action> onTick(ReplicaState s, VolatileState volatileState) {
         long since = volatileState.nowMillis() - LENT_RETRANSMISSIONS * settings.retransmitMillis();
         VolatileState returned = volatileState.returned(loan -> loan.atMillis() <= since);
-        if (returned.snapshotPins().equals(volatileState.snapshotPins()))
+        if (returned.snapshotPins().equals(volatileState.snapshotPins())) {
             return List.of(new Action.Keep(volatileState));
+        }
         Index upTo = Index.ZERO;
         for (SnapshotId each : volatileState.snapshotPins().orElseThrow().snapshots()) {
             upTo = upTo.max(each.index());

@@ -219,7 +219,8 @@ public record ReplicaState(
         if (event instanceof Event.Joined e) return joined(e);
         if (event instanceof Event.Rebuilt e) {
             Invariants.check(
-                    log.readmissionOf(replica)
+                    log.memberHistory()
+                            .readmissionOf(replica)
                             .map(Readmission::at)
                             .equals(Optional.of(e.readmission())),
                     "a recovering replica is rebuilt by its newest readmission",

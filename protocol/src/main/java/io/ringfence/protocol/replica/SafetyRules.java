@@ -26,8 +26,10 @@ import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPositions;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,7 +145,7 @@ public class SafetyRules {
     }
 
     /** Bytes that are not what their digest says are no snapshot. */
-    boolean isSound(Message.SnapshotChecked m) {
+    boolean isSound(Local.SnapshotChecked m) {
         return m.flaw().isEmpty();
     }
 
@@ -168,7 +170,7 @@ public class SafetyRules {
     Optional<EntryId> rebuiltBy(ReplicaState s, Index commit) {
         Incarnation now = s.standing().incarnation();
         return s.founding()
-                .flatMap(group -> s.log().readmissionOf(s.replica(), group))
+                .flatMap(group -> s.log().memberHistory().readmissionOf(s.replica(), group))
                 .filter(r -> r.incarnation().equals(now))
                 .filter(r -> !r.at().index().isAfter(commit))
                 .map(Readmission::at);
@@ -192,6 +194,7 @@ public class SafetyRules {
                 .filter(
                         since ->
                                 s.log()
+                                        .memberHistory()
                                         .naming(s.replica(), m.founding())
                                         .filter(r -> r.at().index().isAfter(since.index()))
                                         .isEmpty());
@@ -205,6 +208,7 @@ public class SafetyRules {
         Incarnation now = s.standing().incarnation();
         return s.standing().isVoter()
                 && s.log()
+                        .memberHistory()
                         .naming(s.replica(), s.founding().orElseThrow())
                         .filter(r -> !r.at().index().isAfter(commit))
                         .filter(r -> r.at().index().isAfter(s.since().index()))
@@ -230,7 +234,7 @@ public class SafetyRules {
     }
 
     /** Founding needs every voter: one not asked may hold a log. */
-    public boolean mayFound(Roster roster, SortedMap<ReplicaId, Message.Granted> grants) {
+    public boolean mayFound(Roster roster, SortedMap<ReplicaId, Response.Granted> grants) {
         return !roster.isJoining() && grants.keySet().containsAll(roster.voters());
     }
 
@@ -247,7 +251,7 @@ public class SafetyRules {
      * before a change and from after it could decide side by side.
      */
     public Members members(Log log, Founding founding, Index commit) {
-        return log.members(founding);
+        return log.memberHistory().members(founding);
     }
 
     /** Decisions take a majority of the voters; while these change, also of those before. */
@@ -330,7 +334,7 @@ public class SafetyRules {
     }
 
     /** Whether a lease is over is judged by the time after the read arrived. */
-    public Moment readAt(Moment lastTick, Message.LeaseRead m) {
+    public Moment readAt(Moment lastTick, Local.LeaseRead m) {
         return new Moment(m.nowMillis(), m.wallMillis());
     }
 

@@ -215,8 +215,9 @@ public record DecidingState<S>(
             Entry entry = Entry.of(id, stampMillis, new Content.Command(command.get()));
             decision = checked(machine.decide(state, entry, version, format), outbox);
         }
-        if (decision.refusal().isPresent())
+        if (decision.refusal().isPresent()) {
             return new Acknowledged.Rejected(decision.refusal().get());
+        }
         EntryEffects result = effects.effective(decision.effects()).acknowledging(acknowledgement);
         Content.Decided content = Content.Decided.of(decision.events(), result);
         return new Acknowledged.Accepted(appended(id, stampMillis, content, decision, sessions));

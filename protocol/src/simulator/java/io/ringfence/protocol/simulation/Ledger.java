@@ -18,6 +18,7 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.MessageLines;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Decision;
 import io.ringfence.protocol.replica.Event;
@@ -200,11 +201,11 @@ final class Ledger {
     }
 
     /** After a replica answered what a leader said. */
-    void onAnswer(ReplicaState before, Message.FromLeader asked, Message.Answer answer) {
+    void onAnswer(ReplicaState before, Message.FromLeader asked, Response answer) {
         Term fence = fences.getOrDefault(life(before), Term.ZERO);
         boolean stale = asked.term().isBefore(fence);
         check(
-                !stale || answer instanceof Message.Fenced,
+                !stale || answer instanceof Response.Fenced,
                 "the fence outlives the process",
                 before.replica() + " at " + fence + " took what is of " + asked.term(),
                 MessageLines.message(asked),
@@ -370,15 +371,16 @@ final class Ledger {
     /** The members of that group, as all that is committed names them. */
     Members members(Founding group) {
         if (committed.isEmpty()) return Members.of(group);
-        return Log.after(model.position(Index.of(committed.size()))).members(group);
+        return Log.after(model.position(Index.of(committed.size()))).memberHistory().members(group);
     }
 
     /** Whether another life of that replica was named a voter since it joined. */
     boolean isSucceeded(ReplicaState s) {
         for (int i = committed.size(); i > 0; i--) {
             Optional<NamedMembers> named = model.position(Index.of(i)).members();
-            if (named.isEmpty() || !named.get().at().index().isAfter(s.since().index()))
+            if (named.isEmpty() || !named.get().at().index().isAfter(s.since().index())) {
                 return false;
+            }
             Optional<Incarnation> voter = named.get().members().voter(s.replica());
             if (voter.isPresent() && !voter.get().nonce().equals(life(s).nonce())) return true;
         }

@@ -75,8 +75,9 @@ final class SimClients {
                 n.leader.replication().map(r -> r.membership().requests()).orElse(List.of());
         for (long change : changes) outcome(change, "unknown: " + why);
         for (long request :
-                n.leader.replication().map(r -> r.deferred().numbers()).orElse(List.of()))
+                n.leader.replication().map(r -> r.deferred().numbers()).orElse(List.of())) {
             outcome(request, "unknown: " + why);
+        }
         n.pending.clear();
         n.reads.clear();
     }

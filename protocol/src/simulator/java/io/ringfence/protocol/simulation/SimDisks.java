@@ -68,7 +68,7 @@ final class SimDisks {
         for (SimNode each : nodes) {
             ReplicaState s = each.recovered();
             if (s.founding().isEmpty()) continue;
-            all.add(s.log().members(s.founding().get()));
+            all.add(s.log().memberHistory().members(s.founding().get()));
             all.add(world.ledger().members(s.founding().get()));
             if (each.leader.replication().isEmpty()) continue;
             Membership m = each.leader.replication().get().membership();

@@ -10,6 +10,7 @@ import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.session.DecidingState;
@@ -40,8 +41,9 @@ final class SimEffects {
             Decision<EntryId> plain = SimDecisions.decide(state, command, version, format);
             // A session's client takes a refusal for a lost answer.
             boolean inSession = ((Content.Command) command.content()).session().isPresent();
-            if (plain.refusal().isPresent() || (inSession && format < EntryEffects.FORMAT))
+            if (plain.refusal().isPresent() || (inSession && format < EntryEffects.FORMAT)) {
                 return plain;
+            }
             EntryEffects effects = effects(command.id(), command.stampMillis(), !inSession);
             return new Decision<>(
                     plain.events(), plain.reply(), Optional.empty(), plain.after(), null, effects);
@@ -187,7 +189,7 @@ final class SimEffects {
     /**
      * The tick of a leader. Now and then its node has also delivered an event, and acknowledges it.
      */
-    List<Message> after(Message.Tick tick, SimNode n, Ledger ledger) {
+    List<Message> after(Local.Tick tick, SimNode n, Ledger ledger) {
         if (!n.serves()
                 || n.lost
                 || n.applied > steps.size()

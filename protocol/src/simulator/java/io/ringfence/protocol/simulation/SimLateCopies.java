@@ -1,6 +1,7 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.SplittableRandom;
 
 /**
@@ -23,7 +24,7 @@ final class SimLateCopies {
     void keepAny(int position) {
         World world = simulation.world();
         Message m = world.network().get(position).message();
-        boolean usual = m instanceof Message.Append || m instanceof Message.Appended;
+        boolean usual = m instanceof Message.Append || m instanceof Response.Appended;
         if (chance.nextInt(usual ? 40 : 6) != 0) return;
         if (world.kept().size() == KEPT_MAX) {
             simulation.recorded("forget #0");

@@ -9,6 +9,7 @@ import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Successors;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -143,7 +144,7 @@ final class SimManager {
     }
 
     /** As {@code ReplicaActor} reports it: before the write that precedes the answer, and after. */
-    void onAnswer(Message.Answer answer, boolean sent) {
+    void onAnswer(Response answer, boolean sent) {
         candidates = candidates.after(answer, sent, turns.time().millis(), times.election());
     }
 

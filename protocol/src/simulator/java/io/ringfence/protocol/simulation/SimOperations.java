@@ -6,8 +6,8 @@ import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
-import io.ringfence.protocol.message.Message;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -181,12 +181,12 @@ abstract class SimOperations {
     static void readByLease(World world, SimNode n, long sinceMillis, long wallJumpMillis) {
         long now = n.nowMillis + sinceMillis;
         long wall = n.wallMillis + sinceMillis + wallJumpMillis;
-        world.atLeader(n, new Message.LeaseRead(world.ledger().onInvoked(), now, wall));
+        world.atLeader(n, new Local.LeaseRead(world.ledger().onInvoked(), now, wall));
     }
 
     final void endLease(SimNode n) {
         recorded("end-lease", n);
-        world().atLeader(n, new Message.EndLease());
+        world().atLeader(n, new Local.EndLease());
     }
 
     /** From its next start on it is one of those that found the group. */

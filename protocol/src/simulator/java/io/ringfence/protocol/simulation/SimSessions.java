@@ -6,7 +6,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Sessions;
 import java.util.ArrayList;
@@ -108,11 +108,11 @@ final class SimSessions {
      *
      * @param payload another each time, so that the machines of {@link SimulatedGroup} have more
      */
-    Message.Local next(long request, Payload payload) {
-        if (session.isEmpty()) return new Message.OpenSession(request, LIMITS, true);
-        if (sequence > COMMANDS) return new Message.CloseSession(request, session.get());
+    Local next(long request, Payload payload) {
+        if (session.isEmpty()) return new Local.OpenSession(request, LIMITS, true);
+        if (sequence > COMMANDS) return new Local.CloseSession(request, session.get());
         InSession command = new InSession(session.get(), sequence, sequence);
-        return new Message.Propose(request, payload, Optional.of(command));
+        return new Local.Propose(request, payload, Optional.of(command));
     }
 
     /** When it, or another client of the world, is told that its entry was applied. */

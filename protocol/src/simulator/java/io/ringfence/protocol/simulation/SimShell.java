@@ -5,8 +5,10 @@ import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.MessageLines;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Action;
 import java.util.Optional;
@@ -43,7 +45,7 @@ final class SimShell {
     static String line(Message m) {
         String line = MessageLines.message(m);
         if (m instanceof Message.FromLeader f) return line + " from " + f.leader();
-        if (m instanceof Message.Answer a) return line + " from " + a.from().replica();
+        if (m instanceof Response a) return line + " from " + a.from().replica();
         return m instanceof Message.Probe p ? line + " from " + p.asker() : line;
     }
 
@@ -56,7 +58,7 @@ final class SimShell {
         if (action instanceof Action.TakeFingerprint a) {
             Digest chain = SimStore.chain(n.chains.getOrDefault(a.at().index().value(), n.chain));
             Fingerprint taken = new Fingerprint(a.at(), chain, Digest.NONE);
-            n.store.jobs.add(new SimStore.Say(new Message.FingerprintTaken(taken)));
+            n.store.jobs.add(new SimStore.Say(new Local.FingerprintTaken(taken)));
         } else if (action instanceof Action.TakeSnapshot a) {
             ledger.snapshots().onPosition(n, a.at());
             // The state is a value: what is applied meanwhile does not touch it.
@@ -89,7 +91,7 @@ final class SimShell {
         if (flaw.isPresent()) {
             ledger.snapshots().onUnrestored(n, snapshot, flaw.get());
             n.lost = true;
-            Message.Local lost = new Message.SnapshotLost(snapshot.id(), flaw.get());
+            Local lost = new Local.SnapshotLost(snapshot.id(), flaw.get());
             n.store.jobs.add(new SimStore.Say(lost));
             return;
         }
@@ -111,14 +113,14 @@ final class SimShell {
             write(n, j);
         } else if (job instanceof SimStore.Put j) {
             if (put(n, j)) {
-                rules.accept(n, new Message.ChunkStored(j.snapshot(), j.chunk()));
+                rules.accept(n, new Local.ChunkStored(j.snapshot(), j.chunk()));
             }
         } else if (job instanceof SimStore.Find j) {
             int stored = n.store.stored(j.snapshot());
-            rules.accept(n, new Message.ChunksFound(j.snapshot(), stored));
+            rules.accept(n, new Local.ChunksFound(j.snapshot(), stored));
         } else if (job instanceof SimStore.Check j) {
             Optional<String> flaw = n.store.flaw(j.snapshot());
-            rules.accept(n, new Message.SnapshotChecked(j.snapshot().id(), flaw));
+            rules.accept(n, new Local.SnapshotChecked(j.snapshot().id(), flaw));
         } else if (job instanceof SimStore.Read j) {
             network.accept(new World.Packet(n.id, j.asked().from(), false, read(n, j.asked())));
         } else if (job instanceof SimStore.Drop j) {
@@ -133,7 +135,7 @@ final class SimShell {
 
     private void write(SimNode n, SimStore.Write job) {
         if (job.next() == job.chunks().size()) {
-            rules.accept(n, new Message.SnapshotWritten(job.snapshot()));
+            rules.accept(n, new Local.SnapshotWritten(job.snapshot()));
             return;
         }
         SnapshotId id = job.snapshot().id();

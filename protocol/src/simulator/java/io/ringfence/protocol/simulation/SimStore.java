@@ -6,7 +6,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -63,7 +63,7 @@ final class SimStore {
 
     record Remove(SnapshotId snapshot) implements Job {}
 
-    record Say(Message.Local message) implements Job {}
+    record Say(Local message) implements Job {}
 
     /** The disk: by snapshot, then by chunk. */
     private final SortedMap<String, SortedMap<Integer, Payload>> chunks = new TreeMap<>();
@@ -203,7 +203,7 @@ final class SimStore {
     /** What was to be taken of a state that is no more is not taken. */
     void abandon() {
         jobs.removeIf(j -> j instanceof Write);
-        jobs.removeIf(j -> j instanceof Say s && s.message() instanceof Message.FingerprintTaken);
+        jobs.removeIf(j -> j instanceof Say s && s.message() instanceof Local.FingerprintTaken);
     }
 
     Content copy() {

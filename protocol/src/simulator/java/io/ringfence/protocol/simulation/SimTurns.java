@@ -3,7 +3,8 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.leader.Candidacy;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -143,7 +144,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
     }
 
     private void tick(SimNode n) {
-        if (n.leading && manager(n).givesWay(new Message.Tick(time.millis(), 0, 0))) return;
+        if (n.leading && manager(n).givesWay(new Local.Tick(time.millis(), 0, 0))) return;
         long millis = time.millis() - n.nowMillis;
         long bits = chance.nextLong();
         recorded("tick", n, millis, 0, bits);
@@ -224,7 +225,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
             World.Packet p = network.get(underWay);
             String link = p.from() + ">" + p.to() + p.toLeader();
             long arrival = time.millis() + latency(p.from().equals(p.to()));
-            if (p.message() instanceof Message.Answer answer) {
+            if (p.message() instanceof Response answer) {
                 arrival += writeLeftMillis(p.from());
                 answered(world.node(p.from()), answer);
             }
@@ -235,7 +236,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
         }
     }
 
-    private void answered(SimNode n, Message.Answer answer) {
+    private void answered(SimNode n, Response answer) {
         manager(n).onAnswer(answer, false);
         long writing = writeLeftMillis(n.id);
         if (writing == 0) manager(n).onAnswer(answer, true);

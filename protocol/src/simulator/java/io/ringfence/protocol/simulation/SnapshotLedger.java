@@ -97,8 +97,9 @@ final class SnapshotLedger {
 
     private static void checkRecovery(SimNode node, Checkpoint checkpoint) {
         ReplicaState state = checkpoint.state();
-        for (Event event : node.journal.subList((int) checkpoint.number(), node.journal.size()))
+        for (Event event : node.journal.subList((int) checkpoint.number(), node.journal.size())) {
             state = state.replay(event);
+        }
         Ledger.check(
                 state.equals(node.state),
                 "a checkpoint and the events after it give the replica's state",

@@ -17,6 +17,7 @@ import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.log.Committed;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
@@ -180,7 +181,7 @@ final class World {
         say(ReplicaLines.replica(n.state, n.volatileState) + remark);
         recover(n);
         if (n.state.incarnation().isEmpty()) {
-            atReplica(n, n.id, new Message.Start(n.id + "i" + n.starts));
+            atReplica(n, n.id, new Local.Start(n.id + "i" + n.starts));
         }
     }
 
@@ -189,7 +190,7 @@ final class World {
         n.reset();
         n.store.jobs.clear();
         n.checkpoints.clear();
-        Decision decision = rules(n).on(n.state, n.volatileState, new Message.Recovered());
+        Decision decision = rules(n).on(n.state, n.volatileState, new Local.Recovered());
         for (Action action : decision.actions()) perform(n, n.id, null, action);
     }
 
@@ -200,7 +201,7 @@ final class World {
     }
 
     void homeFails(SimNode n, Failure failure) {
-        atLeader(n, new Message.LocalReplicaFailed(failure));
+        atLeader(n, new Local.LocalReplicaFailed(failure));
     }
 
     void crash(SimNode n) {
@@ -225,7 +226,7 @@ final class World {
     void foundAnew(SimNode n) {
         n.crash = SimNode.Crash.NONE;
         n.state = n.recovered();
-        atReplica(n, n.id, new Message.FoundAnew(n.id + "a" + n.starts));
+        atReplica(n, n.id, new Local.FoundAnew(n.id + "a" + n.starts));
     }
 
     /** One step of what the process has to do beside its messages; false when there is none. */
@@ -262,7 +263,7 @@ final class World {
         n.wallMillis = Math.max(0, n.wallMillis + millis + wallJumpMillis);
         if (!n.up) return;
         n.volatileState = n.volatileState.skipping(configured.skipping(chance));
-        Message.Tick tick = new Message.Tick(n.nowMillis, n.wallMillis, chance);
+        Local.Tick tick = new Local.Tick(n.nowMillis, n.wallMillis, chance);
         if (!n.hangs) {
             Decision decision = rules(n).on(n.state, n.volatileState, tick);
             for (Action action : decision.actions()) perform(n, n.id, null, action);
@@ -313,7 +314,7 @@ final class World {
         for (String command : all) {
             long request = ledger.onInvoked();
             commands.put(request, command);
-            proposals.add(new Message.Propose(request, Payload.utf8(command)));
+            proposals.add(new Local.Propose(request, Payload.utf8(command)));
         }
         atLeader(n, proposals);
     }
@@ -334,7 +335,7 @@ final class World {
     }
 
     void mark(SimNode n) {
-        atLeader(n, new Message.MarkSnapshot(ledger.onInvoked()));
+        atLeader(n, new Local.MarkSnapshot(ledger.onInvoked()));
     }
 
     void change(SimNode n, MemberChange change) {
@@ -343,11 +344,11 @@ final class World {
     }
 
     void promote(SimNode n) {
-        atLeader(n, new Message.Promote());
+        atLeader(n, new Local.Promote());
     }
 
     void read(SimNode n) {
-        atLeader(n, new Message.Read(ledger.onInvoked()));
+        atLeader(n, new Local.Read(ledger.onInvoked()));
     }
 
     // Replicas.
@@ -357,8 +358,9 @@ final class World {
         ReplicaState before = n.state;
         Decision decision = rules(n).on(before, n.volatileState, m);
         if (trace != null) say("> " + n + " receives " + SimShell.line(m));
-        if (!decision.events().isEmpty())
+        if (!decision.events().isEmpty()) {
             meanwhile(n, ReplicaRules.fold(before, decision.events()));
+        }
         if (n.lacksRoomFor(decision.events())) {
             stumble(n);
             return;
@@ -404,11 +406,12 @@ final class World {
     }
 
     private void perform(SimNode n, ReplicaId sender, Message asked, Action action) {
-        if (trace != null && !(action instanceof Action.Keep))
+        if (trace != null && !(action instanceof Action.Keep)) {
             say("  " + ReplicaLines.action(action));
+        }
         if (action instanceof Action.Reply a) {
             if (asked instanceof Message.FromLeader f) ledger.onAnswer(n.state, f, a.answer());
-            boolean told = asked == null || asked instanceof Message.Local;
+            boolean told = asked == null || asked instanceof Local;
             ReplicaId to =
                     told || asked instanceof SnapshotChunkMessage
                             ? a.answer().leader().replica()
@@ -458,7 +461,7 @@ final class World {
         ruleSteps++;
         LeaderState before = n.leader;
         LeaderDecision decision = rules.on(before, atOnce);
-        boolean quiet = atOnce.get(0) instanceof Message.Tick && decision.actions().isEmpty();
+        boolean quiet = atOnce.get(0) instanceof Local.Tick && decision.actions().isEmpty();
         if (trace != null && !quiet) {
             for (Message m : atOnce) say("> leader at " + n + " receives " + SimShell.line(m));
         }

@@ -17,7 +17,8 @@ import io.ringfence.protocol.Round;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -39,19 +40,19 @@ class CandidatesTest {
         return new LeaderId(node, node + "-" + now);
     }
 
-    private Message.ProbeAnswer probed(ReplicaId by, Optional<LeaderId> hears) {
+    private Response.ProbeAnswer probed(ReplicaId by, Optional<LeaderId> hears) {
         Nonce nonce = new Nonce(0);
-        return new Message.ProbeAnswer(
+        return new Response.ProbeAnswer(
                 HERE, term, on(by), nonce, EntryId.ZERO, hears, Optional.empty(), Optional.empty());
     }
 
-    private Message.ProbeAnswer probed(ReplicaId by) {
+    private Response.ProbeAnswer probed(ReplicaId by) {
         return probed(by, Optional.empty());
     }
 
-    private Message.Answer granted(ReplicaId to) {
+    private Response granted(ReplicaId to) {
         term = term.next();
-        return new Message.Granted(
+        return new Response.Granted(
                 HERE,
                 term,
                 on(to),
@@ -62,20 +63,20 @@ class CandidatesTest {
                 Optional.empty());
     }
 
-    private Message.Answer fetched(ReplicaId by, long after) {
-        return new Message.LogFetched(HERE, term, on(by), EntryId.of(1, after), List.of());
+    private Response fetched(ReplicaId by, long after) {
+        return new Response.LogFetched(HERE, term, on(by), EntryId.of(1, after), List.of());
     }
 
-    private Message.Answer appended(ReplicaId by) {
-        return new Message.Appended(HERE, term, on(by), new StreamId(1), Index.ZERO, Round.ZERO);
+    private Response appended(ReplicaId by) {
+        return new Response.Appended(HERE, term, on(by), new StreamId(1), Index.ZERO, Round.ZERO);
     }
 
     /** Sends the answer a moment later. Returns whether that gave its candidate a new timeout. */
-    private boolean isProgress(Message.Answer answer) {
+    private boolean isProgress(Response answer) {
         return isProgress(answer, true);
     }
 
-    private boolean isProgress(Message.Answer answer, boolean sent) {
+    private boolean isProgress(Response answer, boolean sent) {
         now += 100;
         candidates = candidates.after(answer, sent, now, TIMEOUT);
         return candidates.awaitedUntilMillis(R2, ALL) == now + TIMEOUT;
@@ -84,7 +85,7 @@ class CandidatesTest {
     @Test
     void eachNewStepIsProgress() {
         assertThat(isProgress(probed(R3))).isTrue();
-        Message.Answer vote = granted(R3);
+        Response vote = granted(R3);
         assertThat(isProgress(vote, false)).isTrue();
         assertThat(isProgress(vote, true)).isTrue();
         assertThat(isProgress(fetched(R3, 10))).isTrue();
@@ -149,8 +150,8 @@ class CandidatesTest {
                 .with(new TreeSet<>(ALL));
     }
 
-    private Message.Tick tick() {
-        return new Message.Tick(now, now, 0);
+    private Local.Tick tick() {
+        return new Local.Tick(now, now, 0);
     }
 
     @Test

@@ -19,8 +19,8 @@ import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
-import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.DecidingState.Decision;
 import io.ringfence.protocol.session.Sessions;
@@ -115,8 +115,9 @@ final class EffectsScene {
     }
 
     EffectsScene submit(String... commands) {
-        for (String command : commands)
-            leader.on(new Message.Propose(++requests, Payload.utf8(command)));
+        for (String command : commands) {
+            leader.on(new Local.Propose(++requests, Payload.utf8(command)));
+        }
         return this;
     }
 
@@ -153,8 +154,9 @@ final class EffectsScene {
     List<String> events() {
         List<String> events = new ArrayList<>();
         for (Entry entry : log().range(Index.of(1), log().lastId().index())) {
-            if (entry.content() instanceof Content.Decided c)
+            if (entry.content() instanceof Content.Decided c) {
                 c.events().forEach(event -> events.add(event.utf8()));
+            }
         }
         return events;
     }

@@ -20,6 +20,7 @@ import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -31,7 +32,7 @@ class LeaderCampaignTest {
 
     private LeaderScene taken(ReplicaId by, LeaderId winner) {
         return leader.on(
-                new Message.VoteTaken(
+                new Response.VoteTaken(
                         asVoter(by), leader.state().term(), leader.state().id(), winner));
     }
 
@@ -50,7 +51,7 @@ class LeaderCampaignTest {
     @Test
     void theHighestTermSeenMayComeFromAnAnswerThatIsLate() {
         LeaderScene other = LeaderScene.probing();
-        other.on(new Message.Fenced(asVoter(R3), Term.of(30), L2, Boundary.APPLY, Term.of(2)));
+        other.on(new Response.Fenced(asVoter(R3), Term.of(30), L2, Boundary.APPLY, Term.of(2)));
         other.on(other.probeAnswer(asVoter(R1), 4)).on(other.probeAnswer(asVoter(R2), 3));
         assertThat(other.state().term()).isEqualTo(Term.of(31));
     }
@@ -86,7 +87,7 @@ class LeaderCampaignTest {
     @Test
     @DisplayName("V16 A grant of an older campaign counts for nothing and is counted")
     void aGrantOfAnOlderCampaignIsLate() {
-        Message.Granted old = leader.granted(asVoter(R1), "1/1");
+        Response.Granted old = leader.granted(asVoter(R1), "1/1");
         leader.after(1_000);
         while (leader.phase() != LeaderPhase.PROBING) leader.after(100);
         leader.on(leader.probeAnswer(asVoter(R1), 5)).on(leader.probeAnswer(asVoter(R2), 5));
@@ -97,9 +98,9 @@ class LeaderCampaignTest {
 
     @Test
     void aGrantOfAnotherTermCountsForNothing() {
-        Message.Granted g = leader.granted(asVoter(R1), "1/1");
+        Response.Granted g = leader.granted(asVoter(R1), "1/1");
         leader.on(
-                new Message.Granted(
+                new Response.Granted(
                         g.from(),
                         Term.of(4),
                         g.leader(),
@@ -161,7 +162,7 @@ class LeaderCampaignTest {
     @Test
     void aRefusalIsNamedInTheReason() {
         leader.on(
-                new Message.Refused(
+                new Response.Refused(
                         asVoter(R2),
                         Term.of(5),
                         leader.state().id(),
@@ -175,9 +176,9 @@ class LeaderCampaignTest {
     void aClusterOfOneElectsItself() {
         Optional<Founding> founding = Optional.of(Replicas.foundingOf("g1", 1, R1));
         LeaderScene alone = LeaderScene.blank(Roster.of("g", "r1")).after(1);
-        Message.ProbeAnswer probed = alone.probeAnswer(asVoter(R1), 4);
+        Response.ProbeAnswer probed = alone.probeAnswer(asVoter(R1), 4);
         alone.on(
-                new Message.ProbeAnswer(
+                new Response.ProbeAnswer(
                         probed.from(),
                         probed.term(),
                         probed.leader(),

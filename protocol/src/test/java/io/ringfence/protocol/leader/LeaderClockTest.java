@@ -11,7 +11,7 @@ import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -31,7 +31,7 @@ class LeaderClockTest {
         scene.on(scene.granted(asVoter(R1), "1/1", commit, Optional.of(Replicas.FOUNDING)));
         scene.on(scene.granted(asVoter(R2), "1/1", commit, Optional.of(Replicas.FOUNDING)));
         return scene.on(
-                new Message.LogFetched(
+                new Response.LogFetched(
                         asVoter(R1),
                         Term.of(5),
                         scene.state().id(),

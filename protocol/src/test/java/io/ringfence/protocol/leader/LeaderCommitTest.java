@@ -19,6 +19,7 @@ import io.ringfence.protocol.Round;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -102,7 +103,7 @@ class LeaderCommitTest {
     void anAcknowledgementOfAnOlderCampaignIsCounted() {
         leader.propose(1).acknowledged(R1, 3);
         leader.on(
-                new Message.Appended(
+                new Response.Appended(
                         asVoter(R2),
                         Term.of(4),
                         Replicas.L2,
@@ -120,7 +121,7 @@ class LeaderCommitTest {
         leader.streamUnknown(R2);
         leader.opened(asVoter(R2), "5/2").propose(1).acknowledged(R1, 3);
         leader.on(
-                new Message.Appended(
+                new Response.Appended(
                         asVoter(R2),
                         Term.of(5),
                         leader.state().id(),
@@ -139,7 +140,7 @@ class LeaderCommitTest {
         leader.opened(asVoter(R2), "5/2");
         Progress before = leader.progress(R2);
         leader.on(
-                new Message.Mismatch(
+                new Response.Mismatch(
                         asVoter(R2),
                         Term.of(5),
                         leader.state().id(),
@@ -187,7 +188,7 @@ class LeaderCommitTest {
         StreamId old = leader.progress(R2).stream();
         leader.streamUnknown(R2);
         StreamId fresh = leader.progress(R2).stream();
-        leader.on(new Message.StreamUnknown(asVoter(R2), Term.of(5), leader.state().id(), old));
+        leader.on(new Response.StreamUnknown(asVoter(R2), Term.of(5), leader.state().id(), old));
         leader.streamUnknown(R2);
         assertThat(leader.progress(R2).stream()).isEqualTo(fresh);
         assertThat(leader.actions()).isEmpty();
@@ -219,7 +220,7 @@ class LeaderCommitTest {
     void aRefusedAppendIsNotedAndChangesNoProgress() {
         Progress before = leader.progress(R2);
         leader.on(
-                new Message.Refused(
+                new Response.Refused(
                         asVoter(R2), Term.of(5), leader.state().id(), Boundary.APPLY, "bad"));
         assertThat(leader.progress(R2)).isEqualTo(before);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.SERVING);

@@ -15,8 +15,8 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
-import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.Sessions;
 import java.util.Optional;
@@ -127,10 +127,10 @@ class LeaderDataFormatTest {
         scene.on(
                 new MachineMessage.StateTaken(
                         id("5/4"), new DecidingState<>(namesFormat, "", Sessions.NONE)));
-        scene.on(new Message.Propose(1, Payload.utf8("x")));
+        scene.on(new Local.Propose(1, Payload.utf8("x")));
         assertThat(last(scene)).isEqualTo(Content.Decided.refused("format 0", Optional.empty()));
         restart(scene, R3, LATER);
-        scene.on(new Message.Propose(2, Payload.utf8("y")));
+        scene.on(new Local.Propose(2, Payload.utf8("y")));
         assertThat(last(scene)).isEqualTo(Content.Decided.refused("format 1", Optional.empty()));
     }
 }

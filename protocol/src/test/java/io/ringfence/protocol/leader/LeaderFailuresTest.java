@@ -12,6 +12,7 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +22,9 @@ import org.junit.jupiter.api.Test;
 /** Errors on the way, by kind: what a leader makes of each. */
 class LeaderFailuresTest {
     private static final Message BLIP =
-            new Message.LocalReplicaFailed(new Failure.Transient("the database is away"));
+            new Local.LocalReplicaFailed(new Failure.Transient("the database is away"));
     private static final Message BROKEN =
-            new Message.LocalReplicaFailed(new Failure.Permanent("the journal is unreadable"));
+            new Local.LocalReplicaFailed(new Failure.Permanent("the journal is unreadable"));
 
     /**
      * A local replica may fail for as long as a quorum may be silent, if that is less than 1.4 s.
@@ -261,7 +262,7 @@ class LeaderFailuresTest {
                 .containsExactly(2L);
         serving.after(LeaderScene.SETTINGS.electionTimeoutMillis());
         assertThat(serving.actions()).isEmpty();
-        serving.on(new Message.Promote()).on(BLIP).on(serving.granted(asVoter(R2), "5/4"));
+        serving.on(new Local.Promote()).on(BLIP).on(serving.granted(asVoter(R2), "5/4"));
         assertThat(serving.actions()).isEmpty();
         assertThat(serving.state().serving()).isEqualTo(poisoned);
         serving.propose(3);

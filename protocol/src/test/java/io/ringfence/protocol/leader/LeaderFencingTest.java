@@ -22,6 +22,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -92,8 +93,8 @@ class LeaderFencingTest {
         openedAll();
         leader.acknowledged(R1, 4);
         leader.on(leader.fenced(R3, 6));
-        Message.Appended last =
-                new Message.Appended(
+        Response.Appended last =
+                new Response.Appended(
                         asVoter(R2),
                         Term.of(5),
                         leader.state().id(),
@@ -187,7 +188,7 @@ class LeaderFencingTest {
         leader.opened(asVoter(R2), "1/1");
         assertThat(leader.progress(R2)).isEqualTo(before);
         leader.on(
-                new Message.StreamOpened(
+                new Response.StreamOpened(
                         asVoter(R3),
                         Term.of(5),
                         leader.state().id(),

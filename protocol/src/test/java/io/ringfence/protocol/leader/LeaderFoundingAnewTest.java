@@ -20,6 +20,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
@@ -36,7 +37,7 @@ class LeaderFoundingAnewTest {
 
     private void probed(ReplicaId from, Founding founding, String last) {
         leader.on(
-                new Message.ProbeAnswer(
+                new Response.ProbeAnswer(
                         asVoter(from),
                         Term.of(4),
                         leader.state().id(),
@@ -57,7 +58,7 @@ class LeaderFoundingAnewTest {
     private void accepted(ReplicaId from) {
         Founding founding = leader.state().election().founding().orElseThrow();
         leader.on(
-                new Message.FoundAccepted(
+                new Response.FoundAccepted(
                         asVoter(from),
                         leader.state().term(),
                         leader.state().id(),

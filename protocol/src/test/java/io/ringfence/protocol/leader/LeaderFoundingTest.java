@@ -21,6 +21,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.message.MembershipMessage.ReplicasPresent;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -49,7 +50,7 @@ class LeaderFoundingTest {
     private LeaderScene accepted(ReplicaId from, int version, int format) {
         Founding founding = leader.state().election().founding().orElseThrow();
         return leader.on(
-                new Message.FoundAccepted(
+                new Response.FoundAccepted(
                         asVoter(from),
                         leader.state().term(),
                         leader.state().id(),
@@ -165,7 +166,7 @@ class LeaderFoundingTest {
         accepted(R1);
         accepted(R2);
         leader.on(
-                new Message.Refused(
+                new Response.Refused(
                         Replicas.asUnfounded(R3),
                         Term.of(5),
                         leader.state().id(),

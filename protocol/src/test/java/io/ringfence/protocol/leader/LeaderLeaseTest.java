@@ -11,6 +11,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Round;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -109,7 +110,7 @@ class LeaderLeaseTest {
     @Test
     @DisplayName("§13.14 Who makes room gives its word, and has no lease from then on")
     void whoMakesRoomGivesItsWord() {
-        leader.held(asVoter(R1), first).held(asVoter(R2), first).on(new Message.EndLease());
+        leader.held(asVoter(R1), first).held(asVoter(R2), first).on(new Local.EndLease());
         assertThat(asked(R3)).extracting(Message.HoldVote::millis).containsExactly(0L);
         leader.leaseRead(1, 0, 0);
         assertByRound(1);
@@ -120,7 +121,7 @@ class LeaderLeaseTest {
 
     @Test
     void soDoesWhoBeginsANewEpoch() {
-        leader.held(asVoter(R1), first).held(asVoter(R2), first).on(new Message.Promote());
+        leader.held(asVoter(R1), first).held(asVoter(R2), first).on(new Local.Promote());
         assertThat(asked(R2)).extracting(Message.HoldVote::millis).containsExactly(0L);
         leader.leaseRead(1, 0, 0);
         assertThat(leader.actions(LeaderAction.Reject.class)).hasSize(1);
@@ -134,7 +135,7 @@ class LeaderLeaseTest {
         assertThat(plain.actions(LeaderAction.AnswerRead.class)).isEmpty();
         plain.confirmed(R1).confirmed(R2);
         assertThat(plain.actions(LeaderAction.AnswerRead.class)).hasSize(1);
-        plain.on(new Message.Promote());
+        plain.on(new Local.Promote());
         assertThat(plain.sentTo(R2, Message.HoldVote.class)).isEmpty();
     }
 }

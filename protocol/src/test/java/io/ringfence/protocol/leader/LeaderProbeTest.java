@@ -21,6 +21,7 @@ import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -123,9 +124,9 @@ class LeaderProbeTest {
     @DisplayName("§13.8 An answer to another nonce or another leader counts for nothing")
     void anAnswerToAnotherProbeIsIgnored() {
         answer(asVoter(R1));
-        Message.ProbeAnswer fresh = leader.probeAnswer(asVoter(R2), 4);
+        Response.ProbeAnswer fresh = leader.probeAnswer(asVoter(R2), 4);
         leader.on(
-                new Message.ProbeAnswer(
+                new Response.ProbeAnswer(
                         fresh.from(),
                         fresh.term(),
                         fresh.leader(),
@@ -135,7 +136,7 @@ class LeaderProbeTest {
                         fresh.founding()));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.PROBING);
         leader.on(
-                new Message.ProbeAnswer(
+                new Response.ProbeAnswer(
                         fresh.from(),
                         fresh.term(),
                         L3,
@@ -222,7 +223,7 @@ class LeaderProbeTest {
     void aRefusedProbeIsNamedInTheReason() {
         answer(asVoter(R1));
         leader.on(
-                new Message.Refused(
+                new Response.Refused(
                         asVoter(R2),
                         Term.of(4),
                         leader.state().id(),
@@ -293,8 +294,8 @@ class LeaderProbeTest {
         }
     }
 
-    private Message.ProbeAnswer of(Standing from, Founding founding, String last) {
-        return new Message.ProbeAnswer(
+    private Response.ProbeAnswer of(Standing from, Founding founding, String last) {
+        return new Response.ProbeAnswer(
                 from,
                 Term.of(4),
                 leader.state().id(),

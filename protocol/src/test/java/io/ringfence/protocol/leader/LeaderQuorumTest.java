@@ -16,6 +16,7 @@ import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Round;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.List;
 import java.util.Optional;
@@ -47,8 +48,8 @@ class LeaderQuorumTest {
         return Arguments.of(what, says);
     }
 
-    private static Message.SnapshotProgress receiving(LeaderScene leader, ReplicaId from) {
-        return new Message.SnapshotProgress(
+    private static Response.SnapshotProgress receiving(LeaderScene leader, ReplicaId from) {
+        return new Response.SnapshotProgress(
                 asVoter(from),
                 leader.state().term(),
                 leader.state().id(),
@@ -78,8 +79,8 @@ class LeaderQuorumTest {
         assertThat(leader.actions(LeaderAction.AnswerRead.class)).hasSize(1);
     }
 
-    private Message.Refused refusal() {
-        return new Message.Refused(
+    private Response.Refused refusal() {
+        return new Response.Refused(
                 asPatient(R3),
                 leader.state().term(),
                 leader.state().id(),
@@ -95,7 +96,7 @@ class LeaderQuorumTest {
 
     private void quarantined() {
         leader.on(
-                new Message.StreamUnknown(
+                new Response.StreamUnknown(
                         asPatient(R3),
                         leader.state().term(),
                         leader.state().id(),

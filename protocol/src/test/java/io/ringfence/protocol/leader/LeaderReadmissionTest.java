@@ -132,7 +132,11 @@ class LeaderReadmissionTest {
         Standing third = new Standing(R3, Incarnation.first("r3i3"), Standing.Kind.RECOVERING);
         leader.streamUnknown(R3).opened(third, "0/0").acknowledged(third, 3, Round.ZERO);
         assertThat(readmissions()).isEqualTo(2);
-        assertThat(leader.replication().log().voter(leader.replication().founding(), R3))
+        assertThat(
+                        leader.replication()
+                                .log()
+                                .memberHistory()
+                                .voter(leader.replication().founding(), R3))
                 .contains(Incarnation.first("r3i3"));
     }
 

@@ -15,6 +15,7 @@ import io.ringfence.protocol.Round;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -136,7 +137,7 @@ class LeaderReadsTest {
     void aMismatchConfirmsTheRoundAsWell() {
         leader.read(1).confirmed(R1);
         leader.on(
-                new Message.Mismatch(
+                new Response.Mismatch(
                         asVoter(R2),
                         Term.of(5),
                         leader.state().id(),
@@ -153,7 +154,7 @@ class LeaderReadsTest {
         StreamId old = leader.progress(R2).stream();
         leader.streamUnknown(R2).opened(asVoter(R2), "5/2");
         leader.on(
-                new Message.Appended(
+                new Response.Appended(
                         asVoter(R2),
                         Term.of(5),
                         leader.state().id(),

@@ -14,6 +14,7 @@ import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,7 @@ class LeaderRecoveryBaseTest {
 
     private void cutAt(ReplicaId replica, String asked, long base) {
         leader.on(
-                new Message.FetchMismatch(
+                new Response.FetchMismatch(
                         asVoter(replica),
                         leader.state().term(),
                         leader.state().id(),
@@ -106,7 +107,7 @@ class LeaderRecoveryBaseTest {
         other.fetched(R1, "0/0", "1/1 1/2 1/3").fetched(R1, "1/3", "1/4");
         Log source = log("1/1 1/2 1/3 2/4 2/5 2/6");
         other.on(
-                new Message.FetchMismatch(
+                new Response.FetchMismatch(
                         asVoter(R2),
                         other.state().term(),
                         other.state().id(),
@@ -114,7 +115,7 @@ class LeaderRecoveryBaseTest {
                         Index.of(5),
                         source.position(Index.of(4))));
         other.on(
-                new Message.FetchMismatch(
+                new Response.FetchMismatch(
                         asVoter(R2),
                         other.state().term(),
                         other.state().id(),
@@ -133,7 +134,7 @@ class LeaderRecoveryBaseTest {
         cutAt(R1, "0/0", 4);
         leader.fetched(R1, "1/4", "1/5 1/6");
         leader.on(
-                new Message.FetchMismatch(
+                new Response.FetchMismatch(
                         asVoter(R2),
                         leader.state().term(),
                         leader.state().id(),

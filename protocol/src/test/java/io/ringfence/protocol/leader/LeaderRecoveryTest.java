@@ -24,6 +24,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,7 @@ class LeaderRecoveryTest {
 
     private LeaderScene mismatch(ReplicaId from, String after, long hint) {
         return leader.on(
-                new Message.FetchMismatch(
+                new Response.FetchMismatch(
                         asVoter(from),
                         leader.state().term(),
                         leader.state().id(),
@@ -217,7 +218,7 @@ class LeaderRecoveryTest {
         granted("1/1", "2/2");
         leader.fetched(R1, "0/0", "1/1");
         leader.on(
-                new Message.Refused(
+                new Response.Refused(
                         asVoter(R2), Term.of(5), leader.state().id(), Boundary.FETCH, "it grew"));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(leader.reason()).isEqualTo("the log of r2 changed while it was read");
@@ -237,7 +238,7 @@ class LeaderRecoveryTest {
         leader.on(leader.granted(asVoter(R1), "2/2"));
         leader.on(leader.granted(other, "1/1", 0, Optional.of(FOUNDING)));
         return leader.on(
-                new Message.LogFetched(
+                new Response.LogFetched(
                         asVoter(R1),
                         leader.state().term(),
                         leader.state().id(),
@@ -268,7 +269,7 @@ class LeaderRecoveryTest {
         leader.on(leader.granted(asVoter(R2), "2/2"));
         leader.on(leader.granted(asVoter(R1), "0/0"));
         leader.on(
-                new Message.LogFetched(
+                new Response.LogFetched(
                         asVoter(R2),
                         leader.state().term(),
                         leader.state().id(),

@@ -19,6 +19,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.MembershipMessage.LeaderResigned;
 import io.ringfence.protocol.message.MembershipMessage.ReplicasPresent;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -40,7 +41,7 @@ class LeaderRivalsTest {
 
     private void taken(ReplicaId by, LeaderId rival) {
         Term term = leader.state().term();
-        leader.on(new Message.VoteTaken(asVoter(by), term, leader.state().id(), rival));
+        leader.on(new Response.VoteTaken(asVoter(by), term, leader.state().id(), rival));
     }
 
     // Leaders that were there before.
@@ -118,7 +119,8 @@ class LeaderRivalsTest {
 
     private void refused() {
         LeaderId asker = leader.state().id();
-        leader.on(new Message.Refused(asVoter(R2), Term.of(4), asker, Boundary.VOTE, "it is held"));
+        leader.on(
+                new Response.Refused(asVoter(R2), Term.of(4), asker, Boundary.VOTE, "it is held"));
     }
 
     @Test
@@ -195,19 +197,20 @@ class LeaderRivalsTest {
     @Test
     void aWordOfTheCampaignBeforeCountsForNothing() {
         leader = LeaderScene.campaigning();
-        leader.on(new Message.VoteTaken(asVoter(R2), Term.of(4), leader.state().id(), L2));
+        leader.on(new Response.VoteTaken(asVoter(R2), Term.of(4), leader.state().id(), L2));
         assertThat(leader.state().election().taken()).isEmpty();
     }
 
     @Test
     void aFoundingNeedsAllVotesSoOneThatIsTakenDecides() {
         leader = LeaderScene.blank(Roster.of("g", "r1", "r2", "r3")).after(1);
-        for (ReplicaId each : List.of(R1, R2, R3))
+        for (ReplicaId each : List.of(R1, R2, R3)) {
             leader.on(leader.probeAnswer(asUnfounded(each), 0));
+        }
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
         leader.on(leader.granted(asUnfounded(R1), "0/0"));
         LeaderId id = leader.state().id();
-        leader.on(new Message.VoteTaken(asUnfounded(R2), Term.of(1), id, L2));
+        leader.on(new Response.VoteTaken(asUnfounded(R2), Term.of(1), id, L2));
         assertThat(leader.state().term()).isEqualTo(Term.of(2));
         assertThat(L1.replica()).isEqualTo(leader.state().id().replica());
     }

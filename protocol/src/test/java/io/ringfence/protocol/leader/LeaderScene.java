@@ -27,8 +27,10 @@ import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.SnapshotSkipping;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
+import io.ringfence.protocol.message.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -156,12 +158,12 @@ public final class LeaderScene {
     /** A read by lease, so long after the last tick; the wall clock was set further by the jump. */
     LeaderScene leaseRead(long request, long sinceMillis, long jump) {
         long now = nowMillis + sinceMillis;
-        return on(new Message.LeaseRead(request, now, wallMillis + sinceMillis + jump));
+        return on(new Local.LeaseRead(request, now, wallMillis + sinceMillis + jump));
     }
 
     LeaderScene held(Standing from, Round round) {
         return on(
-                new Message.VoteHeld(
+                new Response.VoteHeld(
                         from, state.term(), state.id(), progress(from.replica()).stream(), round));
     }
 
@@ -181,7 +183,7 @@ public final class LeaderScene {
         nowMillis += millis;
         wallMillis += millis;
         chance++;
-        return on(new Message.Tick(nowMillis, wallMillis, chance));
+        return on(new Local.Tick(nowMillis, wallMillis, chance));
     }
 
     public LeaderScene wallJumps(long millis) {
@@ -194,31 +196,31 @@ public final class LeaderScene {
     }
 
     public LeaderScene propose(long request, int bytes) {
-        return on(new Message.Propose(request, Payload.wrap(new byte[bytes])));
+        return on(new Local.Propose(request, Payload.wrap(new byte[bytes])));
     }
 
     public LeaderScene proposeAll(long... requests) {
         List<Message> all = new ArrayList<>();
-        for (long request : requests) all.add(new Message.Propose(request, Payload.utf8("x")));
+        for (long request : requests) all.add(new Local.Propose(request, Payload.utf8("x")));
         return on(all);
     }
 
     public LeaderScene mark(long request) {
-        return on(new Message.MarkSnapshot(request));
+        return on(new Local.MarkSnapshot(request));
     }
 
     public LeaderScene read(long request) {
-        return on(new Message.Read(request));
+        return on(new Local.Read(request));
     }
 
-    public Message.ProbeAnswer probeAnswer(Standing from, long term) {
+    public Response.ProbeAnswer probeAnswer(Standing from, long term) {
         return probeAnswer(from, term, "0/0", Optional.empty());
     }
 
-    public Message.ProbeAnswer probeAnswer(
+    public Response.ProbeAnswer probeAnswer(
             Standing from, long term, String last, Optional<LeaderId> hears) {
         boolean unfounded = from.kind() == Standing.Kind.UNFOUNDED;
-        return new Message.ProbeAnswer(
+        return new Response.ProbeAnswer(
                 from,
                 Term.of(term),
                 state.id(),
@@ -228,14 +230,14 @@ public final class LeaderScene {
                 unfounded ? Optional.empty() : Optional.of(FOUNDING));
     }
 
-    public Message.Granted granted(Standing from, String last) {
+    public Response.Granted granted(Standing from, String last) {
         boolean unfounded = from.kind() == Standing.Kind.UNFOUNDED;
         return granted(from, last, 0, unfounded ? Optional.empty() : Optional.of(FOUNDING));
     }
 
-    public Message.Granted granted(
+    public Response.Granted granted(
             Standing from, String last, long commit, Optional<Founding> founding) {
-        return new Message.Granted(
+        return new Response.Granted(
                 from,
                 state.term(),
                 state.id(),
@@ -247,7 +249,7 @@ public final class LeaderScene {
 
     public LeaderScene fetched(ReplicaId from, String after, String entries) {
         return on(
-                new Message.LogFetched(
+                new Response.LogFetched(
                         asVoter(from),
                         state.term(),
                         state.id(),
@@ -261,7 +263,7 @@ public final class LeaderScene {
 
     LeaderScene opened(Standing from, String last, Program program) {
         return on(
-                new Message.StreamOpened(
+                new Response.StreamOpened(
                         from,
                         state.term(),
                         state.id(),
@@ -282,7 +284,7 @@ public final class LeaderScene {
 
     public LeaderScene acknowledged(Standing from, long match, Round round) {
         return on(
-                new Message.Appended(
+                new Response.Appended(
                         from,
                         state.term(),
                         state.id(),
@@ -298,7 +300,7 @@ public final class LeaderScene {
 
     LeaderScene reported(Standing from, long match, Report report) {
         return on(
-                new Message.Appended(
+                new Response.Appended(
                         from,
                         state.term(),
                         state.id(),
@@ -310,7 +312,7 @@ public final class LeaderScene {
 
     public LeaderScene mismatched(Standing from, long hint) {
         return on(
-                new Message.Mismatch(
+                new Response.Mismatch(
                         from,
                         state.term(),
                         state.id(),
@@ -321,12 +323,12 @@ public final class LeaderScene {
 
     public LeaderScene streamUnknown(ReplicaId from) {
         return on(
-                new Message.StreamUnknown(
+                new Response.StreamUnknown(
                         asVoter(from), state.term(), state.id(), progress(from).stream()));
     }
 
-    public Message.Fenced fenced(ReplicaId by, long term) {
-        return new Message.Fenced(
+    public Response.Fenced fenced(ReplicaId by, long term) {
+        return new Response.Fenced(
                 asVoter(by), Term.of(term), state.id(), Boundary.APPLY, state.term());
     }
 

@@ -22,6 +22,7 @@ import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.ReplicaScene;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,7 @@ class LeaderSnapshotsTest {
         return leader.opened(asVoter(R3), last);
     }
 
-    private static Message.SnapshotProgress progress(
+    private static Response.SnapshotProgress progress(
             LeaderScene leader, Snapshot of, int stored, String trouble) {
         ReplicaId source =
                 leader.progress(R3)
@@ -67,9 +68,9 @@ class LeaderSnapshotsTest {
         return progress(leader, of, source, stored, trouble);
     }
 
-    private static Message.SnapshotProgress progress(
+    private static Response.SnapshotProgress progress(
             LeaderScene leader, Snapshot of, ReplicaId source, int stored, String trouble) {
-        return new Message.SnapshotProgress(
+        return new Response.SnapshotProgress(
                 asVoter(R3),
                 leader.state().term(),
                 leader.state().id(),
@@ -344,7 +345,7 @@ class LeaderSnapshotsTest {
         LeaderScene leader = LeaderScene.campaigning(ReplicaScene.SNAPSHOTS);
         leader.on(leader.granted(asVoter(R1), "0/0"));
         leader.on(
-                new Message.Granted(
+                new Response.Granted(
                         asVoter(R2),
                         leader.state().term(),
                         leader.state().id(),
@@ -353,7 +354,7 @@ class LeaderSnapshotsTest {
                         Index.of(6),
                         Optional.of(FOUNDING)));
         leader.on(
-                new Message.FetchMismatch(
+                new Response.FetchMismatch(
                         asVoter(R2),
                         leader.state().term(),
                         leader.state().id(),

@@ -20,7 +20,9 @@ import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,7 +36,7 @@ class LeaderStepDownTest {
     /** Serving epoch 5; the fence at 2; 2 appends in flight to each at most. */
     private final LeaderScene leader = LeaderScene.serving("1/1");
 
-    static Stream<Message.Answer> newerAnswers() {
+    static Stream<Response> newerAnswers() {
         return Samples.answers(Term.of(6), Replicas.L3).stream();
     }
 
@@ -53,13 +55,13 @@ class LeaderStepDownTest {
     @DisplayName("F10 Every kind of answer has a sample")
     void everyKindOfAnswerIsWalked() {
         assertThat(newerAnswers().<Class<?>>map(Object::getClass).toList())
-                .containsExactlyInAnyOrderElementsOf(Samples.kindsOf(Message.Answer.class));
+                .containsExactlyInAnyOrderElementsOf(Samples.kindsOf(Response.class));
     }
 
     @ParameterizedTest
     @MethodSource("newerAnswers")
     @DisplayName("F10 L1 A newer term in any answer, to whomever, ends the leadership at once")
-    void aNewerTermInAnyAnswerEndsIt(Message.Answer answer) {
+    void aNewerTermInAnyAnswerEndsIt(Response answer) {
         leader.on(answer);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(leader.published())
@@ -73,8 +75,8 @@ class LeaderStepDownTest {
 
     @Test
     void anEqualOrOlderTermEndsNothing() {
-        for (Message.Answer answer : Samples.answers(Term.of(5), Replicas.L3)) leader.on(answer);
-        for (Message.Answer answer : Samples.answers(Term.of(4), Replicas.L3)) leader.on(answer);
+        for (Response answer : Samples.answers(Term.of(5), Replicas.L3)) leader.on(answer);
+        for (Response answer : Samples.answers(Term.of(4), Replicas.L3)) leader.on(answer);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.SERVING);
     }
 
@@ -234,11 +236,11 @@ class LeaderStepDownTest {
         ReplicaId r9 = ReplicaId.of("r9");
         Standing stranger = new Standing(r9, life(r9), Standing.Kind.VOTER);
         LeaderId id = leader.state().id();
-        leader.on(new Message.StreamUnknown(stranger, Term.of(5), id, new StreamId(1)));
+        leader.on(new Response.StreamUnknown(stranger, Term.of(5), id, new StreamId(1)));
         leader.on(
-                new Message.Appended(
+                new Response.Appended(
                         stranger, Term.of(5), id, new StreamId(1), Index.of(2), Round.ZERO));
-        leader.on(new Message.VoteTaken(stranger, Term.of(9), id, Replicas.L3));
+        leader.on(new Response.VoteTaken(stranger, Term.of(9), id, Replicas.L3));
         assertThat(leader.state().lateAnswers()).isEqualTo(3);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.SERVING);
         assertThat(leader.state().highest()).isEqualTo(Term.of(5));
@@ -248,7 +250,7 @@ class LeaderStepDownTest {
     @DisplayName("F16 A new epoch on demand: the leadership ends, and the next tick probes anew")
     void aNewEpochOnDemand() {
         LeaderId before = leader.state().id();
-        leader.propose(1).read(2).on(new Message.Promote());
+        leader.propose(1).read(2).on(new Local.Promote());
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(leader.reason()).isEqualTo("an operator asked for a new epoch");
         assertThat(leader.actions(LeaderAction.Abandon.class)).hasSize(1);
@@ -264,7 +266,7 @@ class LeaderStepDownTest {
     @DisplayName("F16 Who hears a live leader hears the one that ended: it campaigns at once")
     void itsOwnEarlierLeadershipIsNoHindrance() {
         Optional<LeaderId> itself = Optional.of(leader.state().id());
-        leader.on(new Message.Promote()).after(0);
+        leader.on(new Local.Promote()).after(0);
         leader.on(leader.probeAnswer(asVoter(R1), 5, "5/2", itself));
         leader.on(leader.probeAnswer(asVoter(R2), 5, "5/2", itself));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
@@ -276,7 +278,7 @@ class LeaderStepDownTest {
     void aNewEpochIsForWhoServesOnly() {
         LeaderScene fencing = LeaderScene.fencing("1/1");
         LeaderState before = fencing.state();
-        fencing.on(new Message.Promote());
+        fencing.on(new Local.Promote());
         assertThat(fencing.state()).isEqualTo(before);
         assertThat(fencing.actions(LeaderAction.class)).isEmpty();
     }

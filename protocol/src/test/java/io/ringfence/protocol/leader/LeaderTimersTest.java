@@ -10,7 +10,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.ScheduledTimer;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -63,9 +63,8 @@ class LeaderTimersTest {
 
         group.leader.on(
                 List.of(
-                        new Message.Tick(
-                                clock.nowMillis() + millis, clock.wallMillis() + millis, 0),
-                        new Message.Propose(9, Payload.utf8("cancel a"))));
+                        new Local.Tick(clock.nowMillis() + millis, clock.wallMillis() + millis, 0),
+                        new Local.Propose(9, Payload.utf8("cancel a"))));
 
         assertThat(String.join(";", group.after(1_000).events()))
                 .isEqualTo("schedule a 100;" + events);
@@ -122,8 +121,9 @@ class LeaderTimersTest {
     void commandsWaitForABacklogUpToALimitAndAreRejectedWhenTheLeaderStepsDown() {
         for (int i = 0; i < 30; i++) group.submit("schedule t" + i + " 100").commit();
         group.after(100);
-        for (int i = 0; i < LeaderScene.SETTINGS.pendingEntriesMax(); i++)
+        for (int i = 0; i < LeaderScene.SETTINGS.pendingEntriesMax(); i++) {
             assertThat(group.submit("waits").rejections()).isEmpty();
+        }
         assertThat(group.submit("too many").rejections())
                 .singleElement()
                 .isInstanceOf(Rejection.Overloaded.class);

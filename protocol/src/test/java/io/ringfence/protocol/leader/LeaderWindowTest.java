@@ -323,8 +323,9 @@ class LeaderWindowTest {
 
     @Test
     void aMarkIsRefusedWhenTooMuchIsPendingOrNobodyServes() {
-        for (long i = 3; leader.actions(LeaderAction.Reject.class).isEmpty(); i++)
+        for (long i = 3; leader.actions(LeaderAction.Reject.class).isEmpty(); i++) {
             leader.propose(i);
+        }
         leader.mark(99);
         assertThat(leader.actions(LeaderAction.Reject.class).get(0).rejection())
                 .isInstanceOf(Rejection.Overloaded.class);

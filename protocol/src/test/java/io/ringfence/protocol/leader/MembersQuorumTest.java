@@ -22,7 +22,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.MembershipMessage.ReplicasPresent;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -142,7 +142,7 @@ class MembersQuorumTest {
         leader.on(new ReplicasPresent(new TreeSet<>(ALL))).after(1);
         for (Standing each : answering) {
             leader.on(
-                    new Message.ProbeAnswer(
+                    new Response.ProbeAnswer(
                             each,
                             Term.of(1),
                             leader.state().id(),
@@ -160,7 +160,7 @@ class MembersQuorumTest {
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
         for (Standing each : granting) {
             leader.on(
-                    new Message.Granted(
+                    new Response.Granted(
                             each,
                             leader.state().term(),
                             leader.state().id(),
@@ -178,7 +178,7 @@ class MembersQuorumTest {
         LeaderScene leader = campaign(members, everybody());
         Entry named = Entry.of(LAST, 1, new Content.MembersChanged(members));
         leader.on(
-                new Message.LogFetched(
+                new Response.LogFetched(
                         asVoter(R1),
                         leader.state().term(),
                         leader.state().id(),
@@ -195,10 +195,10 @@ class MembersQuorumTest {
             StreamId stream = known == null ? StreamId.NONE : known.stream();
             Term term = leader.state().term();
             leader.on(
-                    new Message.StreamOpened(
+                    new Response.StreamOpened(
                             each, term, leader.state().id(), stream, LAST, Index.ZERO));
             leader.on(
-                    new Message.Appended(
+                    new Response.Appended(
                             each, term, leader.state().id(), stream, Index.of(fence), Round.ZERO));
         }
         return leader.commitIndex() >= fence;

@@ -158,23 +158,23 @@ class LogCutTest {
         Members changed = new Members(before, new TreeMap<>(), new TreeMap<>());
         Entry change = Entry.of(id("2/6"), 6, new Content.MembersChanged(changed));
         Log log = readmitted().append(List.of(change));
-        assertThat(log.members(FOUNDING)).isEqualTo(changed);
+        assertThat(log.memberHistory().members(FOUNDING)).isEqualTo(changed);
         Founding anew =
                 new Founding(new GroupId("g", "g2"), Term.of(9), FOUNDING.voters(), id("2/6"));
-        assertThat(log.members(anew)).isEqualTo(Members.of(anew));
-        assertThat(log.namedMembers(anew)).isEmpty();
-        assertThat(log.readmissionOf(R2, anew)).isEmpty();
+        assertThat(log.memberHistory().members(anew)).isEqualTo(Members.of(anew));
+        assertThat(log.memberHistory().namedMembers(anew)).isEmpty();
+        assertThat(log.memberHistory().readmissionOf(R2, anew)).isEmpty();
         Log readmittedSince = log.append(List.of(readmission("9/7", R2, secondLife(R2))));
-        assertThat(readmittedSince.readmissionOf(R2, anew)).isPresent();
+        assertThat(readmittedSince.memberHistory().readmissionOf(R2, anew)).isPresent();
     }
 
     @Test
     void whoVotesIsKnownFromWhatWasCut() {
         Log cut = readmitted().cutBefore(Index.of(4));
-        assertThat(cut.voter(FOUNDING, R2)).contains(secondLife(R2));
-        assertThat(cut.readmissionOf(R2).map(Readmission::at)).contains(id("2/4"));
-        assertThat(cut.readmissionOf(R3).map(Readmission::at)).contains(id("2/3"));
-        assertThat(cut.cutAfter(Index.of(4)).readmissionOf(R2)).isPresent();
+        assertThat(cut.memberHistory().voter(FOUNDING, R2)).contains(secondLife(R2));
+        assertThat(cut.memberHistory().readmissionOf(R2).map(Readmission::at)).contains(id("2/4"));
+        assertThat(cut.memberHistory().readmissionOf(R3).map(Readmission::at)).contains(id("2/3"));
+        assertThat(cut.cutAfter(Index.of(4)).memberHistory().readmissionOf(R2)).isPresent();
     }
 
     @Test
@@ -199,8 +199,8 @@ class LogCutTest {
     @Test
     void aReadmissionBehindTheCutReplacesTheOneBefore() {
         Log cut = readmitted().cutBefore(Index.of(3));
-        assertThat(cut.readmissionOf(R2).map(Readmission::at)).contains(id("2/4"));
-        assertThat(cut.cutAfter(Index.of(3)).readmissionOf(R2).map(Readmission::at))
+        assertThat(cut.memberHistory().readmissionOf(R2).map(Readmission::at)).contains(id("2/4"));
+        assertThat(cut.cutAfter(Index.of(3)).memberHistory().readmissionOf(R2).map(Readmission::at))
                 .contains(id("2/2"));
     }
 

@@ -196,15 +196,17 @@ class LogTest {
     void theNewestReadmissionNamesTheVoter() {
         Log once = log("1/1").append(List.of(readmission("2/2", R2, secondLife(R2))));
         Log twice = once.append(List.of(readmission("3/3", R2, secondLife(R2).next())));
-        assertThat(log("1/1").readmissionOf(R2)).isEmpty();
-        assertThat(once.readmissionOf(R2).map(Readmission::at)).contains(id("2/2"));
-        assertThat(twice.readmissionOf(R2).map(Readmission::at)).contains(id("3/3"));
-        assertThat(twice.readmissionOf(R3)).isEmpty();
-        assertThat(log("1/1").voter(FOUNDING, R2)).contains(life(R2));
-        assertThat(once.voter(FOUNDING, R2)).contains(secondLife(R2));
-        assertThat(twice.voter(FOUNDING, R2)).contains(secondLife(R2).next());
-        assertThat(twice.voter(FOUNDING, R1)).contains(life(R1));
-        assertThat(twice.voter(FOUNDING, ReplicaId.of("r9"))).isEqualTo(Optional.empty());
+        assertThat(log("1/1").memberHistory().readmissionOf(R2)).isEmpty();
+        assertThat(once.memberHistory().readmissionOf(R2).map(Readmission::at)).contains(id("2/2"));
+        assertThat(twice.memberHistory().readmissionOf(R2).map(Readmission::at))
+                .contains(id("3/3"));
+        assertThat(twice.memberHistory().readmissionOf(R3)).isEmpty();
+        assertThat(log("1/1").memberHistory().voter(FOUNDING, R2)).contains(life(R2));
+        assertThat(once.memberHistory().voter(FOUNDING, R2)).contains(secondLife(R2));
+        assertThat(twice.memberHistory().voter(FOUNDING, R2)).contains(secondLife(R2).next());
+        assertThat(twice.memberHistory().voter(FOUNDING, R1)).contains(life(R1));
+        assertThat(twice.memberHistory().voter(FOUNDING, ReplicaId.of("r9")))
+                .isEqualTo(Optional.empty());
     }
 
     @Test
@@ -214,12 +216,16 @@ class LogTest {
                         .append(List.of(readmission("2/2", R2, secondLife(R2))))
                         .append(List.of(readmission("2/3", R3, secondLife(R3))))
                         .append(List.of(readmission("3/4", R2, secondLife(R2).next())));
-        assertThat(readmitted.cutAfter(Index.of(3)).voter(FOUNDING, R2)).contains(secondLife(R2));
-        assertThat(readmitted.cutAfter(Index.of(3)).voter(FOUNDING, R3)).contains(secondLife(R3));
-        assertThat(readmitted.cutAfter(Index.of(2)).voter(FOUNDING, R3)).contains(life(R3));
-        assertThat(readmitted.cutAfter(Index.of(1)).voter(FOUNDING, R2)).contains(life(R2));
+        assertThat(readmitted.cutAfter(Index.of(3)).memberHistory().voter(FOUNDING, R2))
+                .contains(secondLife(R2));
+        assertThat(readmitted.cutAfter(Index.of(3)).memberHistory().voter(FOUNDING, R3))
+                .contains(secondLife(R3));
+        assertThat(readmitted.cutAfter(Index.of(2)).memberHistory().voter(FOUNDING, R3))
+                .contains(life(R3));
+        assertThat(readmitted.cutAfter(Index.of(1)).memberHistory().voter(FOUNDING, R2))
+                .contains(life(R2));
         Log again = readmitted.cutAfter(Index.of(1)).append(entries("4/2 4/3 4/4"));
-        assertThat(again.readmissionOf(R2)).isEmpty();
-        assertThat(readmitted.voter(FOUNDING, R2)).contains(secondLife(R2).next());
+        assertThat(again.memberHistory().readmissionOf(R2)).isEmpty();
+        assertThat(readmitted.memberHistory().voter(FOUNDING, R2)).contains(secondLife(R2).next());
     }
 }

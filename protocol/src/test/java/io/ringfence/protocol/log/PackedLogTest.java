@@ -58,8 +58,9 @@ class PackedLogTest {
         Index at = log.base().index().plus(cut);
         int kind = chance.nextInt(12);
         if (kind == 0) return new Version(log.cutAfter(at), from.entries().subList(0, cut));
-        if (kind == 1)
+        if (kind == 1) {
             return new Version(log.cutBefore(at), from.entries().subList(cut, log.size()));
+        }
         if (kind == 2) return new Version(Log.after(log.origin()).append(all(log)), from.entries());
         int count =
                 chance.nextBoolean()

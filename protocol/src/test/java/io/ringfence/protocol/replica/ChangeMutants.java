@@ -28,7 +28,7 @@ final class ChangeMutants {
             new SafetyRules() {
                 @Override
                 public Members members(Log log, Founding founding, Index commit) {
-                    return log.members(founding, commit.min(log.lastId().index()));
+                    return log.memberHistory().members(founding, commit.min(log.lastId().index()));
                 }
             };
 
@@ -78,7 +78,10 @@ final class ChangeMutants {
                 boolean mayGrant(ReplicaState s) {
                     boolean votes =
                             s.founding().isEmpty()
-                                    || s.log().voter(s.founding().get(), s.replica()).isPresent();
+                                    || s.log()
+                                            .memberHistory()
+                                            .voter(s.founding().get(), s.replica())
+                                            .isPresent();
                     return votes && super.mayGrant(s);
                 }
             };
@@ -97,6 +100,7 @@ final class ChangeMutants {
                 boolean isSucceeded(ReplicaState s, Index commit) {
                     return s.standing().isVoter()
                             && s.log()
+                                    .memberHistory()
                                     .naming(s.replica(), s.founding().orElseThrow())
                                     .filter(
                                             r ->

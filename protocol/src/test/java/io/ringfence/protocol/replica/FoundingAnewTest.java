@@ -31,7 +31,9 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +48,7 @@ class FoundingAnewTest {
     private static final ReplicaState CHOSEN = voter(R2, 5, Optional.of(L1), "1/1 3/2 5/3", 2);
 
     private static ReplicaScene apart() {
-        return ReplicaScene.of(CHOSEN).on(new Message.FoundAnew("r2i2"));
+        return ReplicaScene.of(CHOSEN).on(new Local.FoundAnew("r2i2"));
     }
 
     /** By L1, at that term, of r2 as it is then. */
@@ -65,7 +67,7 @@ class FoundingAnewTest {
     }
 
     private static void assertRefused(ReplicaState state, String why) {
-        ReplicaScene replica = ReplicaScene.of(state).on(new Message.FoundAnew("r2i3"));
+        ReplicaScene replica = ReplicaScene.of(state).on(new Local.FoundAnew("r2i3"));
         assertThat(replica.events()).isEmpty();
         assertThat(replica.actions(Action.Report.class).get(0).sentence()).contains(why);
         assertThat(FoundingAnew.refusal(state).orElseThrow()).contains(why);
@@ -91,7 +93,7 @@ class FoundingAnewTest {
     @Test
     void itsTermIsAboveAllThatItKnows() {
         ReplicaState floored = voter(R2, 3, "1/1 5/2");
-        ReplicaScene r2 = ReplicaScene.of(floored).on(new Message.FoundAnew("r2i2"));
+        ReplicaScene r2 = ReplicaScene.of(floored).on(new Local.FoundAnew("r2i2"));
         assertThat(r2.state().term()).isEqualTo(FoundingAnew.term(floored));
         assertThat(r2.state().term()).isEqualTo(Term.of(TERM));
         ReplicaState free = voter(R2, 5, "1/1 5/2");
@@ -119,7 +121,7 @@ class FoundingAnewTest {
     @Test
     void aQuarantinedOneIsChosenWhenItsOperatorSaysSo() {
         ReplicaState damaged = CHOSEN.apply(new Event.Quarantined("damage"));
-        Message.FoundAnew all = new Message.FoundAnew("r2i2", true, 0);
+        Local.FoundAnew all = new Local.FoundAnew("r2i2", true, 0);
         ReplicaScene r2 = ReplicaScene.of(damaged).on(all);
         assertThat(r2.state().isApart()).isTrue();
         assertThat(r2.state().recovery()).isEqualTo(ReplicaState.Recovery.NONE);
@@ -136,7 +138,7 @@ class FoundingAnewTest {
     @Test
     void itAcceptsTheFoundingThatBeginsWithItsWholeLog() {
         ReplicaScene r2 = founded();
-        assertThat(r2.answer()).isInstanceOf(Message.FoundAccepted.class);
+        assertThat(r2.answer()).isInstanceOf(Response.FoundAccepted.class);
         assertThat(r2.state().standing().isVoter()).isTrue();
         assertThat(r2.state().isApart()).isFalse();
         assertThat(r2.state().log()).isEqualTo(CHOSEN.log());
@@ -146,7 +148,7 @@ class FoundingAnewTest {
     void aFoundingWithoutItsLogIsRefused() {
         for (String origin : List.of("0/0", "3/2", "5/4")) {
             ReplicaScene r2 = apart().on(requestVote(TERM + 1, L1)).on(found(TERM + 1, origin));
-            assertThat(r2.answer()).isInstanceOf(Message.Refused.class);
+            assertThat(r2.answer()).isInstanceOf(Response.Refused.class);
             assertThat(r2.events()).isEmpty();
         }
     }
@@ -167,7 +169,7 @@ class FoundingAnewTest {
                                         id("5/3"), entries((TERM + 1) + "/4"), Index.of(3)));
         ReplicaScene r2 = ReplicaScene.of(begun).on(requestVote(TERM + 2, L1));
         r2.on(found(TERM + 2, (TERM + 1) + "/4"));
-        assertThat(r2.answer()).isInstanceOf(Message.Refused.class);
+        assertThat(r2.answer()).isInstanceOf(Response.Refused.class);
         assertThat(r2.state().founding()).isEqualTo(begun.founding());
     }
 
@@ -177,14 +179,14 @@ class FoundingAnewTest {
                 apart().on(
                                 new Message.OpenStream(
                                         Term.of(TERM + 9), L1, new StreamId(1), FOUNDING));
-        assertThat(r2.answer(Message.Refused.class).reason())
+        assertThat(r2.answer(Response.Refused.class).reason())
                 .contains("r2 is of one to be recovered", "g:g1");
         assertThat(r2.state().log()).isEqualTo(CHOSEN.log());
     }
 
     @Test
     void itMayBeChosenAgainAfterAFoundingThatCameToNothing() {
-        ReplicaScene r2 = founded().on(new Message.FoundAnew("r2i3"));
+        ReplicaScene r2 = founded().on(new Local.FoundAnew("r2i3"));
         assertThat(r2.state().isApart()).isTrue();
         assertThat(r2.state().log()).isEqualTo(CHOSEN.log());
     }
@@ -211,10 +213,10 @@ class FoundingAnewTest {
         Log log = Log.EMPTY.append(all);
         Founding anew =
                 new Founding(new GroupId("g", "n"), Term.of(9), FOUNDING.voters(), id("3/2"));
-        assertThat(log.voter(FOUNDING, R3)).contains(secondLife(R3));
-        assertThat(log.voter(anew, R3)).contains(life(R3));
+        assertThat(log.memberHistory().voter(FOUNDING, R3)).contains(secondLife(R3));
+        assertThat(log.memberHistory().voter(anew, R3)).contains(life(R3));
         Log later = log.append(List.of(readmission("9/3", R3, secondLife(R3))));
-        assertThat(later.voter(anew, R3)).contains(secondLife(R3));
+        assertThat(later.memberHistory().voter(anew, R3)).contains(secondLife(R3));
     }
 
     @Test
@@ -228,13 +230,13 @@ class FoundingAnewTest {
     private static final EntryId MINUTE = EntryId.of(60_000_000, 60_000_000);
 
     private static ReplicaScene recovered(ReplicaState state, long wallMillis) {
-        return ReplicaScene.taking(state).on(new Message.FoundAnew("r2i2", false, wallMillis));
+        return ReplicaScene.taking(state).on(new Local.FoundAnew("r2i2", false, wallMillis));
     }
 
-    private static Message.SnapshotWritten written(ReplicaScene r2) {
+    private static Local.SnapshotWritten written(ReplicaScene r2) {
         LogPosition at = r2.actions(Action.TakeSnapshot.class).get(0).at();
         Snapshot any = snapshot("1/1");
-        return new Message.SnapshotWritten(
+        return new Local.SnapshotWritten(
                 new Snapshot(at, any.chain(), any.state(), any.content(), 1, 1));
     }
 
@@ -246,12 +248,12 @@ class FoundingAnewTest {
         assertThat(r2.state().term()).isEqualTo(MINUTE.epoch());
 
         r2.on(requestVote(60_000_001, L1));
-        assertThat(r2.answer(Message.Refused.class).reason())
+        assertThat(r2.answer(Response.Refused.class).reason())
                 .isEqualTo(
                         "r2 writes its state, from which the group is recovered as entry "
                                 + MINUTE);
 
-        r2.on(new Message.Recovered());
+        r2.on(new Local.Recovered());
         assertThat(r2.actions(Action.Apply.class)).containsExactly(new Action.Apply(Index.of(3)));
         r2.on(written(r2));
         assertThat(r2.state().isApart()).isTrue();
@@ -261,7 +263,7 @@ class FoundingAnewTest {
         assertThat(r2.actions(Action.Restore.class)).hasSize(1);
 
         r2.on(requestVote(60_000_002, L1)).on(found(60_000_002, MINUTE.toString()));
-        assertThat(r2.answer()).isInstanceOf(Message.FoundAccepted.class);
+        assertThat(r2.answer()).isInstanceOf(Response.FoundAccepted.class);
     }
 
     @Test

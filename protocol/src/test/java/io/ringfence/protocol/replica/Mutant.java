@@ -23,8 +23,10 @@ import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,8 +73,9 @@ public enum Mutant {
             new SafetyRules() {
                 @Override
                 public LogSummary best(List<LogSummary> logs, ReplicaId localReplica) {
-                    for (LogSummary each : logs)
+                    for (LogSummary each : logs) {
                         if (each.from().replica().equals(localReplica)) return each;
+                    }
                     return super.best(logs, localReplica);
                 }
 
@@ -193,7 +196,7 @@ public enum Mutant {
             new SafetyRules() {
                 @Override
                 public boolean mayFound(
-                        Roster roster, SortedMap<ReplicaId, Message.Granted> grants) {
+                        Roster roster, SortedMap<ReplicaId, Response.Granted> grants) {
                     return grants.size() >= roster.quorum();
                 }
             }),
@@ -332,7 +335,7 @@ public enum Mutant {
     SNAPSHOT_UNCHECKED(
             new SafetyRules() {
                 @Override
-                boolean isSound(Message.SnapshotChecked m) {
+                boolean isSound(Local.SnapshotChecked m) {
                     return true;
                 }
             }),
@@ -415,7 +418,7 @@ public enum Mutant {
     LEASE_BY_LAST_TICK(
             new SafetyRules() {
                 @Override
-                public Moment readAt(Moment lastTick, Message.LeaseRead m) {
+                public Moment readAt(Moment lastTick, Local.LeaseRead m) {
                     return lastTick;
                 }
             }),

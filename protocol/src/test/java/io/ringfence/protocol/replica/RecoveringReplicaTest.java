@@ -35,7 +35,9 @@ import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -65,7 +67,7 @@ class RecoveringReplicaTest {
     void aPatientGrantsNothing() {
         for (long term : List.of(5L, 6L, 9L)) {
             ReplicaScene r2 = inCure().on(requestVote(term, L3));
-            assertThat(r2.answer()).isInstanceOf(Message.Refused.class);
+            assertThat(r2.answer()).isInstanceOf(Response.Refused.class);
             assertThat(r2.state().vote()).isNotEqualTo(Optional.of(L3));
         }
     }
@@ -76,11 +78,11 @@ class RecoveringReplicaTest {
         ReplicaScene r2 = inCure();
         assertThat(r2.answer().from()).isEqualTo(asPatient(R2));
         r2.on(append(5, L1, "0/0", "1/1", 0));
-        assertThat(r2.answer(Message.Appended.class).from()).isEqualTo(asPatient(R2));
+        assertThat(r2.answer(Response.Appended.class).from()).isEqualTo(asPatient(R2));
         r2.on(append(5, L1, "1/7", "", 0));
-        assertThat(r2.answer(Message.Mismatch.class).from()).isEqualTo(asPatient(R2));
+        assertThat(r2.answer(Response.Mismatch.class).from()).isEqualTo(asPatient(R2));
         r2.on(new Message.Probe(new Nonce(1), L3, Replicas.ROSTER));
-        assertThat(r2.answer(Message.ProbeAnswer.class).from()).isEqualTo(asPatient(R2));
+        assertThat(r2.answer(Response.ProbeAnswer.class).from()).isEqualTo(asPatient(R2));
     }
 
     @Test
@@ -90,7 +92,7 @@ class RecoveringReplicaTest {
         r2.on(
                 new Message.FetchLog(
                         Term.of(5), L1, secondLife(R2), id("1/1"), EntryId.ZERO, 9, 999));
-        assertThat(r2.answer(Message.Refused.class).boundary()).isEqualTo(Boundary.FETCH);
+        assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.FETCH);
     }
 
     @Test
@@ -98,7 +100,7 @@ class RecoveringReplicaTest {
     void aPatientAcceptsNoFounding() {
         ReplicaScene r2 = ReplicaScene.of(recovering(R2, 5));
         r2.on(new Message.Found(Term.of(5), L1, Replicas.founding("g9", 5)));
-        assertThat(r2.answer(Message.Refused.class).boundary()).isEqualTo(Boundary.FOUNDING);
+        assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.FOUNDING);
         assertThat(r2.events()).isEmpty();
     }
 
@@ -106,7 +108,7 @@ class RecoveringReplicaTest {
     void aPatientTakesAppendsLikeAFollower() {
         ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1 5/2", 2));
         assertThat(r2.state().log()).isEqualTo(log("1/1 5/2"));
-        assertThat(r2.answer(Message.Appended.class).match()).isEqualTo(Index.of(2));
+        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(2));
         assertThat(r2.actions(Action.Apply.class))
                 .isEqualTo(List.of(new Action.Apply(Index.of(2))));
         assertThat(r2.state().standing().isRecovering()).isTrue();
@@ -118,7 +120,7 @@ class RecoveringReplicaTest {
         ReplicaScene r2 = readmitted(2);
         assertThat(r2.events()).hasSize(1);
         assertThat(r2.state().standing()).isEqualTo(asPatient(R2));
-        assertThat(r2.answer(Message.Appended.class).from()).isEqualTo(asPatient(R2));
+        assertThat(r2.answer(Response.Appended.class).from()).isEqualTo(asPatient(R2));
     }
 
     @Test
@@ -127,7 +129,7 @@ class RecoveringReplicaTest {
         ReplicaScene r2 = readmitted(3);
         assertThat(r2.events()).hasSize(2);
         assertThat(r2.events().get(1)).isEqualTo(new Event.Rebuilt(id("5/3")));
-        assertThat(r2.answer(Message.Appended.class).from()).isEqualTo(asReadmitted(R2));
+        assertThat(r2.answer(Response.Appended.class).from()).isEqualTo(asReadmitted(R2));
         assertThat(r2.restarted().state().standing()).isEqualTo(asReadmitted(R2));
     }
 
@@ -138,7 +140,7 @@ class RecoveringReplicaTest {
         assertThat(r2.events()).isEmpty();
         r2.on(append(5, L1, "5/3", "", 3));
         assertThat(r2.events()).isEqualTo(List.of(new Event.Rebuilt(id("5/3"))));
-        assertThat(r2.answer(Message.Appended.class).from()).isEqualTo(asReadmitted(R2));
+        assertThat(r2.answer(Response.Appended.class).from()).isEqualTo(asReadmitted(R2));
         r2.on(append(5, L1, "5/3", "", 3));
         assertThat(r2.events()).isEmpty();
     }
@@ -175,8 +177,8 @@ class RecoveringReplicaTest {
         r2.on(requestVote(12, L3));
         assertThat(r2.answer())
                 .isEqualTo(
-                        new Message.VoteTaken(asReadmitted(R2), Term.of(12), L3, LeaderId.SPENT));
-        assertThat(r2.on(requestVote(13, L3)).answer()).isInstanceOf(Message.Granted.class);
+                        new Response.VoteTaken(asReadmitted(R2), Term.of(12), L3, LeaderId.SPENT));
+        assertThat(r2.on(requestVote(13, L3)).answer()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
@@ -187,7 +189,7 @@ class RecoveringReplicaTest {
         for (Message.OpenStream m : List.of(open(5, L1, 1), recovery(5, L1, 1, other))) {
             r2.on(m);
             assertThat(r2.events()).isEmpty();
-            assertThat(r2.answer(Message.Refused.class).boundary()).isEqualTo(Boundary.HANDSHAKE);
+            assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.HANDSHAKE);
             assertThat(r2.volatileState()).isEqualTo(VolatileState.NONE);
         }
         assertThat(r2.state()).isEqualTo(quarantined());
@@ -200,7 +202,7 @@ class RecoveringReplicaTest {
         assertThat(r2.actions().get(0)).isEqualTo(new Action.Reset());
         assertThat(r2.state().log()).isEqualTo(Log.EMPTY);
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.ZERO);
-        Message.StreamOpened opened = r2.answer(Message.StreamOpened.class);
+        Response.StreamOpened opened = r2.answer(Response.StreamOpened.class);
         assertThat(opened.last()).isEqualTo(EntryId.ZERO);
         assertThat(opened.from().incarnation()).isEqualTo(life(R2).next());
     }
@@ -219,7 +221,7 @@ class RecoveringReplicaTest {
     @Test
     void aQuarantinedReplicaTakesNothingBeforeItsCureBegan() {
         ReplicaScene r2 = ReplicaScene.of(quarantined()).on(append(5, L1, "1/2", "5/3", 3));
-        assertThat(r2.answer()).isInstanceOf(Message.StreamUnknown.class);
+        assertThat(r2.answer()).isInstanceOf(Response.StreamUnknown.class);
         assertThat(r2.events()).isEmpty();
     }
 
@@ -230,7 +232,7 @@ class RecoveringReplicaTest {
         r2.on(open(5, L1, 2));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.actions(Action.Reset.class)).isEmpty();
-        assertThat(r2.answer(Message.StreamOpened.class).last()).isEqualTo(id("5/2"));
+        assertThat(r2.answer(Response.StreamOpened.class).last()).isEqualTo(id("5/2"));
         assertThat(r2.state().standing().isRecovering()).isTrue();
     }
 
@@ -238,7 +240,7 @@ class RecoveringReplicaTest {
     void aCureGoesOnUnderTheNextLeaderOfTheGroup() {
         ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1 5/2", 1)).on(open(6, L2, 1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(6), L2)));
-        assertThat(r2.answer(Message.StreamOpened.class).last()).isEqualTo(id("5/2"));
+        assertThat(r2.answer(Response.StreamOpened.class).last()).isEqualTo(id("5/2"));
     }
 
     @Test
@@ -254,7 +256,7 @@ class RecoveringReplicaTest {
                         List.of(
                                 new Event.VoteGranted(Term.of(6), L2),
                                 new Event.RebuildStarted(other)));
-        assertThat(r2.answer(Message.StreamOpened.class).last()).isEqualTo(EntryId.ZERO);
+        assertThat(r2.answer(Response.StreamOpened.class).last()).isEqualTo(EntryId.ZERO);
     }
 
     @Test
@@ -296,10 +298,10 @@ class RecoveringReplicaTest {
 
     @Test
     void aReplicaStartsOnceAndKeepsItsIncarnation() {
-        ReplicaScene r2 = ReplicaScene.of(ReplicaState.blank(R2)).on(new Message.Start("a"));
+        ReplicaScene r2 = ReplicaScene.of(ReplicaState.blank(R2)).on(new Local.Start("a"));
         assertThat(r2.events()).isEqualTo(List.of(new Event.Started(Incarnation.first("a"))));
         assertThat(r2.actions()).isEmpty();
-        r2.on(new Message.Start("b"));
+        r2.on(new Local.Start("b"));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state().incarnation()).contains(Incarnation.first("a"));
     }

@@ -19,6 +19,7 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -49,7 +50,7 @@ class ReplicaBaseTest {
     @DisplayName("§13.5 What the base covers is skipped, and the rest is appended")
     void whatTheBaseCoversIsSkipped(String previous, String entries, long match) {
         r2.on(append(5, L1, previous, entries, 3));
-        assertThat(r2.answer(Message.Appended.class).match()).isEqualTo(Index.of(match));
+        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(match));
         assertThat(r2.state().log().base()).isEqualTo(id("3/3"));
         assertThat(r2.state().log().holds(id("3/5"))).isTrue();
         assertThat(r2.state().log().holds(id("5/6"))).isEqualTo(match == 6);
@@ -70,7 +71,7 @@ class ReplicaBaseTest {
     @CsvSource({"1/1, ''", "0/0, 1/1", "0/0, 1/1 1/2"})
     void whatLiesBelowTheBaseAltogetherIsPointedBehindIt(String previous, String entries) {
         r2.on(append(5, L1, previous, entries, 3));
-        assertThat(r2.answer(Message.Mismatch.class).hint()).isEqualTo(Index.of(4));
+        assertThat(r2.answer(Response.Mismatch.class).hint()).isEqualTo(Index.of(4));
         assertThat(r2.events()).isEmpty();
     }
 
@@ -85,7 +86,7 @@ class ReplicaBaseTest {
     void aStampOlderThanTheBasesIsRefused() {
         Entry early = Entry.of(id("5/4"), 2, new Content.NoOp());
         r2.on(append(5, L1, "3/3", List.of(early), 3));
-        assertThat(r2.answer(Message.Refused.class).reason())
+        assertThat(r2.answer(Response.Refused.class).reason())
                 .contains("older than what it follows");
     }
 
@@ -98,7 +99,7 @@ class ReplicaBaseTest {
     @ParameterizedTest
     @CsvSource({"3/3, 3/4 3/5", "3/4, 3/5"})
     void aLeaderReadsWhatIsHeld(String after, String expected) {
-        assertThat(fetched(after).answer(Message.LogFetched.class).entries())
+        assertThat(fetched(after).answer(Response.LogFetched.class).entries())
                 .isEqualTo(entries(expected));
     }
 
@@ -107,7 +108,7 @@ class ReplicaBaseTest {
     void aLeaderThatReadsFromBelowIsToldWhereTheLogBegins(String after) {
         assertThat(fetched(after).answer())
                 .isEqualTo(
-                        new Message.FetchMismatch(
+                        new Response.FetchMismatch(
                                 asVoter(R2),
                                 Term.of(6),
                                 L1,
@@ -119,7 +120,7 @@ class ReplicaBaseTest {
     @Test
     void aGrantSaysWhichSnapshotIsHeld() {
         ReplicaScene granted = ReplicaScene.taking(cut()).on(requestVote(6, L1));
-        assertThat(granted.answer(Message.Granted.class).snapshot())
+        assertThat(granted.answer(Response.Granted.class).snapshot())
                 .contains(snapshot(WHOLE.position(Index.of(3))));
     }
 }

@@ -17,7 +17,8 @@ import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,7 @@ class ReplicaDiskCheckTest {
     private final Snapshot at4 = snapshot(r2.state().log().position(Index.of(4)));
 
     ReplicaDiskCheckTest() {
-        r2.on(new Message.SnapshotWritten(at4));
+        r2.on(new Local.SnapshotWritten(at4));
     }
 
     private void named(long index, Aim aim) {
@@ -46,11 +47,11 @@ class ReplicaDiskCheckTest {
     }
 
     private boolean isRestoring() {
-        return r2.answer(Message.Appended.class).report().restoring();
+        return r2.answer(Response.Appended.class).report().restoring();
     }
 
     private void checked(Optional<String> flaw) {
-        r2.on(new Message.SnapshotChecked(at4.id(), flaw));
+        r2.on(new Local.SnapshotChecked(at4.id(), flaw));
     }
 
     @Test
@@ -103,7 +104,7 @@ class ReplicaDiskCheckTest {
         ReplicaScene recovering = ReplicaScene.taking(Replicas.recovering(R2, 5));
         recovering.on(ReplicaScene.open(5, L1, 1)).on(append(5, L1, "0/0", FIVE, 5));
         assertThat(recovering.actions(Action.CheckSnapshot.class)).isEmpty();
-        assertThat(recovering.answer(Message.Appended.class).report().restoring()).isFalse();
+        assertThat(recovering.answer(Response.Appended.class).report().restoring()).isFalse();
     }
 
     @Test
@@ -114,6 +115,6 @@ class ReplicaDiskCheckTest {
         ReplicaScene recovering = ReplicaScene.taking(state).on(ReplicaScene.open(5, L1, 1));
         recovering.on(append(5, L1, "4/9", "5/10", 10));
         assertThat(recovering.actions(Action.CheckSnapshot.class)).hasSize(1);
-        assertThat(recovering.answer(Message.Appended.class).report().restoring()).isTrue();
+        assertThat(recovering.answer(Response.Appended.class).report().restoring()).isTrue();
     }
 }

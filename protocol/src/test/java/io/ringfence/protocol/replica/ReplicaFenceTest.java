@@ -22,6 +22,7 @@ import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.leader.LeaderScene;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +81,7 @@ class ReplicaFenceTest {
         assertThat(r2.actions()).hasSize(1);
         assertThat(r2.answer())
                 .isEqualTo(
-                        new Message.Fenced(
+                        new Response.Fenced(
                                 asVoter(R2), Term.of(5), L2, message.boundary(), Term.of(4)));
     }
 
@@ -100,7 +101,7 @@ class ReplicaFenceTest {
     void theAdoptedTermOutlivesTheProcess(Message.FromLeader message) {
         ReplicaScene r2 = following(5, "1/1 1/2", 1).on(message).restarted();
         for (Message.FromLeader old : Samples.fromLeader(Term.of(5), L1)) {
-            assertThat(r2.on(old).answer()).isInstanceOf(Message.Fenced.class);
+            assertThat(r2.on(old).answer()).isInstanceOf(Response.Fenced.class);
         }
         assertThat(r2.state().term()).isEqualTo(Term.of(8));
     }
@@ -111,7 +112,7 @@ class ReplicaFenceTest {
     void aPatientHasTheSameFence(Message.FromLeader message) {
         ReplicaScene r2 = ReplicaScene.of(Replicas.recovering(R2, 5));
         r2.on(Samples.fromLeader(Term.of(4), L2).get(0));
-        assertThat(r2.answer()).isInstanceOf(Message.Fenced.class);
+        assertThat(r2.answer()).isInstanceOf(Response.Fenced.class);
         r2.on(message);
         assertThat(r2.events()).isNotEmpty();
         assertThat(r2.state().term()).isEqualTo(Term.of(8));
@@ -124,18 +125,18 @@ class ReplicaFenceTest {
     void theFenceAtApply() {
         ReplicaScene r2 = following(5, "1/1 1/2", 1);
         r2.on(append(4, L2, "1/2", "4/3", 2));
-        assertThat(r2.answer(Message.Fenced.class).boundary()).isEqualTo(Boundary.APPLY);
+        assertThat(r2.answer(Response.Fenced.class).boundary()).isEqualTo(Boundary.APPLY);
         assertThat(r2.state().log().lastId()).isEqualTo(Replicas.id("1/2"));
 
         r2.on(append(5, L1, "1/2", "5/3", 2));
-        assertThat(r2.answer(Message.Appended.class).match()).isEqualTo(Index.of(3));
+        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(3));
 
         r2.on(append(8, L2, "5/3", "8/4", 3));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(8), L2)));
-        assertThat(r2.answer()).isInstanceOf(Message.StreamUnknown.class);
+        assertThat(r2.answer()).isInstanceOf(Response.StreamUnknown.class);
 
         r2.on(append(5, L1, "5/3", "5/4", 3));
-        assertThat(r2.answer(Message.Fenced.class).term()).isEqualTo(Term.of(8));
+        assertThat(r2.answer(Response.Fenced.class).term()).isEqualTo(Term.of(8));
         assertThat(r2.state().log().lastId()).isEqualTo(Replicas.id("5/3"));
     }
 
@@ -143,7 +144,7 @@ class ReplicaFenceTest {
     @DisplayName("F2 At 7: a handshake of 6 is fenced and no stream exists")
     void aStaleHandshakeOpensNothing() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(open(6, L1, 1));
-        assertThat(r2.answer(Message.Fenced.class).boundary()).isEqualTo(Boundary.HANDSHAKE);
+        assertThat(r2.answer(Response.Fenced.class).boundary()).isEqualTo(Boundary.HANDSHAKE);
         assertThat(r2.volatileState()).isEqualTo(VolatileState.NONE);
         assertThat(r2.events()).isEmpty();
     }
@@ -154,7 +155,7 @@ class ReplicaFenceTest {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(open(7, L1, 3));
         assertThat(r2.volatileState().leader()).contains(L1);
         assertThat(r2.volatileState().stream()).isEqualTo(new StreamId(3));
-        assertThat(r2.answer()).isInstanceOf(Message.StreamOpened.class);
+        assertThat(r2.answer()).isInstanceOf(Response.StreamOpened.class);
     }
 
     @Test
@@ -172,7 +173,7 @@ class ReplicaFenceTest {
     void aGrantIsWrittenBeforeItIsTold() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(requestVote(7, L1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(7), L1)));
-        assertThat(r2.answer()).isInstanceOf(Message.Granted.class);
+        assertThat(r2.answer()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
@@ -180,7 +181,7 @@ class ReplicaFenceTest {
     void aNewerTermInAVoteRequestIsWrittenFirst() {
         ReplicaScene r2 = ReplicaScene.of(Replicas.recovering(R2, 5)).on(requestVote(8, L3));
         assertThat(r2.events()).isEqualTo(List.of(new Event.TermAdvanced(Term.of(8))));
-        assertThat(r2.answer(Message.Refused.class).term()).isEqualTo(Term.of(8));
+        assertThat(r2.answer(Response.Refused.class).term()).isEqualTo(Term.of(8));
     }
 
     @Test
@@ -202,10 +203,10 @@ class ReplicaFenceTest {
     @DisplayName("F8 A record of a newer term refused for a gap has raised the fence")
     void aGapOfANewerTermRaisesTheFence() {
         ReplicaScene r2 = following(5, "1/1 1/2", 1).on(append(8, L2, "7/90", "8/91", 0));
-        assertThat(r2.answer()).isInstanceOf(Message.StreamUnknown.class);
+        assertThat(r2.answer()).isInstanceOf(Response.StreamUnknown.class);
         assertThat(r2.state().term()).isEqualTo(Term.of(8));
         assertThat(r2.restarted().on(append(5, L1, "1/2", "5/3", 1)).answer())
-                .isInstanceOf(Message.Fenced.class);
+                .isInstanceOf(Response.Fenced.class);
     }
 
     @Test
@@ -234,7 +235,7 @@ class ReplicaFenceTest {
                         new Message.OpenStream(Term.of(8), L2, new StreamId(1), other));
         for (Message message : refused) {
             ReplicaScene r2 = following(5, "1/1 1/2", 1).on(message);
-            assertThat(r2.answer()).isInstanceOf(Message.Refused.class);
+            assertThat(r2.answer()).isInstanceOf(Response.Refused.class);
             assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(8), L2)));
             assertThat(r2.answer().term()).isEqualTo(Term.of(8));
         }
@@ -254,7 +255,7 @@ class ReplicaFenceTest {
         ReplicaState voted = voter(R2, 7, Optional.of(L3), "1/1", 0);
         ReplicaScene r2 = ReplicaScene.of(voted).on(open(7, L1, 1));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer()).isInstanceOf(Message.StreamOpened.class);
+        assertThat(r2.answer()).isInstanceOf(Response.StreamOpened.class);
         assertThat(r2.state().vote()).contains(L3);
         assertThat(r2.volatileState().leader()).contains(L1);
     }

@@ -20,6 +20,7 @@ import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class ReplicaFetchTest {
     }
 
     private static void assertRefused(ReplicaScene r2) {
-        Message.Refused refused = r2.answer(Message.Refused.class);
+        Response.Refused refused = r2.answer(Response.Refused.class);
         assertThat(refused.boundary()).isEqualTo(Boundary.FETCH);
         assertThat(refused.reason()).contains("no longer the one that was granted");
     }
@@ -63,7 +64,7 @@ class ReplicaFetchTest {
         ReplicaScene r2 = granted().on(fetch(5, L1, after));
         assertThat(r2.answer())
                 .isEqualTo(
-                        new Message.LogFetched(
+                        new Response.LogFetched(
                                 asVoter(R2), Term.of(5), L1, id(after), entries(expected)));
         assertThat(r2.events()).isEmpty();
     }
@@ -72,12 +73,13 @@ class ReplicaFetchTest {
     void aFetchIsBoundedByEntriesAndBytes() {
         ReplicaScene r2 = granted();
         r2.on(fetch(5, L1, life(R2), "3/4", "0/0", 3, 10_000));
-        assertThat(r2.answer(Message.LogFetched.class).entries()).isEqualTo(entries("1/1 1/2 3/3"));
+        assertThat(r2.answer(Response.LogFetched.class).entries())
+                .isEqualTo(entries("1/1 1/2 3/3"));
         int one = Replicas.entry("1/1").sizeBytes();
         r2.on(fetch(5, L1, life(R2), "3/4", "0/0", 10, 2 * one));
-        assertThat(r2.answer(Message.LogFetched.class).entries()).isEqualTo(entries("1/1 1/2"));
+        assertThat(r2.answer(Response.LogFetched.class).entries()).isEqualTo(entries("1/1 1/2"));
         r2.on(fetch(5, L1, life(R2), "3/4", "0/0", 10, 1));
-        assertThat(r2.answer(Message.LogFetched.class).entries()).isEqualTo(entries("1/1"));
+        assertThat(r2.answer(Response.LogFetched.class).entries()).isEqualTo(entries("1/1"));
     }
 
     @ParameterizedTest
@@ -86,7 +88,7 @@ class ReplicaFetchTest {
         ReplicaScene r2 = granted().on(fetch(5, L1, after));
         assertThat(r2.answer())
                 .isEqualTo(
-                        new Message.FetchMismatch(
+                        new Response.FetchMismatch(
                                 asVoter(R2), Term.of(5), L1, id(after), Index.of(hint)));
     }
 
@@ -110,7 +112,7 @@ class ReplicaFetchTest {
     @Test
     void aStaleLeaderIsFenced() {
         ReplicaScene r2 = granted().on(requestVote(6, L2)).on(fetch(5, L1, "0/0"));
-        assertThat(r2.answer(Message.Fenced.class).boundary()).isEqualTo(Boundary.FETCH);
+        assertThat(r2.answer(Response.Fenced.class).boundary()).isEqualTo(Boundary.FETCH);
     }
 
     @Test

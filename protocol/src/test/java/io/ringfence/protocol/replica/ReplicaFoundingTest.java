@@ -17,6 +17,7 @@ import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -36,7 +37,7 @@ class ReplicaFoundingTest {
     }
 
     private static void assertRefused(ReplicaScene r2) {
-        assertThat(r2.answer(Message.Refused.class).boundary()).isEqualTo(Boundary.FOUNDING);
+        assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.FOUNDING);
         assertThat(r2.events().stream().filter(Event.GroupFounded.class::isInstance)).isEmpty();
     }
 
@@ -45,7 +46,8 @@ class ReplicaFoundingTest {
         ReplicaScene r2 = granted().on(found(5, L1, OF_5));
         assertThat(r2.events()).isEqualTo(List.of(new Event.GroupFounded(OF_5)));
         assertThat(r2.answer())
-                .isEqualTo(new Message.FoundAccepted(asVoter(R2), Term.of(5), L1, OF_5.group(), 0));
+                .isEqualTo(
+                        new Response.FoundAccepted(asVoter(R2), Term.of(5), L1, OF_5.group(), 0));
         assertThat(r2.state().standing().isVoter()).isTrue();
     }
 
@@ -54,7 +56,7 @@ class ReplicaFoundingTest {
     void theSameFoundingAgainIsAcknowledged() {
         ReplicaScene r2 = granted().on(found(5, L1, OF_5)).on(found(5, L1, OF_5));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer()).isInstanceOf(Message.FoundAccepted.class);
+        assertThat(r2.answer()).isInstanceOf(Response.FoundAccepted.class);
     }
 
     @Test
@@ -67,7 +69,7 @@ class ReplicaFoundingTest {
     @DisplayName("V18 A founder of an older term is fenced")
     void aFounderOfAnOlderTermIsFenced() {
         ReplicaScene r2 = granted().on(requestVote(6, L2)).on(found(5, L1, OF_5));
-        assertThat(r2.answer(Message.Fenced.class).boundary()).isEqualTo(Boundary.FOUNDING);
+        assertThat(r2.answer(Response.Fenced.class).boundary()).isEqualTo(Boundary.FOUNDING);
         assertThat(r2.state().founding()).isEmpty();
     }
 
@@ -112,7 +114,7 @@ class ReplicaFoundingTest {
     void aProvisionalFoundingIsSuperseded() {
         Founding of6 = Replicas.founding("g6", 6);
         ReplicaScene r2 = granted().on(found(5, L1, OF_5)).on(requestVote(6, L2));
-        assertThat(r2.answer(Message.Granted.class).founding()).contains(OF_5);
+        assertThat(r2.answer(Response.Granted.class).founding()).contains(OF_5);
         r2.on(found(6, L2, of6));
         assertThat(r2.events()).isEqualTo(List.of(new Event.GroupFounded(of6)));
         assertThat(r2.state().founding()).contains(of6);

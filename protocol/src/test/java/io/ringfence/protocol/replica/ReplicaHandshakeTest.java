@@ -22,6 +22,7 @@ import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -41,7 +42,7 @@ class ReplicaHandshakeTest {
         assertThat(r2.events()).isEmpty();
         assertThat(r2.answer())
                 .isEqualTo(
-                        new Message.StreamOpened(
+                        new Response.StreamOpened(
                                 asVoter(R2),
                                 Term.of(7),
                                 L1,
@@ -57,9 +58,9 @@ class ReplicaHandshakeTest {
     @Test
     void aLaterStreamOfTheSameLeaderReplacesTheOneBefore() {
         ReplicaScene r2 = following(7, "1/1", 0).on(open(7, L1, 2));
-        assertThat(r2.answer()).isInstanceOf(Message.StreamOpened.class);
+        assertThat(r2.answer()).isInstanceOf(Response.StreamOpened.class);
         r2.on(append(7, L1, "1/1", "7/2", 0));
-        assertThat(r2.answer(Message.StreamUnknown.class).stream()).isEqualTo(new StreamId(1));
+        assertThat(r2.answer(Response.StreamUnknown.class).stream()).isEqualTo(new StreamId(1));
         assertThat(r2.events()).isEmpty();
     }
 
@@ -79,7 +80,7 @@ class ReplicaHandshakeTest {
         ReplicaScene r2 = following(7, "1/1", 1);
         VolatileState volatileState = r2.volatileState();
         r2.on(open(7, L1, 1));
-        assertThat(r2.answer()).isInstanceOf(Message.StreamOpened.class);
+        assertThat(r2.answer()).isInstanceOf(Response.StreamOpened.class);
         assertThat(r2.volatileState()).isEqualTo(volatileState);
         assertThat(r2.events()).isEmpty();
     }
@@ -87,7 +88,7 @@ class ReplicaHandshakeTest {
     @Test
     void aLeaderOfANewerTermMayAllotLowerStreams() {
         ReplicaScene r2 = following(7, "1/1", 0).on(open(7, L1, 5)).on(open(8, L2, 1));
-        assertThat(r2.answer()).isInstanceOf(Message.StreamOpened.class);
+        assertThat(r2.answer()).isInstanceOf(Response.StreamOpened.class);
         assertThat(r2.volatileState().stream()).isEqualTo(new StreamId(1));
         assertThat(r2.volatileState().leader()).contains(L2);
     }
@@ -98,7 +99,7 @@ class ReplicaHandshakeTest {
         ReplicaScene r2 = following(7, "1/1", 0).on(append(7, L1, "1/1", "7/2 7/3", 3));
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.of(3));
         r2.on(open(8, L2, 1));
-        assertThat(r2.answer(Message.StreamOpened.class).commitIndex()).isEqualTo(Index.of(3));
+        assertThat(r2.answer(Response.StreamOpened.class).commitIndex()).isEqualTo(Index.of(3));
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.of(3));
     }
 
@@ -109,7 +110,7 @@ class ReplicaHandshakeTest {
         VolatileState volatileState = r2.volatileState();
         r2.on(open(7, L2, 9));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Message.Refused.class).boundary()).isEqualTo(Boundary.HANDSHAKE);
+        assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.HANDSHAKE);
         assertThat(r2.actions(Action.ReportCritical.class))
                 .isEqualTo(
                         List.of(
@@ -117,7 +118,7 @@ class ReplicaHandshakeTest {
                                         "two leaders send messages in epoch 7: L1 and L2")));
         assertThat(r2.volatileState()).isEqualTo(volatileState);
         assertThat(r2.on(append(7, L1, "1/1", "7/2", 0)).answer())
-                .isInstanceOf(Message.Appended.class);
+                .isInstanceOf(Response.Appended.class);
     }
 
     @Test
@@ -127,7 +128,7 @@ class ReplicaHandshakeTest {
         ReplicaState state = voter(R2, 7, Optional.of(L1), "1/1", 0);
         ReplicaScene r2 = ReplicaScene.of(state).on(openOf(Replicas.founding("g9", 5)));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Message.Refused.class).reason())
+        assertThat(r2.answer(Response.Refused.class).reason())
                 .contains("two groups of one name")
                 .contains("g:g1")
                 .contains("g:g9");
@@ -142,7 +143,7 @@ class ReplicaHandshakeTest {
         ReplicaState state = voter(R2, 7, Optional.of(L1), "", 0);
         ReplicaScene r2 = ReplicaScene.of(state).on(openOf(newer));
         assertThat(r2.events()).isEqualTo(List.of(new Event.GroupFounded(newer)));
-        assertThat(r2.answer(Message.StreamOpened.class).from().isVoter()).isTrue();
+        assertThat(r2.answer(Response.StreamOpened.class).from().isVoter()).isTrue();
         assertThat(r2.state().founding()).contains(newer);
     }
 
@@ -158,7 +159,7 @@ class ReplicaHandshakeTest {
         ReplicaState state = voter(R2, 7, Optional.of(L1), "", 0);
         ReplicaScene r2 = ReplicaScene.of(state).on(openOf(newer));
         assertThat(r2.events()).isEqualTo(List.of(new Event.RebuildStarted(newer)));
-        assertThat(r2.answer(Message.StreamOpened.class).from().isRecovering()).isTrue();
+        assertThat(r2.answer(Response.StreamOpened.class).from().isRecovering()).isTrue();
         assertThat(r2.state().founding()).contains(newer);
     }
 
@@ -176,7 +177,7 @@ class ReplicaHandshakeTest {
                                 new Event.VoteGranted(Term.of(7), L1),
                                 new Event.RebuildStarted(FOUNDING)));
         assertThat(r2.actions().get(0)).isEqualTo(new Action.Reset());
-        Message.StreamOpened opened = r2.answer(Message.StreamOpened.class);
+        Response.StreamOpened opened = r2.answer(Response.StreamOpened.class);
         assertThat(opened.from()).isEqualTo(Replicas.asPatient(R2));
         assertThat(opened.last()).isEqualTo(EntryId.ZERO);
         assertThat(opened.commitIndex()).isEqualTo(Index.ZERO);
@@ -195,7 +196,8 @@ class ReplicaHandshakeTest {
         ReplicaScene r2 = following(7, "1/1", 0).restarted();
         r2.on(append(7, L1, "1/1", "7/2", 1));
         assertThat(r2.answer())
-                .isEqualTo(new Message.StreamUnknown(asVoter(R2), Term.of(7), L1, new StreamId(1)));
+                .isEqualTo(
+                        new Response.StreamUnknown(asVoter(R2), Term.of(7), L1, new StreamId(1)));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.actions()).hasSize(1);
     }

@@ -28,7 +28,9 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.List;
 import java.util.Optional;
@@ -56,13 +58,13 @@ class ReplicaInstallTest {
 
     /** The first two pieces were asked for. */
     private ReplicaScene fetching() {
-        return r2.on(offer(AT_9, R3)).on(new Message.ChunksFound(AT_9.id(), 0));
+        return r2.on(offer(AT_9, R3)).on(new Local.ChunksFound(AT_9.id(), 0));
     }
 
     private ReplicaScene checking() {
         fetching();
         for (int chunk = 0; chunk < 3; chunk++) {
-            r2.on(piece(5, AT_9.id(), chunk)).on(new Message.ChunkStored(AT_9.id(), chunk));
+            r2.on(piece(5, AT_9.id(), chunk)).on(new Local.ChunkStored(AT_9.id(), chunk));
         }
         assertThat(r2.actions(Action.CheckSnapshot.class))
                 .containsExactly(new Action.CheckSnapshot(AT_9));
@@ -81,7 +83,7 @@ class ReplicaInstallTest {
         assertThat(r2.events()).isEmpty();
         assertThat(r2.actions(Action.FindChunks.class))
                 .containsExactly(new Action.FindChunks(AT_9));
-        Message.SnapshotProgress said = r2.answer(Message.SnapshotProgress.class);
+        Response.SnapshotProgress said = r2.answer(Response.SnapshotProgress.class);
         assertThat(said.snapshot()).isEqualTo(AT_9.id());
         assertThat(said.stored()).isZero();
         assertThat(said.trouble()).isEmpty();
@@ -93,7 +95,7 @@ class ReplicaInstallTest {
         fetching();
         assertThat(r2.volatileState().resync())
                 .contains(new Resync(AT_9.at(), R3, 0, AT_9.bytes()));
-        r2.on(piece(5, AT_9.id(), 1)).on(new Message.ChunkStored(AT_9.id(), 1));
+        r2.on(piece(5, AT_9.id(), 1)).on(new Local.ChunkStored(AT_9.id(), 1));
         assertThat(r2.volatileState().resync())
                 .contains(new Resync(AT_9.at(), R3, AT_9.bytes() / 3, AT_9.bytes()));
     }
@@ -101,14 +103,14 @@ class ReplicaInstallTest {
     @Test
     void anOfferOfAnUnknownStreamIsRefused() {
         r2.on(new Message.InstallSnapshot(Term.of(5), L1, new StreamId(2), AT_9, R3));
-        assertThat(r2.answer()).isInstanceOf(Message.StreamUnknown.class);
+        assertThat(r2.answer()).isInstanceOf(Response.StreamUnknown.class);
         assertThat(r2.volatileState().transfer()).isEmpty();
     }
 
     @Test
     void aSnapshotNewerThanItsTermIsRefused() {
         r2.on(offer(snapshot("6/9"), R3));
-        assertThat(r2.answer(Message.Refused.class).boundary()).isEqualTo(Boundary.SNAPSHOT);
+        assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.SNAPSHOT);
     }
 
     @Test
@@ -126,7 +128,7 @@ class ReplicaInstallTest {
     void oneBelowTheCommitIndexIsAcknowledged(String at) {
         r2.on(offer(snapshot(at), R3));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Message.Appended.class).match()).isEqualTo(id(at).index());
+        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(id(at).index());
         assertThat(r2.volatileState().transfer()).isEmpty();
         assertThat(r2.actions(Action.Apply.class)).isEmpty();
     }
@@ -136,7 +138,7 @@ class ReplicaInstallTest {
     void oneThatTheLogHoldsIsNotNeeded() {
         r2.on(offer(snapshot("1/3"), R3));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Message.Appended.class).match()).isEqualTo(Index.of(3));
+        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(3));
         assertThat(r2.actions(Action.Apply.class)).containsExactly(new Action.Apply(Index.of(3)));
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.of(3));
     }
@@ -150,17 +152,17 @@ class ReplicaInstallTest {
         assertThat(asked()).isEmpty();
         assertThat(r2.actions(Action.StoreChunk.class)).hasSize(1);
         assertThat(asked()).isEmpty();
-        r2.on(new Message.ChunkStored(AT_9.id(), 1));
+        r2.on(new Local.ChunkStored(AT_9.id(), 1));
         assertThat(asked()).containsExactly(2);
     }
 
     @Test
     @DisplayName("N6 What is stored already is not asked for again")
     void whatIsStoredIsNotAskedForAgain() {
-        r2.on(offer(AT_9, R3)).on(new Message.ChunksFound(AT_9.id(), 2));
+        r2.on(offer(AT_9, R3)).on(new Local.ChunksFound(AT_9.id(), 2));
         assertThat(asked()).containsExactly(2);
         ReplicaScene whole = takingAndFollowing(5, "1/1", 1).on(offer(AT_9, R3));
-        whole.on(new Message.ChunksFound(AT_9.id(), 3));
+        whole.on(new Local.ChunksFound(AT_9.id(), 3));
         assertThat(whole.actions(Action.CheckSnapshot.class)).hasSize(1);
     }
 
@@ -169,8 +171,8 @@ class ReplicaInstallTest {
         fetching().on(piece(5, AT_9.id(), 0));
         r2.on(piece(5, AT_9.id(), 0));
         assertThat(r2.actions()).isEmpty();
-        r2.on(new Message.ChunkStored(AT_9.id(), 0));
-        assertThat(r2.on(new Message.ChunkStored(AT_9.id(), 0)).actions()).isEmpty();
+        r2.on(new Local.ChunkStored(AT_9.id(), 0));
+        assertThat(r2.on(new Local.ChunkStored(AT_9.id(), 0)).actions()).isEmpty();
         assertThat(r2.on(piece(5, AT_9.id(), 0)).actions()).isEmpty();
     }
 
@@ -194,7 +196,7 @@ class ReplicaInstallTest {
         fetching();
         VolatileState before = r2.volatileState();
         r2.on(new Message.InstallSnapshot(Term.of(4), L2, new StreamId(1), snapshot("4/20"), R1));
-        assertThat(r2.answer(Message.Fenced.class).boundary()).isEqualTo(Boundary.SNAPSHOT);
+        assertThat(r2.answer(Response.Fenced.class).boundary()).isEqualTo(Boundary.SNAPSHOT);
         assertThat(r2.volatileState()).isEqualTo(before);
         assertThat(r2.on(piece(5, AT_9.id(), 0)).actions(Action.StoreChunk.class)).hasSize(1);
     }
@@ -220,7 +222,7 @@ class ReplicaInstallTest {
         assertThat(asked()).containsExactly(1);
         assertThat(r2.actions(Action.SendPiece.class).get(0).to()).isEqualTo(R1);
         assertThat(r2.actions(Action.FindChunks.class)).isEmpty();
-        assertThat(r2.answer()).isInstanceOf(Message.SnapshotProgress.class);
+        assertThat(r2.answer()).isInstanceOf(Response.SnapshotProgress.class);
     }
 
     @Test
@@ -246,13 +248,13 @@ class ReplicaInstallTest {
         r2.on(
                 new SnapshotChunkMessage.ChunkRefused(
                         R3, Term.of(5), L1, AT_9.id(), 0, "it is gone"));
-        assertThat(r2.answer(Message.SnapshotProgress.class).trouble()).contains("it is gone");
+        assertThat(r2.answer(Response.SnapshotProgress.class).trouble()).contains("it is gone");
         // The word may be lost: it is said again until another source is named.
         r2.on(offer(AT_9, R3));
-        assertThat(r2.answer(Message.SnapshotProgress.class).trouble()).contains("it is gone");
+        assertThat(r2.answer(Response.SnapshotProgress.class).trouble()).contains("it is gone");
         r2.on(offer(AT_9, R1));
-        assertThat(r2.answer(Message.SnapshotProgress.class).trouble()).isEmpty();
-        assertThat(r2.answer(Message.SnapshotProgress.class).source()).isEqualTo(R1);
+        assertThat(r2.answer(Response.SnapshotProgress.class).trouble()).isEmpty();
+        assertThat(r2.answer(Response.SnapshotProgress.class).source()).isEqualTo(R1);
         r2.on(offer(AT_9, R3));
         r2.on(new SnapshotChunkMessage.ChunkRefused(R1, Term.of(5), L1, AT_9.id(), 0, "who asked"));
         assertThat(r2.actions()).isEmpty();
@@ -272,31 +274,32 @@ class ReplicaInstallTest {
     @DisplayName(
             "N9 One that is not sound is refused with the reason, dropped, and asked for again")
     void oneThatIsNotSoundIsAskedForAgain() {
-        checking().on(new Message.SnapshotChecked(AT_9.id(), Optional.of("chunk 1 is torn")));
+        checking().on(new Local.SnapshotChecked(AT_9.id(), Optional.of("chunk 1 is torn")));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Message.SnapshotProgress.class).trouble()).contains("chunk 1 is torn");
+        assertThat(r2.answer(Response.SnapshotProgress.class).trouble())
+                .contains("chunk 1 is torn");
         assertThat(r2.actions(Action.Report.class)).hasSize(1);
         assertThat(r2.actions(Action.DropSnapshot.class))
                 .containsExactly(new Action.DropSnapshot(AT_9.id()));
         assertThat(r2.actions(Action.FindChunks.class)).hasSize(1);
-        r2.on(new Message.ChunksFound(AT_9.id(), 0));
+        r2.on(new Local.ChunksFound(AT_9.id(), 0));
         assertThat(asked()).containsExactly(0, 1);
     }
 
     @Test
     @DisplayName("§13.6 A log that does not hold its entry goes as a whole, and not in silence")
     void aLogThatDoesNotHoldItGoes() {
-        checking().on(new Message.SnapshotChecked(AT_9.id(), Optional.empty()));
+        checking().on(new Local.SnapshotChecked(AT_9.id(), Optional.empty()));
         assertThat(r2.events()).isEqualTo(List.of(new Event.SnapshotInstalled(AT_9)));
         assertThat(r2.state().log()).isEqualTo(Log.after(AT_9.position()));
         assertThat(r2.state().commitIndex()).isEqualTo(Index.of(9));
         assertThat(r2.actions(Action.Restore.class)).containsExactly(new Action.Restore(AT_9));
         assertThat(r2.actions(Action.DropChunks.class))
                 .containsExactly(new Action.DropChunks(Index.of(9), List.of(AT_9.id())));
-        assertThat(r2.answer(Message.Appended.class).match()).isEqualTo(Index.of(9));
+        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(9));
         assertThat(r2.volatileState().transfer()).isEmpty();
         r2.on(append(5, L1, "5/9", "5/10", 10));
-        assertThat(r2.answer(Message.Appended.class).match()).isEqualTo(Index.of(10));
+        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(10));
         assertThat(r2.actions(Action.Apply.class)).contains(new Action.Apply(Index.of(10)));
     }
 
@@ -305,8 +308,8 @@ class ReplicaInstallTest {
     void whatStoodInItsPlaceIsReported() {
         ReplicaScene longer = takingAndFollowing(5, "1/1 1/2 1/3 1/4 1/5", 2);
         Snapshot at4 = snapshot("5/4");
-        longer.on(offer(at4, R3)).on(new Message.ChunksFound(at4.id(), 3));
-        longer.on(new Message.SnapshotChecked(at4.id(), Optional.empty()));
+        longer.on(offer(at4, R3)).on(new Local.ChunksFound(at4.id(), 3));
+        longer.on(new Local.SnapshotChecked(at4.id(), Optional.empty()));
         assertThat(longer.actions(Action.ReportDiscarded.class))
                 .containsExactly(
                         new Action.ReportDiscarded(new Discarded(ids("1/4 1/5"), ids("1/3"))));
@@ -318,11 +321,11 @@ class ReplicaInstallTest {
     void whatCameAnotherWayMeanwhileStays() {
         checking();
         r2.on(append(5, L1, "1/3", "5/4 5/5 5/6 5/7 5/8 5/9 5/10", 3));
-        r2.on(new Message.SnapshotChecked(AT_9.id(), Optional.empty()));
+        r2.on(new Local.SnapshotChecked(AT_9.id(), Optional.empty()));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state().log().lastId()).isEqualTo(id("5/10"));
         assertThat(r2.actions(Action.Restore.class)).isEmpty();
-        assertThat(r2.answer(Message.Appended.class).match()).isEqualTo(Index.of(9));
+        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(9));
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.of(9));
     }
 
@@ -331,7 +334,7 @@ class ReplicaInstallTest {
     void whatMayBeItsOwnIsNotDropped() {
         checking();
         r2.on(append(5, L1, "1/3", "5/4 5/5 5/6 5/7 5/8 5/9 5/10", 10));
-        r2.on(new Message.SnapshotChecked(AT_9.id(), Optional.of("chunk 1 is torn")));
+        r2.on(new Local.SnapshotChecked(AT_9.id(), Optional.of("chunk 1 is torn")));
         assertThat(r2.actions(Action.DropSnapshot.class)).isEmpty();
         assertThat(r2.volatileState().transfer()).isEmpty();
     }
@@ -348,23 +351,23 @@ class ReplicaInstallTest {
     @DisplayName("N6 A piece that is never written is looked for, and asked for again")
     void aPieceThatIsNeverWrittenIsLookedFor() {
         fetching().on(piece(5, AT_9.id(), 0));
-        r2.on(piece(5, AT_9.id(), 1)).on(new Message.ChunkStored(AT_9.id(), 1));
+        r2.on(piece(5, AT_9.id(), 1)).on(new Local.ChunkStored(AT_9.id(), 1));
         assertThat(r2.at(2_999).actions(Action.FindChunks.class)).isEmpty();
         assertThat(r2.at(3_000).actions(Action.FindChunks.class)).hasSize(1);
-        assertThat(r2.on(new Message.ChunkStored(AT_9.id(), 0)).actions()).isEmpty();
-        r2.on(new Message.ChunksFound(AT_9.id(), 0));
+        assertThat(r2.on(new Local.ChunkStored(AT_9.id(), 0)).actions()).isEmpty();
+        r2.on(new Local.ChunksFound(AT_9.id(), 0));
         assertThat(asked()).containsExactly(0, 1);
     }
 
     @Test
     @DisplayName("F11 What stood below it and may have been committed is reported as that")
     void whatStoodBelowItIsReported() {
-        checking().on(new Message.SnapshotChecked(AT_9.id(), Optional.empty()));
+        checking().on(new Local.SnapshotChecked(AT_9.id(), Optional.empty()));
         assertThat(r2.actions(Action.ReportDiscarded.class))
                 .containsExactly(new Action.ReportDiscarded(new Discarded(List.of(), ids("1/3"))));
         ReplicaScene same = takingAndFollowing(5, "1/1 5/2 5/3", 1);
-        same.on(offer(AT_9, R3)).on(new Message.ChunksFound(AT_9.id(), 3));
-        same.on(new Message.SnapshotChecked(AT_9.id(), Optional.empty()));
+        same.on(offer(AT_9, R3)).on(new Local.ChunksFound(AT_9.id(), 3));
+        same.on(new Local.SnapshotChecked(AT_9.id(), Optional.empty()));
         assertThat(same.events()).hasSize(1);
         assertThat(same.actions(Action.ReportDiscarded.class)).isEmpty();
     }
@@ -383,10 +386,10 @@ class ReplicaInstallTest {
         fetching().on(piece(5, AT_9.id(), 0));
         r2.on(ReplicaScene.open(5, L1, 2));
         assertThat(r2.volatileState().transfer()).isEmpty();
-        assertThat(r2.on(new Message.ChunkStored(AT_9.id(), 0)).actions()).isEmpty();
-        assertThat(r2.on(new Message.ChunksFound(AT_9.id(), 1)).actions()).isEmpty();
+        assertThat(r2.on(new Local.ChunkStored(AT_9.id(), 0)).actions()).isEmpty();
+        assertThat(r2.on(new Local.ChunksFound(AT_9.id(), 1)).actions()).isEmpty();
         assertThat(r2.on(piece(5, AT_9.id(), 1)).actions()).isEmpty();
-        Message.SnapshotChecked late = new Message.SnapshotChecked(AT_9.id(), Optional.empty());
+        Local.SnapshotChecked late = new Local.SnapshotChecked(AT_9.id(), Optional.empty());
         assertThat(r2.on(late).events()).isEmpty();
     }
 
@@ -397,8 +400,8 @@ class ReplicaInstallTest {
         recovering.on(ReplicaScene.open(5, L1, 1));
         Readmission own = new Readmission(R2, secondLife(R2), id("5/8"));
         Snapshot with = snapshot(new LogPosition(id("5/9"), 9, 900, List.of(own)));
-        recovering.on(offer(with, R3)).on(new Message.ChunksFound(with.id(), 3));
-        recovering.on(new Message.SnapshotChecked(with.id(), Optional.empty()));
+        recovering.on(offer(with, R3)).on(new Local.ChunksFound(with.id(), 3));
+        recovering.on(new Local.SnapshotChecked(with.id(), Optional.empty()));
         assertThat(recovering.events())
                 .isEqualTo(
                         List.of(new Event.SnapshotInstalled(with), new Event.Rebuilt(id("5/8"))));
@@ -412,8 +415,8 @@ class ReplicaInstallTest {
         recovering.on(ReplicaScene.open(5, L1, 1));
         Readmission older = new Readmission(R2, Replicas.life(R2), id("5/8"));
         Snapshot with = snapshot(new LogPosition(id("5/9"), 9, 900, List.of(older)));
-        recovering.on(offer(with, R3)).on(new Message.ChunksFound(with.id(), 3));
-        recovering.on(new Message.SnapshotChecked(with.id(), Optional.empty()));
+        recovering.on(offer(with, R3)).on(new Local.ChunksFound(with.id(), 3));
+        recovering.on(new Local.SnapshotChecked(with.id(), Optional.empty()));
         assertThat(recovering.events()).isEqualTo(List.of(new Event.SnapshotInstalled(with)));
         assertThat(recovering.answer().from().isRecovering()).isTrue();
     }

@@ -18,7 +18,8 @@ import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.List;
 import java.util.Optional;
@@ -36,22 +37,18 @@ class ReplicaRestoreTest {
         return snapshot(log(TEN).position(Index.of(index)));
     }
 
-    private static Message.SnapshotLost lost(Snapshot snapshot) {
-        return new Message.SnapshotLost(snapshot.id(), WHY);
+    private static Local.SnapshotLost lost(Snapshot snapshot) {
+        return new Local.SnapshotLost(snapshot.id(), WHY);
     }
 
     private static ReplicaState holding() {
         ReplicaScene r2 = takingAndFollowing(1, TEN, 9);
-        return r2.on(new Message.SnapshotWritten(AT_4))
-                .on(new Message.SnapshotWritten(AT_8))
-                .state();
+        return r2.on(new Local.SnapshotWritten(AT_4)).on(new Local.SnapshotWritten(AT_8)).state();
     }
 
     /** Its process began anew, and follows L1 already. */
     private static ReplicaScene restarted(ReplicaState state) {
-        return ReplicaScene.taking(state)
-                .on(ReplicaScene.open(1, L1, 1))
-                .on(new Message.Recovered());
+        return ReplicaScene.taking(state).on(ReplicaScene.open(1, L1, 1)).on(new Local.Recovered());
     }
 
     /** The newest cannot be read, and the one before was. */
@@ -60,7 +57,7 @@ class ReplicaRestoreTest {
     }
 
     private static ReplicaScene read(ReplicaScene r2) {
-        return r2.on(new Message.FingerprintTaken(AT_4.fingerprint()));
+        return r2.on(new Local.FingerprintTaken(AT_4.fingerprint()));
     }
 
     @Test
@@ -73,7 +70,7 @@ class ReplicaRestoreTest {
         ReplicaScene longer = ReplicaScene.taking(r2).on(ReplicaScene.open(1, L1, 1));
         longer.on(append(1, L1, "1/10", "1/11 1/12", 12));
         Snapshot at12 = snapshot(longer.state().log().position(Index.of(12)));
-        longer.on(new Message.SnapshotWritten(at12));
+        longer.on(new Local.SnapshotWritten(at12));
         assertThat(longer.state().snapshots().before()).contains(AT_8);
         assertThat(longer.state().log().base()).isEqualTo(id("1/8"));
         assertThat(longer.actions(Action.DropChunks.class))
@@ -151,7 +148,7 @@ class ReplicaRestoreTest {
 
     @Test
     void madeAgainItIsTheNewestAndNothingIsRefusedAnyMore() {
-        ReplicaScene r2 = fallenBack().on(new Message.SnapshotWritten(AT_8));
+        ReplicaScene r2 = fallenBack().on(new Local.SnapshotWritten(AT_8));
         assertThat(r2.state().snapshots())
                 .isEqualTo(
                         new KeptSnapshots(Optional.of(AT_8), Optional.of(AT_4), Optional.empty()));
@@ -161,7 +158,7 @@ class ReplicaRestoreTest {
     void theNextPositionEndsTheRefusalToo() {
         ReplicaScene r2 = fallenBack().on(append(1, L1, "1/10", "1/11 1/12", 12));
         Snapshot at12 = snapshot(r2.state().log().position(Index.of(12)));
-        r2.on(new Message.SnapshotWritten(at12));
+        r2.on(new Local.SnapshotWritten(at12));
         assertThat(r2.state().snapshots().refused()).isEmpty();
         assertThat(r2.state().snapshots().before()).contains(AT_4);
     }
@@ -171,14 +168,14 @@ class ReplicaRestoreTest {
     void whatIsMadeAgainAndDiffersIsDamage() {
         Snapshot other =
                 new Snapshot(AT_8.position(), AT_8.chain(), new Digest("0f"), AT_8.content(), 3, 9);
-        ReplicaScene r2 = fallenBack().on(new Message.SnapshotWritten(other));
+        ReplicaScene r2 = fallenBack().on(new Local.SnapshotWritten(other));
         assertThat(r2.state().standing().isRecovering()).isTrue();
         assertThat(r2.state().snapshot()).contains(AT_4);
         assertThat(r2.actions(Action.ReportCritical.class).get(0).sentence())
                 .contains("1/8", "recorded");
         ReplicaScene byChain = fallenBack();
         Fingerprint f = new Fingerprint(id("1/8"), new Digest("0e"), Digest.NONE);
-        byChain.on(new Message.FingerprintTaken(f));
+        byChain.on(new Local.FingerprintTaken(f));
         assertThat(byChain.state().standing().isRecovering()).isTrue();
     }
 
@@ -186,7 +183,7 @@ class ReplicaRestoreTest {
     void aStateThatAnotherVersionEncodedIsNoOther() {
         Digest newer = new Digest(1, "0f");
         Snapshot again = new Snapshot(AT_8.position(), AT_8.chain(), newer, new Digest("0d"), 3, 9);
-        ReplicaScene r2 = fallenBack().on(new Message.SnapshotWritten(again));
+        ReplicaScene r2 = fallenBack().on(new Local.SnapshotWritten(again));
         assertThat(r2.state().snapshot()).contains(again);
     }
 
@@ -244,7 +241,7 @@ class ReplicaRestoreTest {
         assertThat(r2.actions(Action.DropChunks.class).get(0).except()).containsExactly(AT_4.id());
         assertThat(r2.on(fetch).actions(Action.SendChunk.class)).isEmpty();
         r2.on(append(1, L1, "1/10", "", 9));
-        assertThat(r2.answer(Message.Appended.class).report().snapshot()).contains(AT_4);
+        assertThat(r2.answer(Response.Appended.class).report().snapshot()).contains(AT_4);
     }
 
     @Test

@@ -13,7 +13,9 @@ import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Committed;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 
@@ -129,7 +131,7 @@ public final class ReplicaScene {
     }
 
     public ReplicaScene at(long nowMillis) {
-        return on(new Message.Tick(nowMillis, 0, 0));
+        return on(new Local.Tick(nowMillis, 0, 0));
     }
 
     /** The same disk, another process. */
@@ -158,13 +160,13 @@ public final class ReplicaScene {
     }
 
     /** The one answer of the last decision. */
-    public Message.Answer answer() {
+    public Response answer() {
         List<Action.Reply> replies = actions(Action.Reply.class);
         assertThat(replies).hasSize(1);
         return replies.get(0).answer();
     }
 
-    public <T extends Message.Answer> T answer(Class<T> kind) {
+    public <T extends Response> T answer(Class<T> kind) {
         assertThat(answer()).isInstanceOf(kind);
         return kind.cast(answer());
     }

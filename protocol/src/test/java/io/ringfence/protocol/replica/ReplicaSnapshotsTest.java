@@ -21,8 +21,10 @@ import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +41,7 @@ class ReplicaSnapshotsTest {
 
     /** r2 has six entries, all committed, and the snapshot at 4. */
     private static ReplicaScene holding() {
-        return takingAndFollowing(1, SIX, 6).on(new Message.SnapshotWritten(taken(SIX, 4)));
+        return takingAndFollowing(1, SIX, 6).on(new Local.SnapshotWritten(taken(SIX, 4)));
     }
 
     private static SnapshotChunkMessage.FetchChunk fetch(SnapshotId id, int chunk) {
@@ -112,21 +114,21 @@ class ReplicaSnapshotsTest {
 
     @Test
     void oneThatIsOlderOrOfALogThatIsGoneIsRubbish() {
-        ReplicaScene r2 = holding().on(new Message.SnapshotWritten(taken(SIX, 3)));
+        ReplicaScene r2 = holding().on(new Local.SnapshotWritten(taken(SIX, 3)));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.actions())
                 .containsExactly(new Action.DropChunks(Index.of(3), List.of(taken(SIX, 4).id())));
-        r2.on(new Message.SnapshotWritten(snapshot("2/6")));
+        r2.on(new Local.SnapshotWritten(snapshot("2/6")));
         assertThat(r2.events()).isEmpty();
         ReplicaScene recovering = ReplicaScene.taking(Replicas.recovering(R2, 1));
-        recovering.on(new Message.SnapshotWritten(taken(SIX, 4)));
+        recovering.on(new Local.SnapshotWritten(taken(SIX, 4)));
         assertThat(recovering.events()).isEmpty();
     }
 
     @Test
     @DisplayName("N14 A start goes on from the snapshot, and removes what is older")
     void aStartGoesOnFromTheSnapshot() {
-        ReplicaScene r2 = ReplicaScene.taking(holding().state()).on(new Message.Recovered());
+        ReplicaScene r2 = ReplicaScene.taking(holding().state()).on(new Local.Recovered());
         Snapshot snapshot = taken(SIX, 4);
         assertThat(r2.actions())
                 .isEqualTo(
@@ -142,22 +144,22 @@ class ReplicaSnapshotsTest {
     @Test
     void aStartWithoutASnapshotAppliesWhatIsCommitted() {
         ReplicaScene r2 = ReplicaScene.of(Replicas.voter(R2, 1, Optional.of(L1), SIX, 5));
-        assertThat(r2.on(new Message.Recovered()).actions())
+        assertThat(r2.on(new Local.Recovered()).actions())
                 .containsExactly(new Action.Apply(Index.of(5)));
         ReplicaScene blank = ReplicaScene.taking(ReplicaState.blank(R2));
-        assertThat(blank.on(new Message.Recovered()).actions()).isEmpty();
+        assertThat(blank.on(new Local.Recovered()).actions()).isEmpty();
     }
 
     @Test
     void aSnapshotThatIsLostMakesAPatient() {
         ReplicaScene r2 = holding();
-        r2.on(new Message.SnapshotLost(snapshot("1/3").id(), "of another"));
+        r2.on(new Local.SnapshotLost(snapshot("1/3").id(), "of another"));
         assertThat(r2.events()).isEmpty();
-        r2.on(new Message.SnapshotLost(taken(SIX, 4).id(), "chunk 1 is gone"));
+        r2.on(new Local.SnapshotLost(taken(SIX, 4).id(), "chunk 1 is gone"));
         assertThat(r2.state().standing().isRecovering()).isTrue();
         assertThat(r2.actions(Action.ReportCritical.class)).hasSize(1);
         Incarnation now = r2.state().standing().incarnation();
-        r2.on(new Message.SnapshotLost(taken(SIX, 4).id(), "chunk 1 is gone"));
+        r2.on(new Local.SnapshotLost(taken(SIX, 4).id(), "chunk 1 is gone"));
         assertThat(r2.state().standing().incarnation()).isEqualTo(now);
     }
 
@@ -198,10 +200,10 @@ class ReplicaSnapshotsTest {
         r2.at(100).on(fetch(old, 0));
         r2.on(append(1, L1, "1/6", "1/7 1/8", 8));
         Snapshot newer = snapshot(r2.state().log().position(Index.of(8)));
-        r2.on(new Message.SnapshotWritten(newer));
+        r2.on(new Local.SnapshotWritten(newer));
         r2.on(append(1, L1, "1/8", "1/9 1/10 1/11 1/12", 12));
         Snapshot newest = snapshot(r2.state().log().position(Index.of(12)));
-        r2.on(new Message.SnapshotWritten(newest));
+        r2.on(new Local.SnapshotWritten(newest));
         assertThat(r2.actions(Action.DropChunks.class).get(0).except())
                 .containsExactly(newest.id(), newer.id(), old);
         assertThat(r2.on(fetch(old, 1)).actions(Action.SendChunk.class)).hasSize(1);
@@ -218,7 +220,7 @@ class ReplicaSnapshotsTest {
         ReplicaScene r2 = holding().on(fetch(taken(SIX, 4).id(), 0));
         r2.on(append(1, L1, "1/6", "1/7 1/8", 8));
         Snapshot newer = snapshot(r2.state().log().position(Index.of(8)));
-        r2.on(new Message.SnapshotWritten(newer));
+        r2.on(new Local.SnapshotWritten(newer));
         r2.on(new SnapshotChunkMessage.FetchChunk(R1, Term.of(1), L1, newer.id(), 0));
         assertThat(r2.on(fetch(taken(SIX, 4).id(), 1)).actions(Action.SendChunk.class)).hasSize(1);
         assertThat(r2.volatileState().snapshotPins().orElseThrow().loans())
@@ -231,11 +233,11 @@ class ReplicaSnapshotsTest {
     @Test
     @DisplayName("V19 Until its machine has its state a voter says so, for it may be damaged")
     void aVoterSaysThatItsStateIsBeingRead() {
-        ReplicaScene r2 = ReplicaScene.taking(holding().state()).on(new Message.Recovered());
+        ReplicaScene r2 = ReplicaScene.taking(holding().state()).on(new Local.Recovered());
         r2.on(ReplicaScene.open(1, L1, 1));
         assertThat(reported(r2.on(append(1, L1, "1/6", "", 6))).restoring()).isTrue();
         assertThat(reported(r2.on(append(1, L1, "1/6", "1/7", 6))).restoring()).isTrue();
-        r2.on(new Message.FingerprintTaken(taken(SIX, 4).fingerprint()));
+        r2.on(new Local.FingerprintTaken(taken(SIX, 4).fingerprint()));
         assertThat(reported(r2.on(append(1, L1, "1/7", "", 6))).restoring()).isFalse();
     }
 
@@ -254,7 +256,7 @@ class ReplicaSnapshotsTest {
         ReplicaScene r2 = takingAndFollowing(1, SIX, 6);
         for (int i = 1; i <= 9; i++) {
             Fingerprint f = new Fingerprint(EntryId.of(1, i), new Digest("0" + i), Digest.NONE);
-            r2.on(new Message.FingerprintTaken(f));
+            r2.on(new Local.FingerprintTaken(f));
         }
         List<Fingerprint> first = reported(r2.on(append(1, L1, "1/6", "", 6))).fingerprints();
         assertThat(first).hasSize(8);
@@ -265,13 +267,13 @@ class ReplicaSnapshotsTest {
     @Test
     void aPatientReportsNothing() {
         ReplicaScene r2 = ReplicaScene.taking(Replicas.recovering(R2, 1));
-        r2.on(new Message.FingerprintTaken(snapshot("1/4").fingerprint()));
+        r2.on(new Local.FingerprintTaken(snapshot("1/4").fingerprint()));
         r2.on(ReplicaScene.open(1, L1, 1)).on(append(1, L1, "0/0", SIX, 6));
         assertThat(reported(r2)).isEqualTo(Report.NONE);
     }
 
     private static Report reported(ReplicaScene scene) {
-        return scene.answer(Message.Appended.class).report();
+        return scene.answer(Response.Appended.class).report();
     }
 
     @Test
@@ -284,7 +286,7 @@ class ReplicaSnapshotsTest {
         assertThat(r2.volatileState().leader()).isEmpty();
         Message.Quarantine again =
                 new Message.Quarantine(Term.of(1), L1, new StreamId(1), "it differs");
-        assertThat(r2.on(again).answer()).isInstanceOf(Message.StreamUnknown.class);
+        assertThat(r2.on(again).answer()).isInstanceOf(Response.StreamUnknown.class);
         assertThat(r2.events()).isEmpty();
     }
 
@@ -293,7 +295,7 @@ class ReplicaSnapshotsTest {
     void aVerdictOfAnOlderTermIsFenced() {
         ReplicaScene r2 = takingAndFollowing(5, SIX, 6);
         r2.on(new Message.Quarantine(Term.of(4), L1, new StreamId(1), "it differs"));
-        assertThat(r2.answer()).isInstanceOf(Message.Fenced.class);
+        assertThat(r2.answer()).isInstanceOf(Response.Fenced.class);
         assertThat(r2.state().standing().isVoter()).isTrue();
     }
 }

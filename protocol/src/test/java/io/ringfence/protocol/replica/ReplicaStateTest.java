@@ -24,7 +24,7 @@ import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -99,10 +99,10 @@ class ReplicaStateTest {
     void theVoteOfAFlooredTermIsSpent() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 2, "1/1 5/2"));
         r2.on(ReplicaScene.requestVote(5, L1));
-        assertThat(r2.answer()).isInstanceOf(Message.VoteTaken.class);
+        assertThat(r2.answer()).isInstanceOf(Response.VoteTaken.class);
         assertThat(r2.events()).isEmpty();
         r2.on(ReplicaScene.requestVote(6, L1));
-        assertThat(r2.answer()).isInstanceOf(Message.Granted.class);
+        assertThat(r2.answer()).isInstanceOf(Response.Granted.class);
     }
 
     @Test

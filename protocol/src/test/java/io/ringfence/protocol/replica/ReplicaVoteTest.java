@@ -23,6 +23,7 @@ import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -41,7 +42,7 @@ class ReplicaVoteTest {
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(7), L1)));
         assertThat(r2.answer())
                 .isEqualTo(
-                        new Message.Granted(
+                        new Response.Granted(
                                 asVoter(R2),
                                 Term.of(7),
                                 L1,
@@ -57,14 +58,14 @@ class ReplicaVoteTest {
     void theFreeVoteOfAnEqualTermIsGranted() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(requestVote(7, L1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(7), L1)));
-        assertThat(r2.answer()).isInstanceOf(Message.Granted.class);
+        assertThat(r2.answer()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
     @DisplayName("V2 §13.10 Granted L1@7: L2@7 is told that the vote is taken, and nothing changes")
     void aSpentVoteIsRefusedWithItsOwnAnswer() {
         ReplicaScene r2 = votedFor(L1, 7).on(requestVote(7, L2));
-        assertThat(r2.answer()).isEqualTo(new Message.VoteTaken(asVoter(R2), Term.of(7), L2, L1));
+        assertThat(r2.answer()).isEqualTo(new Response.VoteTaken(asVoter(R2), Term.of(7), L2, L1));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.actions()).hasSize(1);
         assertThat(r2.state().vote()).contains(L1);
@@ -75,7 +76,7 @@ class ReplicaVoteTest {
     void theSameLeaderAskedAgainIsGranted() {
         ReplicaScene r2 = votedFor(L1, 7).on(requestVote(7, L1));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Message.Granted.class).leader()).isEqualTo(L1);
+        assertThat(r2.answer(Response.Granted.class).leader()).isEqualTo(L1);
     }
 
     @Test
@@ -83,7 +84,7 @@ class ReplicaVoteTest {
     void aNewerTermFreesTheVote() {
         ReplicaScene r2 = votedFor(L1, 7).on(requestVote(8, L2));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(8), L2)));
-        assertThat(r2.answer()).isInstanceOf(Message.Granted.class);
+        assertThat(r2.answer()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
@@ -93,7 +94,7 @@ class ReplicaVoteTest {
             ReplicaScene r2 = votedFor(L1, 7).on(requestVote(6, leader));
             assertThat(r2.answer())
                     .isEqualTo(
-                            new Message.Fenced(
+                            new Response.Fenced(
                                     asVoter(R2), Term.of(7), leader, Boundary.VOTE, Term.of(6)));
             assertThat(r2.events()).isEmpty();
         }
@@ -104,7 +105,7 @@ class ReplicaVoteTest {
     void theVoteOutlivesTheProcess() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1")).on(requestVote(7, L1));
         r2 = r2.restarted().on(requestVote(7, L2));
-        assertThat(r2.answer()).isInstanceOf(Message.VoteTaken.class);
+        assertThat(r2.answer()).isInstanceOf(Response.VoteTaken.class);
         assertThat(r2.state().vote()).contains(L1);
     }
 
@@ -113,14 +114,14 @@ class ReplicaVoteTest {
     void theVoteIsSpentOnTheLeaderFollowed() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1")).on(ReplicaScene.open(7, L1, 1));
         r2.on(requestVote(7, L2));
-        assertThat(r2.answer(Message.VoteTaken.class).takenBy()).isEqualTo(L1);
+        assertThat(r2.answer(Response.VoteTaken.class).takenBy()).isEqualTo(L1);
     }
 
     @Test
     void aPatientGrantsNothingAndStillTakesTheNewerTerm() {
         ReplicaScene r2 = ReplicaScene.of(recovering(R2, 3)).on(requestVote(7, L2));
         assertThat(r2.events()).isEqualTo(List.of(new Event.TermAdvanced(Term.of(7))));
-        Message.Refused refused = r2.answer(Message.Refused.class);
+        Response.Refused refused = r2.answer(Response.Refused.class);
         assertThat(refused.boundary()).isEqualTo(Boundary.VOTE);
         assertThat(refused.term()).isEqualTo(Term.of(7));
         assertThat(refused.reason()).contains("a recovering replica grants nothing");
@@ -131,7 +132,7 @@ class ReplicaVoteTest {
     void aQuarantinedReplicaGrantsNothing() {
         ReplicaState damaged = voter(R2, 3, "1/1").apply(new Event.Quarantined("damage"));
         ReplicaScene r2 = ReplicaScene.of(damaged).on(requestVote(3, L2));
-        assertThat(r2.answer()).isInstanceOf(Message.Refused.class);
+        assertThat(r2.answer()).isInstanceOf(Response.Refused.class);
         assertThat(r2.events()).isEmpty();
     }
 
@@ -139,7 +140,7 @@ class ReplicaVoteTest {
     void aReplicaInNoGroupGrantsForAFoundingAndSaysSo() {
         ReplicaScene r2 = ReplicaScene.of(unfounded(R2)).on(requestVote(1, L1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(1), L1)));
-        Message.Granted granted = r2.answer(Message.Granted.class);
+        Response.Granted granted = r2.answer(Response.Granted.class);
         assertThat(granted.from().kind()).isEqualTo(Standing.Kind.UNFOUNDED);
         assertThat(granted.founding()).isEmpty();
         assertThat(granted.last()).isEqualTo(EntryId.ZERO);
@@ -153,7 +154,7 @@ class ReplicaVoteTest {
         ReplicaScene r2 = ReplicaScene.of(Replicas.unfounded(R2));
         r2.on(new Message.RequestVote(Term.of(7), L1, other));
         assertThat(r2.events()).isEqualTo(List.of(new Event.TermAdvanced(Term.of(7))));
-        assertThat(r2.answer(Message.Refused.class).reason())
+        assertThat(r2.answer(Response.Refused.class).reason())
                 .contains("g[r1,r2,r3]")
                 .contains("g[r1,r2,r4]");
         r2.on(new Message.RequestVote(Term.of(7), L1, other));
@@ -164,9 +165,9 @@ class ReplicaVoteTest {
     void inAGroupThatExistsOnlyItsNameIsCompared() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1"));
         r2.on(new Message.RequestVote(Term.of(7), L1, Roster.of("h", "r1", "r2", "r3")));
-        assertThat(r2.answer(Message.Refused.class).reason()).contains("h[r1,r2,r3]");
+        assertThat(r2.answer(Response.Refused.class).reason()).contains("h[r1,r2,r3]");
         r2.on(new Message.RequestVote(Term.of(8), L1, Roster.joining("g")));
-        assertThat(r2.answer(Message.Granted.class).term()).isEqualTo(Term.of(8));
+        assertThat(r2.answer(Response.Granted.class).term()).isEqualTo(Term.of(8));
     }
 
     @Test
@@ -174,13 +175,13 @@ class ReplicaVoteTest {
         Roster other = Roster.of("g", "r1", "r2", "r4");
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1"));
         r2.on(new Message.RequestVote(Term.of(7), L1, other, false));
-        assertThat(r2.answer(Message.Refused.class).reason()).contains("g[r1,r2,r4]");
+        assertThat(r2.answer(Response.Refused.class).reason()).contains("g[r1,r2,r4]");
     }
 
     @Test
     void aGrantTellsTheCommitIndexThatIsDurable() {
         ReplicaScene r2 = votedFor(L1, 7).on(requestVote(8, L2));
-        assertThat(r2.answer(Message.Granted.class).commitIndex()).isEqualTo(Index.of(1));
+        assertThat(r2.answer(Response.Granted.class).commitIndex()).isEqualTo(Index.of(1));
     }
 
     private static Message.Probe probe(Roster roster) {
@@ -199,7 +200,7 @@ class ReplicaVoteTest {
         assertThat(r2.volatileState()).isEqualTo(volatileState);
         assertThat(r2.answer())
                 .isEqualTo(
-                        new Message.ProbeAnswer(
+                        new Response.ProbeAnswer(
                                 asVoter(R2),
                                 Term.of(7),
                                 L2,
@@ -215,14 +216,14 @@ class ReplicaVoteTest {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1"));
         r2.on(probe(Roster.of("h", "r1", "r2", "r3")));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Message.Refused.class).reason())
+        assertThat(r2.answer(Response.Refused.class).reason())
                 .contains("g[r1,r2,r3]")
                 .contains("h[r1,r2,r3]");
         assertThat(r2.answer().leader()).isEqualTo(L2);
     }
 
     private static Optional<LeaderId> heardBy(ReplicaScene scene) {
-        return scene.on(probe(Replicas.ROSTER)).answer(Message.ProbeAnswer.class).hears();
+        return scene.on(probe(Replicas.ROSTER)).answer(Response.ProbeAnswer.class).hears();
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.ringfence.protocol.leader.LeaderLines;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Membership;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MessageLines;
 import io.ringfence.protocol.replica.Mutant;
 import io.ringfence.protocol.replica.ReplicaLines;
@@ -162,7 +162,7 @@ final class Script {
             case "founds" -> nodes(w[1]).forEach(n -> n.joins = false);
             case "read" -> world.read(node(w[1]));
             case "read-by-lease" -> readByLease(w);
-            case "end-lease" -> world.atLeader(node(w[1]), new Message.EndLease());
+            case "end-lease" -> world.atLeader(node(w[1]), new Local.EndLease());
             case "say" -> ScriptGiven.say(world, w);
             case "settle" -> settle();
             case "mend" -> mend(node(w[1]));
@@ -406,7 +406,7 @@ final class Script {
         for (SimNode n : world.nodes().values()) {
             if (!n.up || !n.leading || !LeaderRules.hasMoreToSay(n.leader)) continue;
             LeaderState.Clock now = n.leader.clock();
-            world.atLeader(n, new Message.Tick(now.nowMillis(), now.wallMillis(), now.chance()));
+            world.atLeader(n, new Local.Tick(now.nowMillis(), now.wallMillis(), now.chance()));
             said = true;
         }
         return said;

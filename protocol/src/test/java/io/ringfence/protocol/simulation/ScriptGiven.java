@@ -156,7 +156,12 @@ final class ScriptGiven {
     static String members(SimNode n) {
         return n.state
                 .founding()
-                .map(f -> n.id + " knows " + Describe.members(n.state.log().members(f)))
+                .map(
+                        f ->
+                                n.id
+                                        + " knows "
+                                        + Describe.members(
+                                                n.state.log().memberHistory().members(f)))
                 .orElse(n.id + " is of no group");
     }
 

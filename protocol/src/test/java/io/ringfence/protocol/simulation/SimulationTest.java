@@ -344,7 +344,7 @@ class SimulationTest {
                         + world.step()
                         + ": "
                         + e.getMessage()
-                        + "\nreplay: mvn -pl protocol test -Dtest=SimulationTest -Dseed="
+                        + "\nreplay: mvn -pl api,protocol test -Dtest=SimulationTest -Dseed="
                         + seed
                         + "\nscript: "
                         + script,

@@ -86,8 +86,9 @@ public final class CommandTimes {
             long begun = System.nanoTime();
             int code = start("get.log", "get", "first", "--url", url()).waitFor();
             all.add(secondsSince(begun));
-            if (code != 0)
+            if (code != 0) {
                 throw new IOException("get ended with " + code + "; see " + log("get.log"));
+            }
         }
         Collections.sort(all);
         return all.get(GETS / 2);

@@ -44,8 +44,9 @@ public final class EventMap
 
     @Override
     public Decision<Written, Reply> decide(State state, Context context, Command command) {
-        if (command instanceof Put put)
+        if (command instanceof Put put) {
             return Decision.persist(new Written(put.key(), put.value()), new Reply(""));
+        }
         return Decision.reply(new Reply(state.values().getOrDefault(((Get) command).key(), "")));
     }
 

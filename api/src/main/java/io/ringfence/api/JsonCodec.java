@@ -1,0 +1,71 @@
+package io.ringfence.api;
+
+import io.ringfence.api.internal.codec.JsonCommands;
+
+/**
+ * Commands and replies as JSON. Records, enums and sealed interfaces of them need no annotations:
+ * with {@code record Add(long amount) implements Command}, a command is {@code
+ * {"Add":{"amount":1}}}. Needs {@code jackson-databind}, which comes with {@code ringfence-node},
+ * but not with {@code ringfence-api}.
+ *
+ * <p>What was once written must stay readable. So keep the names of the records and of their
+ * fields. A field can be added: in what was written before it is null, 0 or false, and as long as
+ * it is, nothing of it is written. Upgrade every node and service before one of them uses it,
+ * because earlier releases reject unknown fields.
+ *
+ * <p>Each command and reply is read back when it is encoded. The manual's page on types lists the
+ * types that work; {@link JsonMapping} adds Jackson modules for others.
+ *
+ * @param commands the common type of all commands and queries
+ * @param replies the common type of all replies
+ */
+public record JsonCodec<C, R>(Class<C> commands, Class<R> replies) implements Codec<C, R> {
+    public static <C, R> JsonCodec<C, R> of(Class<C> commands, Class<R> replies) {
+        return new JsonCodec<>(commands, replies);
+    }
+
+    /** A state in the same JSON, which is written, read and verified as a stream. */
+    public static <S> SnapshotCodec<S> snapshots(Class<S> state) {
+        return JsonMapping.DEFAULT.snapshots(state);
+    }
+
+    /** Events as JSON, like commands; empty lists and maps are left out as well. */
+    public static <E> EventCodec<E> events(Class<E> events) {
+        return JsonMapping.DEFAULT.events(events);
+    }
+
+    /**
+     * @throws IllegalArgumentException when it is not read back as it is; the message says why
+     */
+    @Override
+    public byte[] encodeCommand(C command) {
+        return json().encodeCommand(command);
+    }
+
+    @Override
+    public C decodeCommand(byte[] bytes) {
+        return json().decodeCommand(bytes);
+    }
+
+    /**
+     * @throws IllegalArgumentException when it is not read back as it is; the message says why
+     */
+    @Override
+    public byte[] encodeReply(R reply) {
+        return encodeReply(reply, 1);
+    }
+
+    @Override
+    public byte[] encodeReply(R reply, int version) {
+        return json().encodeReply(reply, version);
+    }
+
+    @Override
+    public R decodeReply(byte[] bytes) {
+        return json().decodeReply(bytes);
+    }
+
+    private JsonCommands<C, R> json() {
+        return JsonCommands.of(commands, replies);
+    }
+}

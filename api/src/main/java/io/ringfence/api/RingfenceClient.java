@@ -1,0 +1,173 @@
+package io.ringfence.api;
+
+import akka.NotUsed;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.actor.typed.Props;
+import akka.stream.javadsl.Source;
+import com.typesafe.config.Config;
+import io.ringfence.api.internal.LibraryDefaults;
+import io.ringfence.api.internal.client.Callbacks;
+import io.ringfence.api.internal.client.ClientActor;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.GroupBehavior;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.api.internal.client.ServingWatcher;
+import io.ringfence.api.internal.client.SessionRequester;
+import io.ringfence.api.internal.client.Watches;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.ServingState;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The groups of a cluster, for a service that is a member of it, whether or not it hosts replicas.
+ *
+ * <pre>{@code
+ * var registry = RingfenceClient.get(system).group("registry", Registry.codec());
+ * registry.submit(new Put("k", bytes), Duration.ofSeconds(3));
+ * }</pre>
+ */
+public final class RingfenceClient implements Extension {
+    private static final ExtensionId<RingfenceClient> ID = new Id();
+    private static final String SETTINGS = "ringfence.client";
+    private static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
+
+    /** The size of a message around its content. */
+    private static final int ENVELOPE_BYTES = 64 * 1024;
+
+    /** Each codec has actors of its own, so a new one for each request must not go on for ever. */
+    private static final int CODECS_MAX = 16;
+
+    private final ActorSystem<?> system;
+    private final Config settings;
+
+    /** Artery drops what is larger than a frame silently, and the request would never end. */
+    private final int commandBytesMax;
+
+    private final Map<String, Map<Codec<?, ?>, GroupClient<?, ?>>> clients = new HashMap<>();
+
+    private RingfenceClient(ActorSystem<?> system) {
+        this.system = system;
+        LibraryDefaults.check(system.settings().config(), Map.of("ringfence-api", SETTINGS));
+        this.settings = system.settings().config().getConfig(SETTINGS);
+        long frame = system.settings().config().getBytes(FRAME) - ENVELOPE_BYTES;
+        this.commandBytesMax = (int) Math.min(settings.getBytes("command-size"), frame);
+    }
+
+    /**
+     * The client of that actor system, whose provider must be {@code cluster}. It rejects commands
+     * that its network frames cannot hold.
+     */
+    public static RingfenceClient get(ActorSystem<?> system) {
+        return ID.apply(system);
+    }
+
+    /**
+     * A group by its name; asked for again with an equal codec, the same client. Returns at once,
+     * whether or not a node that hosts the group is known yet: requests wait for one. Safe for use
+     * by any thread.
+     *
+     * @param codec as the group's state machine has it. A group of {@link
+     *     io.ringfence.machines.Suite} can be asked by the codecs of its parts, side by side
+     * @throws IllegalArgumentException when the name was asked for with many other codecs: keep one
+     */
+    @SuppressWarnings("unchecked") // the codec is the same, and with it the types
+    public synchronized <C, R> GroupClient<C, R> group(String name, Codec<C, R> codec) {
+        Map<Codec<?, ?>, GroupClient<?, ?>> known =
+                clients.computeIfAbsent(name, n -> new HashMap<>());
+        GroupClient<?, ?> client = known.get(codec);
+        if (client != null) return (GroupClient<C, R>) client;
+        if (known.size() >= CODECS_MAX) {
+            throw new IllegalArgumentException(
+                    "the group "
+                            + name
+                            + " was asked for with "
+                            + CODECS_MAX
+                            + " other codecs: keep one, and use it again");
+        }
+        GroupClient<C, R> started = start(name, codec, known.isEmpty() ? "" : "." + known.size());
+        known.put(codec, started);
+        return started;
+    }
+
+    /**
+     * @param which tells the actors of several codecs apart. No group's name has a dot
+     */
+    private <C, R> GroupClient<C, R> start(String name, Codec<C, R> codec, String which) {
+        ActorRef<ClientActor.Command> actor =
+                system.systemActorOf(
+                        ClientActor.create(name, settings),
+                        "ringfence-client-" + name + which,
+                        Props.empty());
+        Requester<C, R> requester =
+                new Requester<>(
+                        new Callbacks(name, system.executionContext()),
+                        codec,
+                        commandBytesMax,
+                        system,
+                        request -> actor.tell(new ClientActor.Take(request)));
+        ActorRef<GroupMessage<C, R>> ref =
+                system.systemActorOf(
+                        face(requester), "ringfence-group-" + name + which, Props.empty());
+        return new Client<>(requester, ref);
+    }
+
+    private static <C, R> Behavior<GroupMessage<C, R>> face(Requester<C, R> requester) {
+        return GroupBehavior.create(
+                requester,
+                (context, subscriber) ->
+                        context.spawnAnonymous(ServingWatcher.create(requester, subscriber)));
+    }
+
+    private record Client<C, R>(Requester<C, R> requester, ActorRef<GroupMessage<C, R>> ref)
+            implements GroupClient<C, R> {
+        @Override
+        public CompletionStage<Outcome<R>> submit(C command, Duration within) {
+            return requester.request(ClientRequest.Kind.COMMAND, command, within);
+        }
+
+        @Override
+        public CompletionStage<Outcome<R>> query(C query, Duration within) {
+            return query(query, Consistency.LINEARIZABLE, within);
+        }
+
+        @Override
+        public CompletionStage<Outcome<R>> query(
+                C query, Consistency consistency, Duration within) {
+            return requester.query(query, consistency, within);
+        }
+
+        @Override
+        public GroupSession<C, R> session() {
+            return new SessionRequester<>(requester);
+        }
+
+        @Override
+        public CompletionStage<Outcome<Changes<R>>> changes(C query, Index from, Duration within) {
+            return new Watches<>(requester).changes(query, from, within);
+        }
+
+        @Override
+        public Source<Change<R>, NotUsed> watch(C query, Index from) {
+            return new Watches<>(requester).watch(query, from);
+        }
+
+        @Override
+        public void subscribeServing(ActorRef<ServingState> subscriber) {
+            ref.tell(new GroupMessage.SubscribeServing<>(subscriber));
+        }
+    }
+
+    private static final class Id extends ExtensionId<RingfenceClient> {
+        @Override
+        public RingfenceClient createExtension(ActorSystem<?> system) {
+            return new RingfenceClient(system);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.ringfence.api.coordination;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.actor.typed.Props;
+import com.typesafe.config.Config;
+import io.ringfence.api.Codec;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Callbacks;
+import io.ringfence.api.internal.client.ClientActor;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.machines.Suite;
+import io.ringfence.machines.WriterLease;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/**
+ * The groups of this cluster as its leases ask them: by clients of their own, for a service may ask
+ * the same group with the codec of one machine alone.
+ */
+final class LeaseGroups implements Extension {
+    private static final ExtensionId<LeaseGroups> ID = new Id();
+
+    private final ActorSystem<?> system;
+    private final Config settings;
+    private final Map<String, LeaseGroupSetup> groups = new HashMap<>();
+
+    private LeaseGroups(ActorSystem<?> system) {
+        this.system = system;
+        this.settings = system.settings().config().getConfig("ringfence.client");
+    }
+
+    static LeaseGroups get(ActorSystem<?> system) {
+        return ID.apply(system);
+    }
+
+    /**
+     * @param lease {@code group} and {@code machine} of the lease's settings
+     * @throws IllegalArgumentException when the machine has no leases; the message says which have
+     */
+    synchronized LeaseGroupSetup group(Config lease) {
+        String group = lease.getString("group");
+        String machine = lease.getString("machine");
+        return groups.computeIfAbsent(machine + "-" + group, name -> start(name, group, machine));
+    }
+
+    private LeaseGroupSetup start(String name, String group, String machine) {
+        return switch (machine) {
+            case "suite" -> LeaseGroupSetup.of(submit(name, group, Suite.codec())::apply);
+            case "writer-lease" -> LeaseGroupSetup.of(submit(name, group, WriterLease.codec()));
+            default ->
+                    throw new IllegalArgumentException(
+                            "machine is '"
+                                    + machine
+                                    + "': it has to be suite, what ./ringfence hosts, or"
+                                    + " writer-lease");
+        };
+    }
+
+    private <C, R> BiFunction<C, Duration, CompletionStage<Outcome<R>>> submit(
+            String name, String group, Codec<C, R> codec) {
+        ActorRef<ClientActor.Command> actor =
+                system.systemActorOf(
+                        ClientActor.create(group, settings),
+                        "ringfence-leases-" + name,
+                        Props.empty());
+        int bytesMax = Math.toIntExact(settings.getBytes("command-size"));
+        Requester<C, R> requester =
+                new Requester<>(
+                        new Callbacks(group, system.executionContext()),
+                        codec,
+                        bytesMax,
+                        system,
+                        request -> actor.tell(new ClientActor.Take(request)));
+        return (command, within) -> requester.request(ClientRequest.Kind.COMMAND, command, within);
+    }
+
+    private static final class Id extends ExtensionId<LeaseGroups> {
+        @Override
+        public LeaseGroups createExtension(ActorSystem<?> system) {
+            return new LeaseGroups(system);
+        }
+    }
+}

@@ -1,0 +1,263 @@
+package io.ringfence.api.internal;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringfence.api.Applied;
+import io.ringfence.api.Codec;
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.api.EventCodec;
+import io.ringfence.api.EventSourced;
+import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.values.Difference;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.EntryEffects;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * An event-sourced state machine as one whose log has commands. Groups that had such a log go on
+ * with it: those commands are decided and applied by every replica.
+ */
+public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C, R> {
+    private final EventSourced<S, C, E, R> rules;
+    private final Codec<C, R> codec;
+    private final EventCodec<E> events;
+    private final SnapshotCodec<S> snapshots;
+    private final int format;
+
+    /** This state machine in each data format. */
+    private final List<EventSourcedMachine<S, C, E, R>> formats;
+
+    /** With the codecs as the state machine gives them, which write the current data format. */
+    public EventSourcedMachine(EventSourced<S, C, E, R> rules) {
+        this.rules = rules;
+        this.codec = rules.codec();
+        this.events = rules.events();
+        this.snapshots = rules.snapshots();
+        this.format = DataFormat.CURRENT;
+        this.formats = new ArrayList<>();
+        for (int each = DataFormat.FIRST; each <= DataFormat.CURRENT; each++) {
+            formats.add(new EventSourcedMachine<>(this, each));
+        }
+    }
+
+    private EventSourcedMachine(EventSourcedMachine<S, C, E, R> given, int format) {
+        this.rules = given.rules;
+        this.codec = MachineFormats.in(format, given.codec);
+        this.events = DataFormat.in(format, given.events);
+        this.snapshots = DataFormat.in(format, given.snapshots);
+        this.format = format;
+        this.formats = given.formats;
+    }
+
+    /** That machine with its type of events, if it is made of those rules. */
+    @SuppressWarnings("unchecked") // equal rules have the same types
+    public static <C, E, R> Optional<EventSourcedMachine<?, C, E, R>> of(
+            StateMachine<?, ?, ?> machine, EventSourced<?, C, E, R> rules) {
+        return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
+                        && sourced.rules.equals(rules)
+                ? Optional.of((EventSourcedMachine<?, C, E, R>) sourced)
+                : Optional.empty();
+    }
+
+    /** The same state machine, with codecs that write and read that data format. */
+    public EventSourcedMachine<S, C, E, R> in(int format) {
+        return formats.get(Math.min(format, DataFormat.CURRENT));
+    }
+
+    public EventSourced<S, C, E, R> rules() {
+        return rules;
+    }
+
+    public EventCodec<E> events() {
+        return events;
+    }
+
+    /** What a command comes to: its events as bytes, its reply, and the state after them. */
+    public record Decided<S>(
+            List<Payload> events, Payload reply, S after, List<?> decoded, EntryEffects effects) {}
+
+    /** An event or a reply of a decision cannot be written, or does not come back as it was. */
+    public static final class EncodingFailure extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        private EncodingFailure(String message, Throwable cause) {
+            super(FailureText.ERROR + message, cause);
+        }
+    }
+
+    /**
+     * On the leader, once. It applies the events as they are decoded, like every other replica.
+     * Whatever this method throws rejects the command.
+     */
+    public Decided<S> decide(S state, Context context, C command) {
+        Decision<E, R> decision =
+                requireNonNull(rules.decide(state, context, command), "decide returned null");
+        return decided(state, decision, () -> encodeReply(decision.reply(), context));
+    }
+
+    /** Like {@link #decide}, for a timer. Whatever this method throws postpones the timer. */
+    public Decided<S> onTimer(S state, Context context, String key) {
+        Decision<E, R> decision =
+                requireNonNull(rules.onTimer(state, context, key), "onTimer returned null");
+        return decided(state, decision, () -> Payload.EMPTY);
+    }
+
+    /** Whether the state machine overrides {@link EventSourced#onTimer}. */
+    public boolean hasTimers() {
+        try {
+            return !rules.getClass()
+                    .getMethod("onTimer", Object.class, Context.class, String.class)
+                    .getDeclaringClass()
+                    .equals(EventSourced.class);
+        } catch (NoSuchMethodException e) {
+            throw new LinkageError("every event-sourced state machine has the method onTimer", e);
+        }
+    }
+
+    private Decided<S> decided(S state, Decision<E, R> decision, Supplier<Payload> reply) {
+        List<Payload> encoded = new ArrayList<>(decision.events().size());
+        List<E> decoded = new ArrayList<>(decision.events().size());
+        S after = state;
+        for (E event : decision.events()) {
+            Payload bytes = encode(event);
+            E read = readBack(event, bytes);
+            after = requireNonNull(rules.apply(after, read), "apply returned null");
+            encoded.add(bytes);
+            decoded.add(read);
+        }
+        return new Decided<>(encoded, reply.get(), after, decoded, DecisionEffects.of(decision));
+    }
+
+    private Payload encode(E event) {
+        try {
+            return Payload.wrap(requireNonNull(events.encode(event), "encode returned null"));
+        } catch (Throwable e) {
+            throw failure(name(event) + " cannot be encoded", e);
+        }
+    }
+
+    private E readBack(E event, Payload bytes) {
+        E read;
+        Optional<String> difference;
+        try {
+            read = requireNonNull(events.decode(bytes.toByteArray()), "decode returned null");
+            // The first format sorts maps.
+            difference =
+                    format == DataFormat.FIRST
+                            ? Difference.ignoringOrder(event, read)
+                            : Difference.between(event, read);
+        } catch (Throwable e) {
+            throw failure(name(event) + " cannot be read back", e);
+        }
+        if (difference.isEmpty()) return read;
+        throw new EncodingFailure(
+                name(event) + " is read back as another value: " + difference.get(), null);
+    }
+
+    private Payload encodeReply(R reply, Context context) {
+        try {
+            byte[] bytes = codec.encodeReply(reply, context.version());
+            requireNonNull(bytes, "encodeReply returned null");
+            // Some codecs write a null that they cannot read. Others support it.
+            if (reply == null) codec.decodeReply(bytes.clone());
+            return Payload.wrap(bytes);
+        } catch (Throwable e) {
+            throw failure(
+                    reply == null
+                            ? "the reply is null, which the codec does not support"
+                            : "the reply cannot be encoded",
+                    e);
+        }
+    }
+
+    private static String name(Object event) {
+        return "the event " + event.getClass().getName();
+    }
+
+    private static EncodingFailure failure(String what, Throwable cause) {
+        return new EncodingFailure(what + " (" + FailureText.withClass(cause) + ")", cause);
+    }
+
+    public S fold(S state, List<E> events) {
+        S folded = state;
+        for (E event : events) folded = rules.apply(folded, event);
+        return folded;
+    }
+
+    /**
+     * @throws RuntimeException when this release does not know one of them
+     */
+    public List<E> decode(List<Payload> encoded) {
+        List<E> decoded = new ArrayList<>();
+        for (Payload event : encoded) decoded.add(events.decode(event.toByteArray()));
+        return decoded;
+    }
+
+    @Override
+    public S empty() {
+        return rules.empty();
+    }
+
+    @Override
+    public int version() {
+        return rules.version();
+    }
+
+    @Override
+    public Applied<S, R> apply(S state, Context context, C command) {
+        Decision<E, R> decision = rules.decide(state, context, command);
+        return new Applied<>(fold(state, decision.events()), decision.reply());
+    }
+
+    @Override
+    public R query(S state, C query) {
+        return rules.query(state, new Context(EntryId.ZERO, 0, version()), query);
+    }
+
+    @Override
+    public Optional<R> change(S before, Context context, C command, Applied<S, R> applied) {
+        List<E> events = rules.decide(before, context, command).events();
+        return events.isEmpty()
+                ? Optional.empty()
+                : rules.change(before, context, events, applied.state());
+    }
+
+    @Override
+    public Function<R, Optional<R>> watched(C query) {
+        return rules.watched(query);
+    }
+
+    @Override
+    public Codec<C, R> codec() {
+        return codec;
+    }
+
+    @Override
+    public SnapshotCodec<S> snapshots() {
+        return snapshots;
+    }
+
+    /** Descriptions of a group are equal if the machine of its user is. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof EventSourcedMachine<?, ?, ?, ?> that && rules.equals(that.rules);
+    }
+
+    @Override
+    public int hashCode() {
+        return rules.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return rules.toString();
+    }
+}

@@ -1,0 +1,128 @@
+package io.ringfence.api.internal.client;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Completes stages in order, one at a time, in batches. When a callback blocks, a callback thread
+ * continues with the next stage, and only such threads are used from then on. Thread-safe.
+ */
+final class CallbackQueue implements Executor {
+    /** The callback threads. They stop after a second without work, and need no shutdown. */
+    static final Executor THREADS =
+            new ThreadPoolExecutor(
+                    0,
+                    Integer.MAX_VALUE,
+                    1,
+                    TimeUnit.SECONDS,
+                    new SynchronousQueue<>(),
+                    new DaemonThreads("ringfence-callbacks"));
+
+    private static final String CALL = "a callback on an outcome";
+
+    /** A callback that waits for this long loses its place in the order. */
+    private static final long WAITING_MILLIS = 50;
+
+    /** The same for a runnable thread: it may read from a socket, or only lack CPU time. */
+    private static final long RUNNABLE_MILLIS = 500;
+
+    /** The same directly after a callback that blocked, because the next one often blocks too. */
+    private static final long WAITING_AGAIN_MILLIS = 1;
+
+    private final Queue<Runnable> completions = new ConcurrentLinkedQueue<>();
+    private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+    private final CallMonitor.Timer timer;
+    private final CallMonitor.Observer log;
+    private volatile Worker worker;
+
+    /**
+     * Callbacks get the context class loader of the current thread.
+     *
+     * @param first runs the callbacks until one blocks
+     */
+    CallbackQueue(Executor first, CallMonitor.Timer timer, CallMonitor.Observer log) {
+        this.timer = timer;
+        this.log = log;
+        this.worker = new Worker(first, WAITING_MILLIS);
+    }
+
+    @Override
+    public void execute(Runnable completion) {
+        completions.add(completion);
+        worker.wake();
+    }
+
+    /** Completes stages until it is replaced. It has a thread only while there are some. */
+    private final class Worker implements Runnable, CallMonitor.Observer {
+        private final AtomicBoolean running = new AtomicBoolean();
+        private final Executor executor;
+        private final CallMonitor monitor;
+        private volatile boolean replaced;
+
+        Worker(Executor executor, long intervalMillis) {
+            this.executor = executor;
+            this.monitor = new CallMonitor(timer, intervalMillis, this);
+        }
+
+        void wake() {
+            if (running.get() || completions.isEmpty()) return;
+            if (!running.compareAndSet(false, true)) return;
+            try {
+                executor.execute(this);
+            } catch (RejectedExecutionException terminated) {
+                THREADS.execute(this);
+            } catch (OutOfMemoryError noThread) {
+                // The next completion tries again.
+                running.set(false);
+                throw noThread;
+            }
+        }
+
+        @Override
+        public void run() {
+            ClassLoader before = Thread.currentThread().getContextClassLoader();
+            Thread.currentThread().setContextClassLoader(classLoader);
+            try {
+                while (!replaced) {
+                    Runnable next = completions.poll();
+                    if (next == null) break;
+                    complete(next);
+                }
+                monitor.interval(WAITING_MILLIS);
+            } finally {
+                Thread.currentThread().setContextClassLoader(before);
+                running.set(false);
+                worker.wake();
+            }
+        }
+
+        private void complete(Runnable completion) {
+            monitor.enter(CALL);
+            try {
+                completion.run();
+            } finally {
+                monitor.exit();
+                // An interrupt that a callback leaves behind must not reach the next one.
+                Thread.interrupted();
+            }
+        }
+
+        @Override
+        public void running(Thread thread, String call, long millis) {
+            boolean blocks =
+                    thread.getState() != Thread.State.RUNNABLE || millis >= RUNNABLE_MILLIS;
+            if (blocks && !replaced) {
+                replaced = true;
+                worker = new Worker(THREADS, WAITING_AGAIN_MILLIS);
+                worker.wake();
+            }
+            log.running(thread, call, millis);
+        }
+    }
+}

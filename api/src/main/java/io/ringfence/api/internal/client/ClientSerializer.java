@@ -1,0 +1,291 @@
+package io.ringfence.api.internal.client;
+
+import static java.util.Map.entry;
+
+import akka.actor.ExtendedActorSystem;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.javadsl.Adapter;
+import akka.serialization.SerializerWithStringManifest;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.ringfence.api.Consistency;
+import io.ringfence.api.internal.proto.ClientProto;
+import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.api.internal.wire.Manifests;
+import io.ringfence.api.internal.wire.OutcomeFormat;
+import io.ringfence.api.internal.wire.PlainBundles;
+import io.ringfence.api.internal.wire.ProtoValues;
+import io.ringfence.api.internal.wire.RefText;
+import io.ringfence.api.internal.wire.SessionFormat;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Term;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The messages between services and nodes as bytes, and back. The manifest is the version and the
+ * kind, {@code C1:Asked}.
+ */
+public final class ClientSerializer extends SerializerWithStringManifest {
+    /** "RF_" and 3. */
+    static final int IDENTIFIER = 0x52465F03;
+
+    /** Nodes of other versions know these names, so they stay when a type is renamed. */
+    private static final Map<Class<? extends ClientWire>, String> MANIFESTS =
+            Map.ofEntries(
+                    entry(ClientWire.Connect.class, "C1:Knock"),
+                    entry(ClientWire.Connected.class, "C1:Opened"),
+                    entry(ClientWire.ProcessEnded.class, "C1:ProcessEnded"),
+                    entry(ClientWire.PlainRequest.class, "C1:Asked"),
+                    entry(ClientWire.ReadRequest.class, "C1:AskedToRead"),
+                    entry(ClientWire.SessionRequest.class, "C1:AskedInSession"),
+                    entry(ClientWire.OpenSessionRequest.class, "C1:AskedForSession"),
+                    entry(ClientWire.WatchRequest.class, "C1:AskedToWatch"),
+                    entry(ClientWire.Batch.class, "C1:Bundle"),
+                    entry(ClientWire.Answered.class, "C1:Answered"),
+                    entry(ClientWire.AnsweredAll.class, "C1:AnsweredAll"));
+
+    private final RefText refs;
+
+    /** Called by Akka. */
+    public ClientSerializer(ExtendedActorSystem system) {
+        this.refs = new RefText(ActorRefResolver.get(Adapter.toTyped(system)));
+    }
+
+    @Override
+    public int identifier() {
+        return IDENTIFIER;
+    }
+
+    @Override
+    public String manifest(Object message) {
+        return Manifests.of(MANIFESTS, message);
+    }
+
+    @Override
+    public byte[] toBinary(Object message) {
+        if (message instanceof ClientWire.Connect m) {
+            return ClientProto.Knock.newBuilder()
+                    .setReplyTo(text(m.replyTo()))
+                    .setTakesNews(m.takesNews())
+                    .build()
+                    .toByteArray();
+        }
+        if (message instanceof ClientWire.Connected m) {
+            return ClientProto.Opened.newBuilder()
+                    .setDoor(text(m.gateway()))
+                    .setTakesBundles(m.takesBundles())
+                    .setLeads(m.leads())
+                    .build()
+                    .toByteArray();
+        }
+        if (message instanceof ClientWire.ProcessEnded m) {
+            return ClientProto.ProcessEnded.newBuilder()
+                    .setAddress(m.address())
+                    .build()
+                    .toByteArray();
+        }
+        if (message instanceof ClientWire.Request m) return bytes(m);
+        if (message instanceof ClientWire.Batch m) {
+            return PlainBundles.encode(m, refs)
+                    .orElseGet(() -> RequestBatches.encode(m.requests(), m.takesAnswers(), this));
+        }
+        if (message instanceof ClientWire.Answered m) return record(m).toByteArray();
+        if (message instanceof ClientWire.AnsweredAll m) {
+            return PlainBundles.encode(m).orElseGet(() -> record(m).toByteArray());
+        }
+        throw new IllegalArgumentException("no bytes for a " + message.getClass().getName());
+    }
+
+    static ClientProto.AnsweredAll record(ClientWire.AnsweredAll m) {
+        ClientProto.AnsweredAll.Builder all = ClientProto.AnsweredAll.newBuilder();
+        m.answers().forEach(one -> all.addAnswers(record(one)));
+        return all.build();
+    }
+
+    private static ClientProto.Answered record(ClientWire.Answered m) {
+        return ClientProto.Answered.newBuilder()
+                .setId(m.id())
+                .setOutcome(OutcomeFormat.record(m.outcome()))
+                .build();
+    }
+
+    private byte[] bytes(ClientWire.Request asked) {
+        if (asked instanceof ClientWire.PlainRequest m) {
+            return ClientProto.Asked.newBuilder()
+                    .setId(m.id())
+                    .setChanges(m.changes())
+                    .setCloses(m.closes())
+                    .setPayload(ProtoValues.bytes(m.payload()))
+                    .setWithinMillis(m.withinMillis())
+                    .setReplyTo(text(m.replyTo()))
+                    .build()
+                    .toByteArray();
+        }
+        if (asked instanceof ClientWire.ReadRequest m) {
+            return ClientProto.AskedToRead.newBuilder()
+                    .setId(m.id())
+                    .setConsistency(m.consistency().kind().name())
+                    .setEpoch(m.consistency().epoch().value())
+                    .setIndex(m.consistency().index().value())
+                    .setQuery(ProtoValues.bytes(m.query()))
+                    .setWithinMillis(m.withinMillis())
+                    .setReplyTo(text(m.replyTo()))
+                    .build()
+                    .toByteArray();
+        }
+        if (asked instanceof ClientWire.SessionRequest m) {
+            return ClientProto.AskedInSession.newBuilder()
+                    .setId(m.id())
+                    .setSession(SessionFormat.record(m.session()))
+                    .setPayload(ProtoValues.bytes(m.payload()))
+                    .setWithinMillis(m.withinMillis())
+                    .setReplyTo(text(m.replyTo()))
+                    .build()
+                    .toByteArray();
+        }
+        if (asked instanceof ClientWire.OpenSessionRequest m) {
+            return ClientProto.AskedForSession.newBuilder()
+                    .setId(m.id())
+                    .setWithinMillis(m.withinMillis())
+                    .setReplyTo(text(m.replyTo()))
+                    .build()
+                    .toByteArray();
+        }
+        if (asked instanceof ClientWire.WatchRequest m) {
+            return ClientProto.AskedToWatch.newBuilder()
+                    .setId(m.id())
+                    .setWatch(ProtoValues.bytes(m.watch()))
+                    .setWithinMillis(m.withinMillis())
+                    .setReplyTo(text(m.replyTo()))
+                    .build()
+                    .toByteArray();
+        }
+        throw new AssertionError("no bytes for " + asked);
+    }
+
+    /** Throws {@link IllegalArgumentException}: such a message is logged and dropped. */
+    @Override
+    public Object fromBinary(byte[] bytes, String manifest) {
+        try {
+            Optional<ClientWire> plain = plain(bytes, manifest);
+            return plain.isPresent() ? plain.get() : message(bytes, manifest);
+        } catch (InvalidProtocolBufferException | RuntimeException e) {
+            throw new IllegalArgumentException(manifest + " refused: " + e.getMessage(), e);
+        }
+    }
+
+    private Optional<ClientWire> plain(byte[] bytes, String manifest) {
+        if (manifest.equals("C1:Bundle")) return PlainBundles.decodeBatch(bytes, refs);
+        return manifest.equals("C1:AnsweredAll")
+                ? PlainBundles.decodeAnswers(bytes)
+                : Optional.empty();
+    }
+
+    private Object message(byte[] bytes, String manifest) throws InvalidProtocolBufferException {
+        return switch (manifest) {
+            case "C1:Knock" -> connect(ClientProto.Knock.parseFrom(bytes));
+            case "C1:Opened" -> opened(ClientProto.Opened.parseFrom(bytes));
+            case "C1:ProcessEnded" -> ended(ClientProto.ProcessEnded.parseFrom(bytes));
+            case "C1:Asked" -> asked(ClientProto.Asked.parseFrom(bytes));
+            case "C1:AskedToRead" -> asked(ClientProto.AskedToRead.parseFrom(bytes));
+            case "C1:AskedInSession" -> asked(ClientProto.AskedInSession.parseFrom(bytes));
+            case "C1:AskedForSession" -> asked(ClientProto.AskedForSession.parseFrom(bytes));
+            case "C1:AskedToWatch" -> asked(ClientProto.AskedToWatch.parseFrom(bytes));
+            case "C1:Bundle" ->
+                    RequestBatches.decode(
+                            bytes, this, ClientWire.Request.class, ClientWire.Batch::new);
+            case "C1:Answered" -> answered(ClientProto.Answered.parseFrom(bytes));
+            case "C1:AnsweredAll" -> answered(ClientProto.AnsweredAll.parseFrom(bytes));
+            default -> throw new IllegalArgumentException("this version reads C1 only");
+        };
+    }
+
+    private ClientWire.Connect connect(ClientProto.Knock r) {
+        ProtoValues.present(r.hasReplyTo());
+        return new ClientWire.Connect(ref(r.getReplyTo()), r.getTakesNews());
+    }
+
+    private ClientWire.Connected opened(ClientProto.Opened r) {
+        ProtoValues.present(r.hasDoor());
+        return new ClientWire.Connected(ref(r.getDoor()), r.getTakesBundles(), r.getLeads());
+    }
+
+    private static ClientWire.ProcessEnded ended(ClientProto.ProcessEnded r) {
+        ProtoValues.present(r.hasAddress());
+        return new ClientWire.ProcessEnded(r.getAddress());
+    }
+
+    private ClientWire.PlainRequest asked(ClientProto.Asked r) {
+        ProtoValues.present(r.hasId() && r.hasChanges() && r.hasPayload());
+        ProtoValues.present(r.hasWithinMillis() && r.hasReplyTo());
+        return new ClientWire.PlainRequest(
+                r.getId(),
+                r.getChanges(),
+                r.getCloses(),
+                ProtoValues.payload(r.getPayload()),
+                r.getWithinMillis(),
+                ref(r.getReplyTo()));
+    }
+
+    private ClientWire.ReadRequest asked(ClientProto.AskedToRead r) {
+        ProtoValues.present(r.hasId() && r.hasConsistency() && r.hasEpoch() && r.hasIndex());
+        ProtoValues.present(r.hasQuery() && r.hasWithinMillis() && r.hasReplyTo());
+        Consistency consistency =
+                new Consistency(
+                        Consistency.Kind.valueOf(r.getConsistency()),
+                        Term.of(r.getEpoch()),
+                        Index.of(r.getIndex()));
+        return new ClientWire.ReadRequest(
+                r.getId(),
+                consistency,
+                ProtoValues.payload(r.getQuery()),
+                r.getWithinMillis(),
+                ref(r.getReplyTo()));
+    }
+
+    private ClientWire.SessionRequest asked(ClientProto.AskedInSession r) {
+        ProtoValues.present(r.hasId() && r.hasSession() && r.hasPayload());
+        ProtoValues.present(r.hasWithinMillis() && r.hasReplyTo());
+        return new ClientWire.SessionRequest(
+                r.getId(),
+                SessionFormat.inSession(r.getSession()),
+                ProtoValues.payload(r.getPayload()),
+                r.getWithinMillis(),
+                ref(r.getReplyTo()));
+    }
+
+    private ClientWire.OpenSessionRequest asked(ClientProto.AskedForSession r) {
+        ProtoValues.present(r.hasId() && r.hasWithinMillis() && r.hasReplyTo());
+        return new ClientWire.OpenSessionRequest(
+                r.getId(), r.getWithinMillis(), ref(r.getReplyTo()));
+    }
+
+    private ClientWire.WatchRequest asked(ClientProto.AskedToWatch r) {
+        ProtoValues.present(r.hasId() && r.hasWatch() && r.hasWithinMillis() && r.hasReplyTo());
+        return new ClientWire.WatchRequest(
+                r.getId(),
+                ProtoValues.payload(r.getWatch()),
+                r.getWithinMillis(),
+                ref(r.getReplyTo()));
+    }
+
+    private static ClientWire.Answered answered(ClientProto.Answered r) {
+        ProtoValues.present(r.hasId() && r.hasOutcome());
+        return new ClientWire.Answered(r.getId(), OutcomeFormat.outcome(r.getOutcome()));
+    }
+
+    private static ClientWire.AnsweredAll answered(ClientProto.AnsweredAll r) {
+        ProtoValues.present(r.getAnswersCount() > 0);
+        return new ClientWire.AnsweredAll(
+                r.getAnswersList().stream().map(ClientSerializer::answered).toList());
+    }
+
+    private String text(ActorRef<?> ref) {
+        return refs.text(ref);
+    }
+
+    private <T> ActorRef<T> ref(String text) {
+        return refs.ref(text);
+    }
+}

@@ -1,0 +1,66 @@
+package io.ringfence.api.internal.client;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import io.ringfence.protocol.EntryId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/**
+ * The sessions of this JVM's that are open: they are closed when its actor system stops, once its
+ * services have.
+ */
+final class OpenSessions {
+    /** When there are more, only the newest are closed. By default a group has no more sessions. */
+    private static final int KNOWN_MAX = 1_000;
+
+    private static final Duration CLOSING = Duration.ofSeconds(1);
+
+    private final BiFunction<EntryId, Duration, CompletionStage<?>> closing;
+    private final ActorSystem<?> system;
+    private final Set<EntryId> open = new LinkedHashSet<>();
+    private boolean used;
+
+    OpenSessions(ActorSystem<?> system, BiFunction<EntryId, Duration, CompletionStage<?>> closing) {
+        this.system = system;
+        this.closing = closing;
+    }
+
+    synchronized void add(EntryId session) {
+        if (!used) closeAtTheEnd();
+        used = true;
+        open.add(session);
+        if (open.size() > KNOWN_MAX) open.remove(open.iterator().next());
+    }
+
+    synchronized void remove(EntryId session) {
+        open.remove(session);
+    }
+
+    private void closeAtTheEnd() {
+        CoordinatedShutdown.get(system)
+                .addTask(
+                        CoordinatedShutdown.PhaseServiceStop(),
+                        "ringfence-sessions",
+                        this::closeAll);
+    }
+
+    private CompletionStage<Done> closeAll() {
+        List<EntryId> left;
+        synchronized (this) {
+            left = new ArrayList<>(open);
+        }
+        CompletableFuture<?>[] closed =
+                left.stream()
+                        .map(session -> closing.apply(session, CLOSING).toCompletableFuture())
+                        .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(closed).thenApply(all -> Done.getInstance());
+    }
+}

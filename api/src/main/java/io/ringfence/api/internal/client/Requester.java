@@ -1,0 +1,218 @@
+package io.ringfence.api.internal.client;
+
+import akka.actor.typed.ActorSystem;
+import io.ringfence.api.Codec;
+import io.ringfence.api.Consistency;
+import io.ringfence.api.OpenedSession;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.wire.SessionFormat;
+import io.ringfence.api.internal.wire.WatchFormat;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A group's commands and queries as payloads, and its replies back: what is the same for a client
+ * on a node and for one in a service. Safe for use by any thread.
+ */
+public final class Requester<C, R> {
+    // The receiver keeps the deadline. This one counts only when the receiver has ended.
+    private static final Duration GRACE = Duration.ofSeconds(1);
+    private static final Duration WITHIN_MAX = Duration.ofDays(1);
+    private static final String ENDED = "this node stops";
+    private static final String LATE = "no answer in time: this node is busy, or it stops";
+
+    private static final Outcome<Payload> LATE_WRITE = new Outcome.Unknown<>(LATE);
+    private static final Outcome<Payload> LATE_READ =
+            new Outcome.Rejected<>(new Rejection.NotServing(LATE));
+
+    private final Codec<C, R> codec;
+    private final int commandBytesMax;
+    private final Consumer<ClientRequest> taker;
+    private final CompletableFuture<?> end;
+    private final OpenSessions sessions;
+    private final Callbacks callbacks;
+
+    /**
+     * @param commandBytesMax the limit for an encoded command or query
+     * @param system of the actor that takes the requests
+     * @param taker gives each request one outcome, unless its actor system ends
+     */
+    public Requester(
+            Callbacks callbacks,
+            Codec<C, R> codec,
+            int commandBytesMax,
+            ActorSystem<?> system,
+            Consumer<ClientRequest> taker) {
+        this.codec = codec;
+        this.commandBytesMax = commandBytesMax;
+        this.end = system.getWhenTerminated().toCompletableFuture();
+        this.taker = taker;
+        this.callbacks = callbacks;
+        this.sessions = new OpenSessions(system, this::closeSession);
+    }
+
+    /** Completes the stages that the application gets from this client. */
+    public Callbacks callbacks() {
+        return callbacks;
+    }
+
+    /** The sessions whose commands are numbered here. */
+    OpenSessions sessions() {
+        return sessions;
+    }
+
+    /**
+     * Never completes exceptionally.
+     *
+     * @param kind a command or a query
+     */
+    public CompletionStage<Outcome<R>> request(
+            ClientRequest.Kind kind, C request, Duration within) {
+        return request(request, p -> new ClientRequest(kind, p, bounded(within), outcome -> {}));
+    }
+
+    /** Never completes exceptionally. */
+    public CompletionStage<Outcome<R>> request(InSession session, C command, Duration within) {
+        return request(
+                command, p -> ClientRequest.inSession(session, p, bounded(within), outcome -> {}));
+    }
+
+    /** Never completes exceptionally. */
+    public CompletionStage<Outcome<R>> query(C query, Consistency consistency, Duration within) {
+        return request(
+                query, p -> ClientRequest.query(p, consistency, bounded(within), outcome -> {}));
+    }
+
+    private CompletionStage<Outcome<R>> request(
+            C request, Function<Payload, ClientRequest> asking) {
+        Payload payload;
+        try {
+            payload = Payload.wrap(codec.encodeCommand(request));
+        } catch (Throwable e) {
+            return rejected(new Rejection.BadRequest(FailureText.of(e)));
+        }
+        if (payload.size() > commandBytesMax) {
+            return rejected(new Rejection.TooLarge(payload.size(), commandBytesMax));
+        }
+        return ask(asking.apply(payload)).thenApply(this::decoded);
+    }
+
+    /** Never completes exceptionally. */
+    public CompletionStage<Outcome<OpenedSession>> openSession(Duration within) {
+        return ask(new ClientRequest(
+                        ClientRequest.Kind.OPEN_SESSION,
+                        Payload.EMPTY,
+                        bounded(within),
+                        outcome -> {}))
+                .thenApply(o -> mapped(o, Requester::opened));
+    }
+
+    /** Never completes exceptionally. */
+    public CompletionStage<Outcome<EntryId>> closeSession(EntryId session, Duration within) {
+        Payload which = SessionFormat.encode(session);
+        return ask(new ClientRequest(
+                        ClientRequest.Kind.CLOSE_SESSION, which, bounded(within), outcome -> {}))
+                .thenApply(Requester::entry);
+    }
+
+    private static OpenedSession opened(Outcome.Done<Payload> done) {
+        return SessionFormat.opened(done.result(), done.at());
+    }
+
+    /**
+     * Asks for what an operator wants; an entry is the result. Never completes exceptionally.
+     *
+     * @param kind neither a command nor a query
+     */
+    public CompletionStage<Outcome<EntryId>> order(ClientRequest.Kind kind, Duration within) {
+        return ask(new ClientRequest(kind, Payload.EMPTY, bounded(within), outcome -> {}))
+                .thenApply(Requester::entry);
+    }
+
+    /** The same with a payload, and with one as the result. Never completes exceptionally. */
+    public CompletionStage<Outcome<Payload>> order(
+            ClientRequest.Kind kind, Payload payload, Duration within) {
+        return ask(new ClientRequest(kind, payload, bounded(within), outcome -> {}));
+    }
+
+    /** Asks a node for news. {@link WatchFormat} encodes the payload. */
+    CompletionStage<Outcome<Payload>> watch(Payload watch, Duration within) {
+        return ask(
+                new ClientRequest(ClientRequest.Kind.WATCH, watch, bounded(within), outcome -> {}));
+    }
+
+    /** Nothing is taken any more. */
+    boolean hasEnded() {
+        return end.isDone();
+    }
+
+    Codec<C, R> codec() {
+        return codec;
+    }
+
+    /**
+     * @param wanted with a timeout that clocks can measure, and without a receiver
+     */
+    private CompletableFuture<Outcome<Payload>> ask(ClientRequest wanted) {
+        if (end.isDone()) return CompletableFuture.completedFuture(notTaken());
+        CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
+        taker.accept(wanted.to(told -> callbacks.complete(outcome, told)));
+        long limit = wanted.within().toNanos() + GRACE.toNanos();
+        callbacks.completeAfter(outcome, wanted.changes() ? LATE_WRITE : LATE_READ, limit);
+        return outcome;
+    }
+
+    /** The entry that is the result. */
+    public static Outcome<EntryId> entry(Outcome<Payload> outcome) {
+        return mapped(outcome, Outcome.Done::at);
+    }
+
+    /**
+     * Outcomes without a result stay as they are. A result that cannot be read becomes an error.
+     */
+    public static <T> Outcome<T> mapped(
+            Outcome<Payload> outcome, Function<Outcome.Done<Payload>, T> reading) {
+        if (outcome instanceof Outcome.Rejected<Payload> o) {
+            return new Outcome.Rejected<>(o.rejection());
+        }
+        if (outcome instanceof Outcome.Unknown<Payload> o) {
+            return new Outcome.Unknown<>(o.reason());
+        }
+        Outcome.Done<Payload> done = (Outcome.Done<Payload>) outcome;
+        try {
+            return new Outcome.Done<>(reading.apply(done), done.at(), done.ageMillis());
+        } catch (Throwable e) {
+            return new Outcome.Unknown<>(
+                    "done at "
+                            + done.at()
+                            + ", but the reply cannot be read: "
+                            + FailureText.part(e));
+        }
+    }
+
+    /** No clock takes a time below zero, or a very long one. */
+    public static Duration bounded(Duration within) {
+        if (within.isNegative()) return Duration.ZERO;
+        return within.compareTo(WITHIN_MAX) > 0 ? WITHIN_MAX : within;
+    }
+
+    private CompletionStage<Outcome<R>> rejected(Rejection rejection) {
+        return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
+    }
+
+    private static <R> Outcome<R> notTaken() {
+        return new Outcome.Rejected<>(new Rejection.NotServing(ENDED));
+    }
+
+    private Outcome<R> decoded(Outcome<Payload> outcome) {
+        return mapped(outcome, done -> codec.decodeReply(done.result().toByteArray()));
+    }
+}

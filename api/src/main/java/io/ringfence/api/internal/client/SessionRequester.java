@@ -1,0 +1,145 @@
+package io.ringfence.api.internal.client;
+
+import io.ringfence.api.GroupSession;
+import io.ringfence.api.OpenedSession;
+import io.ringfence.api.Outcome;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Rejection;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Numbers the commands of one session, and acknowledges those whose outcome is told. */
+public final class SessionRequester<C, R> implements GroupSession<C, R> {
+    /** Opening continues when its first caller has given up, and the next one uses the session. */
+    private static final Duration OPENING = Duration.ofDays(1);
+
+    private static final long RETRY_MILLIS = 50;
+
+    private final Requester<C, R> requester;
+    private final TreeSet<Long> outstanding = new TreeSet<>();
+    private CompletableFuture<Outcome<OpenedSession>> opening;
+    private Optional<Rejection> over = Optional.empty();
+    private long last;
+
+    public SessionRequester(Requester<C, R> requester) {
+        this.requester = requester;
+    }
+
+    @Override
+    public CompletionStage<Outcome<R>> submit(C command, Duration within) {
+        Duration limit = Requester.bounded(within);
+        long startedNanos = System.nanoTime();
+        Outcome<OpenedSession> late =
+                new Outcome.Rejected<>(
+                        new Rejection.NotServing(
+                                "no session was opened within " + limit.toMillis() + " ms"));
+        return requester
+                .callbacks()
+                .completeOnTimeout(opening().copy(), late, limit.toNanos())
+                .thenCompose(
+                        open ->
+                                open instanceof Outcome.Done<OpenedSession> o
+                                        ? send(o.result(), command, left(limit, startedNanos))
+                                        : CompletableFuture.completedFuture(notSent(open)));
+    }
+
+    @Override
+    public CompletionStage<Outcome<EntryId>> close(Duration within) {
+        Duration limit = Requester.bounded(within);
+        long startedNanos = System.nanoTime();
+        CompletableFuture<Outcome<OpenedSession>> begun;
+        synchronized (this) {
+            over = Optional.of(new Rejection.BadRequest("the session was closed"));
+            begun = opening;
+        }
+        if (begun == null) return nothingToClose();
+        return requester
+                .callbacks()
+                .completeOnTimeout(begun.copy(), null, limit.toNanos())
+                .thenCompose(
+                        open ->
+                                open instanceof Outcome.Done<OpenedSession> o
+                                        ? close(o.result().id(), left(limit, startedNanos))
+                                        : nothingToClose());
+    }
+
+    private CompletionStage<Outcome<EntryId>> close(EntryId session, Duration within) {
+        requester.sessions().remove(session);
+        return requester.closeSession(session, within);
+    }
+
+    private static CompletionStage<Outcome<EntryId>> nothingToClose() {
+        return CompletableFuture.completedFuture(new Outcome.Done<>(EntryId.ZERO, EntryId.ZERO));
+    }
+
+    private static Duration left(Duration limit, long startedNanos) {
+        return limit.minusNanos(System.nanoTime() - startedNanos);
+    }
+
+    /** Begun at the first command, and again after it was refused. */
+    private synchronized CompletableFuture<Outcome<OpenedSession>> opening() {
+        boolean failed =
+                opening != null
+                        && opening.isDone()
+                        && !(opening.join() instanceof Outcome.Done<OpenedSession>);
+        if (opening == null || failed) {
+            opening = requester.openSession(OPENING).toCompletableFuture();
+            opening.thenAccept(this::opened);
+        }
+        return opening;
+    }
+
+    private void opened(Outcome<OpenedSession> outcome) {
+        if (outcome instanceof Outcome.Done<OpenedSession> o) {
+            requester.sessions().add(o.result().id());
+        }
+    }
+
+    /** Whether there is a session is unknown, but the command was not sent. */
+    private static <R> Outcome<R> notSent(Outcome<OpenedSession> open) {
+        if (open instanceof Outcome.Rejected<OpenedSession> o) {
+            return new Outcome.Rejected<>(o.rejection());
+        }
+        String why = ((Outcome.Unknown<OpenedSession>) open).reason();
+        return new Outcome.Rejected<>(new Rejection.NotServing("no session was opened: " + why));
+    }
+
+    private CompletionStage<Outcome<R>> send(OpenedSession open, C command, Duration within) {
+        Optional<InSession> numbered;
+        synchronized (this) {
+            if (over.isPresent()) return rejected(over.get());
+            numbered = number(open);
+        }
+        if (numbered.isEmpty()) return rejected(new Rejection.Overloaded(RETRY_MILLIS));
+        InSession session = numbered.get();
+        return requester
+                .request(session, command, within)
+                .thenApply(outcome -> told(session, outcome));
+    }
+
+    /** Empty when as many are outstanding as the replicas remember. */
+    private Optional<InSession> number(OpenedSession open) {
+        long lowest = outstanding.isEmpty() ? last + 1 : outstanding.first();
+        if (last + 1 - lowest >= open.outstandingMax()) return Optional.empty();
+        outstanding.add(++last);
+        return Optional.of(new InSession(open.id(), last, lowest));
+    }
+
+    private synchronized Outcome<R> told(InSession session, Outcome<R> outcome) {
+        outstanding.remove(session.sequence());
+        if (outcome instanceof Outcome.Rejected<R> rejected
+                && rejected.rejection() instanceof Rejection.SessionExpired) {
+            over = Optional.of(rejected.rejection());
+            requester.sessions().remove(session.session());
+        }
+        return outcome;
+    }
+
+    private static <R> CompletionStage<Outcome<R>> rejected(Rejection rejection) {
+        return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
+    }
+}

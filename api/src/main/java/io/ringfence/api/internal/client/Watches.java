@@ -1,0 +1,127 @@
+package io.ringfence.api.internal.client;
+
+import akka.NotUsed;
+import akka.japi.Pair;
+import akka.stream.javadsl.Source;
+import io.ringfence.api.Change;
+import io.ringfence.api.Changes;
+import io.ringfence.api.Codec;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.WatchEnded;
+import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.wire.WatchFormat;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Watches of a group's changes. A node remembers no watch: it is asked for the next changes from an
+ * index on, and whoever has taken those asks again, that node or another one. So none is missed or
+ * told twice whatever is lost, and who is slow asks later. Safe for use by any thread.
+ */
+public final class Watches<C, R> {
+    /** How long a node waits for news. It then forgets the client. */
+    public static final Duration WAIT_MAX = Duration.ofSeconds(30);
+
+    /** How much longer the answer may take. */
+    public static final Duration GRACE = Duration.ofSeconds(1);
+
+    private static final Duration WAIT = Duration.ofSeconds(5);
+    private static final long PAUSE_MILLIS = 100;
+    private static final Executor HERE = Runnable::run;
+
+    private final Requester<C, R> requester;
+    private final BooleanSupplier stopped;
+
+    /** For a client that can ask any node. */
+    public Watches(Requester<C, R> requester) {
+        this(requester, () -> false);
+    }
+
+    /**
+     * For a client that asks one replica only.
+     *
+     * @param stopped whether that replica has failed or halted, so that a stream would wait for
+     *     ever
+     */
+    public Watches(Requester<C, R> requester, BooleanSupplier stopped) {
+        this.requester = requester;
+        this.stopped = stopped;
+    }
+
+    /** Never completes exceptionally. */
+    public CompletionStage<Outcome<Changes<R>>> changes(C query, Index from, Duration within) {
+        Payload encoded;
+        try {
+            encoded = Payload.wrap(requester.codec().encodeCommand(query));
+        } catch (Throwable e) {
+            Rejection bad = new Rejection.BadRequest(FailureText.of(e));
+            return CompletableFuture.completedFuture(new Outcome.Rejected<>(bad));
+        }
+        Duration wait = within.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : Requester.bounded(within);
+        Payload watch = WatchFormat.encode(new WatchFormat.OfChanges(encoded, from));
+        return requester.watch(watch, wait.plus(GRACE)).thenApply(this::decoded);
+    }
+
+    private Outcome<Changes<R>> decoded(Outcome<Payload> outcome) {
+        return Requester.mapped(outcome, done -> decoded(WatchFormat.changes(done.result())));
+    }
+
+    private Changes<R> decoded(Changes<Payload> told) {
+        Codec<C, R> codec = requester.codec();
+        List<Change<R>> changes =
+                told.changes().stream()
+                        .map(c -> new Change<>(c.at(), codec.decodeReply(c.what().toByteArray())))
+                        .toList();
+        return new Changes<>(changes, told.next());
+    }
+
+    /** See {@link io.ringfence.api.GroupClient#watch}. */
+    public Source<Change<R>, NotUsed> watch(C query, Index from) {
+        return Source.unfoldAsync(from, next -> goOn(query, next)).mapConcat(changes -> changes);
+    }
+
+    /** Empty at the end of this actor system. */
+    private CompletionStage<Optional<Pair<Index, List<Change<R>>>>> goOn(C query, Index from) {
+        return changes(query, from, WAIT)
+                .thenCompose(
+                        outcome -> {
+                            if (outcome instanceof Outcome.Done<Changes<R>> done) {
+                                Changes<R> told = done.result();
+                                return CompletableFuture.completedFuture(
+                                        Optional.of(Pair.create(told.next(), told.changes())));
+                            }
+                            if (requester.hasEnded()) {
+                                return CompletableFuture.completedFuture(Optional.empty());
+                            }
+                            return isOver(outcome)
+                                    ? CompletableFuture.failedFuture(ended(outcome))
+                                    : later(Optional.of(Pair.create(from, List.of())));
+                        });
+    }
+
+    /** Whether no node that this client can ask will ever have another answer. */
+    private boolean isOver(Outcome<?> outcome) {
+        if (!(outcome instanceof Outcome.Rejected<?> o)) return false;
+        if (o.rejection() instanceof Rejection.NotServing) return stopped.getAsBoolean();
+        return !(o.rejection() instanceof Rejection.Overloaded);
+    }
+
+    private static WatchEnded ended(Outcome<?> outcome) {
+        return new WatchEnded(((Outcome.Rejected<?>) outcome).rejection());
+    }
+
+    private static <T> CompletionStage<T> later(T value) {
+        return CompletableFuture.supplyAsync(
+                () -> value,
+                CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, HERE));
+    }
+}

@@ -1,0 +1,234 @@
+package io.ringfence.api.internal.codec;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.ringfence.api.internal.values.Difference;
+import io.ringfence.api.internal.values.ReadBackFailure;
+import io.ringfence.api.internal.values.ValueText;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.io.Reader;
+import java.lang.reflect.Type;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Writes the values of a type as JSON in one data format, and reads them. Thread-safe. */
+public final class JsonType<T> {
+    /** What Java's lenient decoder gives for bytes that are not UTF-8. */
+    private static final char REPLACEMENT = '\uFFFD';
+
+    private static final int PATH_STEPS_MAX = 8;
+
+    private static final Set<Class<?>> EXACT =
+            Set.of(Long.class, Integer.class, Boolean.class, String.class);
+
+    private final JsonMappers mappers;
+    private final JsonForm form;
+    private final JavaType declared;
+    private final boolean first;
+
+    // Made at the first use; two threads may both make one.
+    private volatile TypedWriter writer;
+    private volatile ObjectReader reader;
+
+    private JsonType(JsonMappers mappers, JsonForm form, JavaType declared, boolean first) {
+        this.mappers = mappers;
+        this.form = form;
+        this.declared = declared;
+        this.first = first;
+    }
+
+    /** In the current data format. */
+    public static <T> JsonType<T> of(JsonMappers mappers, JsonForm form, Type type) {
+        return new JsonType<>(
+                mappers, form, TypeFactory.defaultInstance().constructType(type), false);
+    }
+
+    JsonType<T> in(int format) {
+        boolean wanted = format == DataFormat.FIRST;
+        return wanted == first ? this : new JsonType<>(mappers, form, declared, wanted);
+    }
+
+    /** The same in a group with that version of its state machine; 0 has no later data format. */
+    JsonType<T> by(int version) {
+        return version == 0 ? new JsonType<>(mappers, JsonForm.WHOLE, declared, true) : this;
+    }
+
+    boolean isFirstFormat() {
+        return first;
+    }
+
+    JsonMapper mapper() {
+        return first ? mappers.first(form) : mappers.current(form);
+    }
+
+    /** The type as the mapper sees it: its modules may describe a type differently. */
+    JavaType type() {
+        return first ? declared : rebuilt(declared, mapper().getTypeFactory());
+    }
+
+    private static JavaType rebuilt(JavaType type, TypeFactory types) {
+        if (type.isArrayType()) {
+            return types.constructArrayType(rebuilt(type.getContentType(), types));
+        }
+        if (!type.hasGenericTypes()) return types.constructType(type.getRawClass());
+        List<JavaType> parameters = type.getBindings().getTypeParameters();
+        return types.constructParametricType(
+                type.getRawClass(),
+                parameters.stream().map(each -> rebuilt(each, types)).toArray(JavaType[]::new));
+    }
+
+    private TypedWriter writer() {
+        if (writer == null) writer = new TypedWriter(mapper(), type());
+        return writer;
+    }
+
+    /** Reads all that {@link #write} gives in this data format. */
+    ObjectReader reader() {
+        if (reader == null) {
+            JsonMapper mapper = first ? mappers.readingFirst(form) : mapper();
+            reader = mapper.readerFor(rebuilt(declared, mapper.getTypeFactory()));
+        }
+        return reader;
+    }
+
+    /**
+     * @throws IllegalArgumentException when the value has no JSON; the message says why
+     */
+    byte[] write(T value) {
+        try {
+            return first
+                    ? mapper().writerFor(declared).writeValueAsBytes(value)
+                    : writer().bytes(value);
+        } catch (JsonProcessingException e) {
+            throw failure(e);
+        }
+    }
+
+    /** As a stream, in the current data format. The observer may be null. */
+    void write(T value, OutputStream out, ContainerWriter.Observer observer) {
+        try {
+            writer().write(value, out, observer);
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    /**
+     * Writes a value, and checks that the bytes are read as the same value.
+     *
+     * @throws IllegalArgumentException when they are not; the message says why
+     */
+    byte[] writeChecked(T value) {
+        byte[] bytes = write(value);
+        if (value != null && isExact(value.getClass())) return bytes;
+        T read;
+        try {
+            read = read(bytes);
+        } catch (IllegalArgumentException e) {
+            throw new ReadBackFailure("its JSON cannot be read back: " + e.getMessage(), e);
+        }
+        Difference.require(value, read);
+        return bytes;
+    }
+
+    /**
+     * @throws IllegalArgumentException when the bytes are no such value; the message says why
+     */
+    T read(byte[] bytes) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (text.indexOf(REPLACEMENT) >= 0 || RawSurrogates.isNeededFor(text)) {
+            return read(reader(), new ByteArrayInputStream(bytes));
+        }
+        return parsed(() -> reader().readValue(text));
+    }
+
+    T read(ObjectReader by, InputStream bytes) {
+        Reader text = new InputStreamReader(bytes, StandardCharsets.UTF_8.newDecoder());
+        return parsed(() -> by.readValue(new RawSurrogates(text)));
+    }
+
+    /** Whether all values of that class are known to come back as this type. */
+    private boolean isExact(Class<?> type) {
+        return declared.hasRawClass(type) && EXACT.contains(type) && mappers.hasNoModules();
+    }
+
+    /** Reads, and fails, exactly as the builds do that know only the first data format. */
+    T readAsFirstBuilds(byte[] bytes) {
+        return parsed(() -> mappers.first(form).readerFor(declared).readValue(bytes));
+    }
+
+    private interface Parsing<T> {
+        T run() throws IOException;
+    }
+
+    private T parsed(Parsing<T> parsing) {
+        try {
+            T value = parsing.run();
+            if (value != null) return value;
+            throw new IllegalArgumentException("null is no value");
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    /** Sessions remember the texts of the first data format, so these stay as they are. */
+    private IllegalArgumentException failure(IOException e) {
+        if (e instanceof CharacterCodingException) {
+            return new IllegalArgumentException("the JSON is not valid UTF-8", e);
+        }
+        if (!(e instanceof JsonProcessingException json)) {
+            return new IllegalArgumentException(e.getMessage(), e);
+        }
+        String where = first ? "" : path(json);
+        return new IllegalArgumentException(json.getOriginalMessage() + where, e);
+    }
+
+    private static String path(JsonProcessingException e) {
+        if (!(e instanceof JsonMappingException mapping) || mapping.getPath().isEmpty()) return "";
+        return mapping.getPath().stream()
+                .limit(PATH_STEPS_MAX)
+                .map(step -> step.getFieldName() == null ? step.getIndex() : step.getFieldName())
+                .map(ValueText::of)
+                .collect(Collectors.joining(" → ", " (at ", ")"));
+    }
+
+    /**
+     * A number for the names and types of all fields that values can have. Equal values of two
+     * releases may have other JSON where it differs.
+     */
+    int shape() {
+        String format = first ? "" : "format " + DataFormat.CURRENT + mappers.moduleNames();
+        return new JsonShape(mapper().getSerializationConfig(), format).of(type());
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof JsonType<?> that
+                && mappers.equals(that.mappers)
+                && form == that.form
+                && declared.equals(that.declared)
+                && first == that.first;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(mappers, form, declared, first);
+    }
+
+    @Override
+    public String toString() {
+        return declared.toCanonical();
+    }
+}

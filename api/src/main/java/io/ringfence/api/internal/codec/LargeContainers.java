@@ -1,0 +1,140 @@
+package io.ringfence.api.internal.codec;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import io.ringfence.api.internal.values.Difference;
+import io.ringfence.api.internal.values.ValueText;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * The large maps and collections of a state, by their places in its JSON. While a snapshot is
+ * checked, each of their elements is decoded, compared with the state's, and dropped, and the
+ * state's own container takes the place of the decoded one. So the check needs no second state.
+ *
+ * <p>For one use: first the state is written to this stream, and then the snapshot is read.
+ */
+final class LargeContainers extends OutputStream implements ContainerWriter.Observer {
+    private static final int LARGE_BYTES = 64 * 1024;
+
+    private final Object state;
+    private final OutputStream out;
+    private final boolean keepsOrder;
+    private final Map<String, Comparison> large = new HashMap<>();
+    private int depthMax = -1;
+    private long bytes;
+
+    /**
+     * @param keepsOrder false for a snapshot of the first data format, which sorts all maps
+     * @param out gets all that is written to this stream
+     */
+    LargeContainers(Object state, boolean keepsOrder, OutputStream out) {
+        this.state = state;
+        this.out = out;
+        this.keepsOrder = keepsOrder;
+    }
+
+    /**
+     * @throws IllegalArgumentException with the difference, if there is one
+     */
+    void requireSame(Object written, Object read) {
+        Optional<String> difference =
+                keepsOrder
+                        ? Difference.between(written, read)
+                        : Difference.ignoringOrder(written, read);
+        if (difference.isPresent()) throw new IllegalArgumentException(difference.get());
+    }
+
+    /** Takes the decoded elements of one container; for a collection the keys are null. */
+    final class Comparison implements BiConsumer<Object, Object> {
+        private final Object container;
+        private final Iterator<?> expected;
+
+        /**
+         * @param inOrder the same contents in the order of the JSON
+         */
+        private Comparison(Object container, Object inOrder) {
+            this.container = container;
+            this.expected =
+                    inOrder instanceof Map<?, ?> map
+                            ? map.entrySet().iterator()
+                            : ((Collection<?>) inOrder).iterator();
+        }
+
+        /** Whether reading into that container would give one like the state's own. */
+        boolean canStandFor(Object empty) {
+            return empty != null && Difference.behaveAlike(container, empty, keepsOrder);
+        }
+
+        @Override
+        public void accept(Object key, Object value) {
+            if (!expected.hasNext()) throw differs("more elements");
+            Object next = expected.next();
+            if (!(container instanceof Map<?, ?> map)) {
+                requireSame(next, value);
+            } else if (keepsOrder) {
+                requireSame(((Map.Entry<?, ?>) next).getKey(), key);
+                requireSame(((Map.Entry<?, ?>) next).getValue(), value);
+            } else if (map.containsKey(key)) {
+                requireSame(map.get(key), value);
+            } else {
+                throw differs("the key " + ValueText.of(key));
+            }
+        }
+
+        /** The state's own container. */
+        Object end() {
+            if (expected.hasNext()) throw differs("fewer elements");
+            return container;
+        }
+
+        private IllegalArgumentException differs(String how) {
+            return new IllegalArgumentException(
+                    ValueText.of(container) + " is read back with " + how);
+        }
+    }
+
+    @Override
+    public Runnable writing(Object container, Object inOrder, JsonGenerator json) {
+        long from = bytes + json.getOutputBuffered();
+        return () -> {
+            if (bytes + json.getOutputBuffered() - from < LARGE_BYTES) return;
+            JsonStreamContext place = json.getOutputContext();
+            depthMax = Math.max(depthMax, place.getNestingDepth());
+            large.put(
+                    place.pathAsPointer().toString(),
+                    new Comparison(container, keepsOrder ? inOrder : container));
+        };
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the containers are those of that very object
+    boolean areOf(Object value) {
+        return value == state;
+    }
+
+    /** The large container that starts at the parser's token; null for any other. */
+    Comparison at(JsonParser in) {
+        JsonStreamContext place = in.getParsingContext().getParent();
+        if (place == null || place.getNestingDepth() > depthMax) return null;
+        return large.remove(place.pathAsPointer().toString());
+    }
+
+    @Override
+    public void write(int oneByte) throws IOException {
+        out.write(oneByte);
+        bytes++;
+    }
+
+    @Override
+    public void write(byte[] some, int offset, int length) throws IOException {
+        out.write(some, offset, length);
+        bytes += length;
+    }
+}

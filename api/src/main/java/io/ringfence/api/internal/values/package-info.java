@@ -1,0 +1,2 @@
+/** Compares a value with its decoded copy, and describes the difference. */
+package io.ringfence.api.internal.values;

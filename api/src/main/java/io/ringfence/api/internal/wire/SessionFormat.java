@@ -1,0 +1,87 @@
+package io.ringfence.api.internal.wire;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.ringfence.api.OpenedSession;
+import io.ringfence.api.internal.proto.ClientProto;
+import io.ringfence.api.internal.proto.CommonProto;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.SessionLimits;
+import java.time.Duration;
+
+/** The format of session messages between services and nodes. */
+public final class SessionFormat {
+    private SessionFormat() {}
+
+    /** The result of opening one. */
+    public static Payload encode(SessionLimits limits) {
+        return Payload.wrap(
+                ClientProto.SessionOpened.newBuilder()
+                        .setTtlMillis(limits.ttlMillis())
+                        .setRepliesMax(limits.repliesMax())
+                        .build()
+                        .toByteArray());
+    }
+
+    /**
+     * @throws IllegalArgumentException when the bytes are no such result; the message says why
+     */
+    public static OpenedSession opened(Payload result, EntryId at) {
+        try {
+            ClientProto.SessionOpened record =
+                    ClientProto.SessionOpened.parseFrom(result.toByteArray());
+            ProtoValues.present(record.hasTtlMillis() && record.hasRepliesMax());
+            Duration timeToLive = Duration.ofMillis(record.getTtlMillis());
+            return new OpenedSession(at, timeToLive, record.getRepliesMax());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("no opened session: " + e.getMessage(), e);
+        }
+    }
+
+    /** Which session is to be closed. */
+    public static Payload encode(EntryId session) {
+        return Payload.wrap(ProtoValues.record(session).toByteArray());
+    }
+
+    /**
+     * @throws IllegalArgumentException when the bytes name no session; the message says why
+     */
+    public static EntryId toClose(Payload session) {
+        try {
+            return ProtoValues.entryId(CommonProto.EntryId.parseFrom(session.toByteArray()));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("no session: " + e.getMessage(), e);
+        }
+    }
+
+    public static ByteString encode(InSession session) {
+        return record(session).toByteString();
+    }
+
+    /**
+     * @throws IllegalArgumentException when the bytes are malformed
+     */
+    public static InSession inSession(ByteString bytes) {
+        try {
+            return inSession(ClientProto.InSession.parseFrom(bytes));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("no command of a session: " + e.getMessage(), e);
+        }
+    }
+
+    public static ClientProto.InSession record(InSession session) {
+        return ClientProto.InSession.newBuilder()
+                .setSession(ProtoValues.record(session.session()))
+                .setSequence(session.sequence())
+                .setAcknowledgedBelow(session.acknowledgedBelow())
+                .build();
+    }
+
+    public static InSession inSession(ClientProto.InSession r) {
+        ProtoValues.present(r.hasSession() && r.hasSequence() && r.hasAcknowledgedBelow());
+        return new InSession(
+                ProtoValues.entryId(r.getSession()), r.getSequence(), r.getAcknowledgedBelow());
+    }
+}

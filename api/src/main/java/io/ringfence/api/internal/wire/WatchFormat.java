@@ -1,0 +1,171 @@
+package io.ringfence.api.internal.wire;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.ringfence.api.Change;
+import io.ringfence.api.Changes;
+import io.ringfence.api.internal.proto.ClientProto;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.Term;
+import java.util.List;
+
+/** The format of watches between services and nodes. */
+public final class WatchFormat {
+    /** What is watched. */
+    public sealed interface Watch {}
+
+    /**
+     * Changes from that index on.
+     *
+     * @param hereOnly whether the node should not ask others for missing changes
+     */
+    public record OfChanges(Payload query, Index from, boolean hereOnly) implements Watch {
+        public OfChanges(Payload query, Index from) {
+            this(query, from, false);
+        }
+
+        /** The same, for one of the others. */
+        public OfChanges relayed() {
+            return new OfChanges(query, from, true);
+        }
+    }
+
+    /**
+     * Whether the group serves.
+     *
+     * @param teller the node that sent the earlier states; 0 at first
+     * @param seen the number of the last state
+     */
+    public record OfServing(long teller, long seen) implements Watch {}
+
+    /**
+     * The next states.
+     *
+     * @param last the number of the last one
+     */
+    public record ServingStates(long teller, long last, List<ServingState> states) {
+        public ServingStates {
+            states = List.copyOf(states);
+        }
+    }
+
+    private interface Reading<T> {
+        T read() throws InvalidProtocolBufferException;
+    }
+
+    private WatchFormat() {}
+
+    private static <T> T read(String what, Reading<T> reading) {
+        try {
+            return reading.read();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("no " + what + ": " + e.getMessage(), e);
+        }
+    }
+
+    public static Payload encode(Watch watch) {
+        ClientProto.Watch.Builder record = ClientProto.Watch.newBuilder();
+        if (watch instanceof OfChanges w) {
+            record.getChangesBuilder()
+                    .setQuery(ProtoValues.bytes(w.query()))
+                    .setFrom(w.from().value())
+                    .setHereOnly(w.hereOnly());
+        } else if (watch instanceof OfServing w) {
+            record.getServingBuilder().setTeller(w.teller()).setSeen(w.seen());
+        } else {
+            throw new AssertionError("no bytes for " + watch);
+        }
+        return Payload.wrap(record.build().toByteArray());
+    }
+
+    /**
+     * @throws IllegalArgumentException when the bytes are malformed
+     */
+    public static Watch watch(Payload bytes) {
+        ClientProto.Watch record =
+                read("watch", () -> ClientProto.Watch.parseFrom(bytes.toByteArray()));
+        switch (record.getWatchCase()) {
+            case CHANGES -> {
+                ClientProto.Watch.Changes changes = record.getChanges();
+                ProtoValues.present(changes.hasQuery() && changes.hasFrom());
+                return new OfChanges(
+                        ProtoValues.payload(changes.getQuery()),
+                        Index.of(changes.getFrom()),
+                        changes.getHereOnly());
+            }
+            case SERVING -> {
+                ClientProto.Watch.Serving serving = record.getServing();
+                ProtoValues.present(serving.hasTeller() && serving.hasSeen());
+                return new OfServing(serving.getTeller(), serving.getSeen());
+            }
+            default -> throw new IllegalArgumentException("a watch of no known kind");
+        }
+    }
+
+    public static Payload encode(Changes<Payload> changes) {
+        ClientProto.Changes.Builder record =
+                ClientProto.Changes.newBuilder().setNext(changes.next().value());
+        for (Change<Payload> change : changes.changes()) {
+            record.addChangesBuilder()
+                    .setAt(ProtoValues.record(change.at()))
+                    .setWhat(ProtoValues.bytes(change.what()));
+        }
+        return Payload.wrap(record.build().toByteArray());
+    }
+
+    /**
+     * @throws IllegalArgumentException when the bytes are malformed
+     */
+    public static Changes<Payload> changes(Payload bytes) {
+        ClientProto.Changes record =
+                read("changes", () -> ClientProto.Changes.parseFrom(bytes.toByteArray()));
+        ProtoValues.present(record.hasNext());
+        return new Changes<>(
+                record.getChangesList().stream().map(WatchFormat::change).toList(),
+                Index.of(record.getNext()));
+    }
+
+    private static Change<Payload> change(ClientProto.Change r) {
+        ProtoValues.present(r.hasAt() && r.hasWhat());
+        return new Change<>(ProtoValues.entryId(r.getAt()), ProtoValues.payload(r.getWhat()));
+    }
+
+    public static Payload encode(ServingStates states) {
+        ClientProto.ServingStates.Builder record =
+                ClientProto.ServingStates.newBuilder()
+                        .setTeller(states.teller())
+                        .setLast(states.last());
+        states.states().forEach(state -> record.addStates(record(state)));
+        return Payload.wrap(record.build().toByteArray());
+    }
+
+    /**
+     * @throws IllegalArgumentException when the bytes are malformed
+     */
+    public static ServingStates servingStates(Payload bytes) {
+        ClientProto.ServingStates r =
+                read("states", () -> ClientProto.ServingStates.parseFrom(bytes.toByteArray()));
+        ProtoValues.present(r.hasTeller() && r.hasLast());
+        List<ServingState> states = r.getStatesList().stream().map(WatchFormat::state).toList();
+        return new ServingStates(r.getTeller(), r.getLast(), states);
+    }
+
+    private static ClientProto.ServingState record(ServingState state) {
+        ClientProto.ServingState.Builder record = ClientProto.ServingState.newBuilder();
+        if (state instanceof ServingState.NotServing s) record.setNotServing(s.reason());
+        else if (state instanceof ServingState.Serving s) record.setEpoch(s.epoch().value());
+        else if (state instanceof ServingState.Poisoned s) record.setPoisoned(s.cause());
+        else throw new AssertionError("no record for " + state);
+        return record.build();
+    }
+
+    private static ServingState state(ClientProto.ServingState record) {
+        return switch (record.getServingCase()) {
+            case NOT_SERVING -> new ServingState.NotServing(record.getNotServing());
+            case EPOCH -> new ServingState.Serving(Term.of(record.getEpoch()));
+            case POISONED -> new ServingState.Poisoned(record.getPoisoned());
+            default -> throw new IllegalArgumentException("a serving state of no known kind");
+        };
+    }
+}

@@ -1,0 +1,48 @@
+package io.ringfence.machines;
+
+/**
+ * Loads parts of a {@link KeyTree} into the CPU's cache. Java has no instruction for that, so these
+ * loops read one element of each cache line. The reads are independent, and therefore overlap.
+ */
+final class Prefetch {
+    private static final int LINE_BYTES = 64;
+
+    /** How much of the keys is loaded after their first line. More costs more than it saves. */
+    private static final int BYTES_MAX = 2 * LINE_BYTES;
+
+    /** Receives what was read, or the compiler would remove the reads. It is never used. */
+    private static final int[] SINK = new int[1];
+
+    private Prefetch() {}
+
+    /** Loads those nodes with their keys. */
+    static void keys(Object[][] nodes) {
+        int sum = 0;
+        for (Object[] node : nodes) {
+            sum += KeyNodes.keys(node).length;
+            if (node[node.length - 1] == node[node.length / 2]) sum++;
+        }
+        for (Object[] node : nodes) {
+            char[] keys = KeyNodes.keys(node);
+            int last = Math.min(keys.length, BYTES_MAX / Character.BYTES) - 1;
+            for (int i = 0; i < BYTES_MAX; i += LINE_BYTES) {
+                sum += keys[Math.min(last, (i + LINE_BYTES) / Character.BYTES)];
+            }
+        }
+        SINK[0] = sum;
+    }
+
+    /** Loads the small values of that leaf. */
+    static void values(Object[] leaf) {
+        int sum = 0;
+        for (Object stored : leaf) {
+            if (stored instanceof byte[] bytes) sum += bytes.length;
+        }
+        for (Object stored : leaf) {
+            if (stored instanceof byte[] bytes) {
+                sum += bytes[bytes.length / 2] + bytes[bytes.length - 1];
+            }
+        }
+        SINK[0] = sum;
+    }
+}

@@ -1,0 +1,167 @@
+package io.ringfence.machines;
+
+import io.ringfence.api.Applied;
+import io.ringfence.api.Codec;
+import io.ringfence.api.Context;
+import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.StateMachine;
+import io.ringfence.machines.RegistryCommand.Condition;
+import io.ringfence.machines.RegistryCommand.Delete;
+import io.ringfence.machines.RegistryCommand.Get;
+import io.ringfence.machines.RegistryCommand.ListKeys;
+import io.ringfence.machines.RegistryCommand.Put;
+import io.ringfence.machines.RegistryReply.Changed;
+import io.ringfence.machines.RegistryReply.ConditionFailed;
+import io.ringfence.machines.RegistryReply.Deleted;
+import io.ringfence.machines.RegistryReply.Item;
+import io.ringfence.machines.RegistryReply.Listing;
+import io.ringfence.machines.RegistryReply.NotFound;
+import io.ringfence.machines.RegistryReply.Stored;
+import io.ringfence.machines.RegistryReply.Value;
+import io.ringfence.protocol.Index;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * The rules of {@link Registry}.
+ *
+ * @param <S> the map that has the keys
+ */
+final class RegistryMachine<S extends Map<String, Value>>
+        implements StateMachine<S, RegistryCommand, RegistryReply> {
+    /** The total size of the keys in one listing, so that the answer fits into one message. */
+    private static final int LISTING_CHARS_MAX = 32 * 1024;
+
+    private final RegistryKeys<S> keys;
+    private final SnapshotCodec<S> snapshots;
+
+    RegistryMachine(RegistryKeys<S> keys) {
+        this.keys = keys;
+        this.snapshots = new RegistrySnapshots<>(keys);
+    }
+
+    @Override
+    public S empty() {
+        return keys.of(KeyTree.EMPTY);
+    }
+
+    @Override
+    public Codec<RegistryCommand, RegistryReply> codec() {
+        return Registry.codec();
+    }
+
+    @Override
+    public SnapshotCodec<S> snapshots() {
+        return snapshots;
+    }
+
+    @Override
+    public Applied<S, RegistryReply> apply(S state, Context context, RegistryCommand command) {
+        if (command instanceof Put c) return put(state, context.entryId().index(), c);
+        if (command instanceof Delete c) return delete(state, c);
+        return new Applied<>(state, query(state, command));
+    }
+
+    @Override
+    public RegistryReply query(S state, RegistryCommand query) {
+        if (query instanceof Get q) {
+            Value value = state.get(q.key());
+            return value == null ? new NotFound() : value;
+        }
+        if (query instanceof ListKeys q) return list(state, q);
+        throw new IllegalArgumentException("a write is not a query: submit it");
+    }
+
+    @Override
+    public Optional<RegistryReply> change(
+            S before, Context context, RegistryCommand command, Applied<S, RegistryReply> applied) {
+        if (command instanceof Put c && applied.reply() instanceof Stored stored) {
+            Value value = new Value(stored.version(), c.value());
+            return Optional.of(new Changed(c.key(), Optional.of(value)));
+        }
+        if (command instanceof Delete c && applied.reply() instanceof Deleted) {
+            return Optional.of(new Changed(c.key(), Optional.empty()));
+        }
+        return Optional.empty();
+    }
+
+    /** A key by its {@code Get}, and by {@code ListKeys} all that it would list without a limit. */
+    @Override
+    public Function<RegistryReply, Optional<RegistryReply>> watched(RegistryCommand query) {
+        Predicate<String> wanted = wanted(query);
+        return told -> {
+            if (told instanceof Changed c) {
+                return Optional.of(told).filter(t -> wanted.test(c.key()));
+            }
+            return RegistryReply.together(
+                    RegistryReply.changes(told).stream()
+                            .filter(c -> wanted.test(c.key()))
+                            .toList());
+        };
+    }
+
+    private static Predicate<String> wanted(RegistryCommand query) {
+        if (query instanceof Get q) return q.key()::equals;
+        if (query instanceof ListKeys q) {
+            return key ->
+                    key.startsWith(q.prefix())
+                            && (q.after().isEmpty() || key.compareTo(q.after()) > 0);
+        }
+        throw new IllegalArgumentException("a write is not a query: nothing is watched by it");
+    }
+
+    private Applied<S, RegistryReply> put(S state, Index version, Put c) {
+        if (!(c.condition() instanceof Condition.None)) {
+            Optional<Index> current = version(state, c.key());
+            if (!holds(c.condition(), current)) {
+                return new Applied<>(state, new ConditionFailed(current));
+            }
+        }
+        Value value = new Value(version, c.value());
+        return new Applied<>(keys.plus(state, c.key(), value), new Stored(version));
+    }
+
+    /** The condition comes first: deleting what must have a version, and is absent, failed it. */
+    private Applied<S, RegistryReply> delete(S state, Delete c) {
+        Optional<Index> current = version(state, c.key());
+        if (!holds(c.condition(), current)) {
+            return new Applied<>(state, new ConditionFailed(current));
+        }
+        if (current.isEmpty()) return new Applied<>(state, new NotFound());
+        return new Applied<>(keys.minus(state, c.key()), new Deleted(current.get()));
+    }
+
+    private Optional<Index> version(S state, String key) {
+        return Optional.ofNullable(state.get(key)).map(Value::version);
+    }
+
+    private static boolean holds(Condition condition, Optional<Index> current) {
+        if (condition instanceof Condition.None) return true;
+        if (condition instanceof Condition.IfAbsent) return current.isEmpty();
+        if (condition instanceof Condition.IfVersion c) {
+            return current.equals(Optional.of(c.version()));
+        }
+        throw new AssertionError("no rule for " + condition);
+    }
+
+    private Listing list(S state, ListKeys q) {
+        boolean goesOn = q.after().compareTo(q.prefix()) >= 0;
+        var behind =
+                goesOn ? keys.from(state, q.after(), false) : keys.from(state, q.prefix(), true);
+        List<Item> items = new ArrayList<>();
+        int chars = 0;
+        for (Map.Entry<String, Value> e : behind) {
+            if (!e.getKey().startsWith(q.prefix())) break;
+            chars += e.getKey().length();
+            if (items.size() == q.limit() || chars > LISTING_CHARS_MAX) {
+                return new Listing(items, true);
+            }
+            items.add(new Item(e.getKey(), e.getValue().version(), e.getValue().bytes().size()));
+        }
+        return new Listing(items, false);
+    }
+}

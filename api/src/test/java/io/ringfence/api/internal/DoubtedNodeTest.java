@@ -1,0 +1,93 @@
+package io.ringfence.api.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a service does when one node says that the process of another has ended. */
+class DoubtedNodeTest {
+    private final HostingMember member = HostingMember.start();
+    private final TestProbe<ClientWire.ToNode> gateway = member.gateway();
+    private ActorRef<ClientWire.ToService> ears;
+
+    @BeforeEach
+    void connect() {
+        ears = member.connecting().replyTo();
+        ears.tell(new ClientWire.Connected(gateway.getRef(), true, true));
+    }
+
+    @AfterEach
+    void stop() {
+        member.close();
+    }
+
+    /** The question whether it is alive; the service looks for another node at the same time. */
+    private ActorRef<ClientWire.ToService> doubted() {
+        ears.tell(new ClientWire.ProcessEnded(member.address()));
+        ClientWire.Connect question = member.connecting();
+        while (question.takesNews()) question = member.connecting();
+        return question.replyTo();
+    }
+
+    @Test
+    void whatANodeHadThatIsSilentHasItsOutcome() {
+        CompletableFuture<Outcome<Payload>> write = member.ask(ClientRequest.Kind.COMMAND);
+        gateway.expectMessageClass(ClientWire.PlainRequest.class);
+        doubted();
+        assertThat(write.join())
+                .isEqualTo(
+                        new Outcome.Unknown<>(
+                                "the process of the node that had the request has ended"));
+    }
+
+    @Test
+    void whatANodeHasThatIsAliveIsAnsweredFromThere() {
+        CompletableFuture<Outcome<Payload>> write = member.ask(ClientRequest.Kind.COMMAND);
+        long id = gateway.expectMessageClass(ClientWire.PlainRequest.class).id();
+        doubted().tell(new ClientWire.Connected(gateway.getRef(), true, false));
+        // The next is taken there again.
+        member.ask(ClientRequest.Kind.COMMAND);
+        gateway.expectMessageClass(ClientWire.PlainRequest.class);
+        Outcome<Payload> done = new Outcome.Done<>(Payload.EMPTY, EntryId.of(3, 7));
+        ears.tell(new ClientWire.Answered(id, done));
+        assertThat(write.join()).isEqualTo(done);
+    }
+
+    @Test
+    void aReadGoesToTheNextNodeAtOnce() {
+        member.ask(ClientRequest.Kind.QUERY);
+        long id = gateway.expectMessageClass(ClientWire.PlainRequest.class).id();
+        ActorRef<ClientWire.ToService> answer = doubted();
+        // What the node had sent before its end does not count as a sign of life.
+        ears.tell(new ClientWire.Connected(gateway.getRef(), true, true));
+        TestProbe<ClientWire.ToNode> next = member.gateway();
+        answer.tell(new ClientWire.Connected(next.getRef(), true, false));
+        assertThat(next.expectMessageClass(ClientWire.PlainRequest.class).id()).isEqualTo(id);
+        gateway.expectNoMessage(Duration.ofMillis(100));
+    }
+
+    /** Another process may be there next, and would not tell the service of others that end. */
+    @Test
+    void anIdleServiceConnectsAgainToANodeThatWasSaidToHaveEnded() {
+        doubted().tell(new ClientWire.Connected(gateway.getRef(), true, true));
+        long before;
+        long last = System.nanoTime();
+        do {
+            before = last;
+            assertThat(member.connecting().takesNews()).isTrue();
+            last = System.nanoTime();
+            // As long as it has no node, it asks much more often.
+        } while (Duration.ofNanos(last - before).toMillis() < 1_000);
+    }
+}

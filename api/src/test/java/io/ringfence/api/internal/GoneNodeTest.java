@@ -1,0 +1,53 @@
+package io.ringfence.api.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** What a service hears of a node around its end. */
+class GoneNodeTest {
+    @Test
+    void aWordThatIsReadAfterItsNodesEndCountsForNothing() {
+        try (HostingMember member = HostingMember.start()) {
+            TestProbe<ClientWire.ToNode> first = member.gateway();
+            TestProbe<ClientWire.ToNode> second = member.gateway();
+            ClientWire.Connected here = new ClientWire.Connected(first.getRef(), true, true);
+            ActorRef<ClientWire.ToService> ears = member.connecting().replyTo();
+            ears.tell(here);
+            CompletableFuture<Outcome<Payload>> lost = member.ask(ClientRequest.Kind.COMMAND);
+            first.expectMessageClass(ClientWire.PlainRequest.class);
+            first.stop();
+            // The service has noticed.
+            assertThat(lost.join()).isInstanceOf(Outcome.Unknown.class);
+            CompletableFuture<Outcome<Payload>> outcome = member.ask(ClientRequest.Kind.COMMAND);
+            ears.tell(here);
+            ears.tell(new ClientWire.Connected(second.getRef(), true, true));
+
+            long id = second.expectMessageClass(ClientWire.PlainRequest.class).id();
+            Outcome<Payload> done = new Outcome.Done<>(Payload.EMPTY, EntryId.of(3, 7));
+            ears.tell(new ClientWire.Answered(id, done));
+            assertThat(outcome.join()).isEqualTo(done);
+        }
+    }
+
+    /** Nobody becomes a full member while another is unreachable and not downed. */
+    @Test
+    void aNodeThatOnlyJoinsIsUsedToo() {
+        try (HostingMember member = HostingMember.startJoining()) {
+            TestProbe<ClientWire.ToNode> gateway = member.gateway();
+            member.connecting()
+                    .replyTo()
+                    .tell(new ClientWire.Connected(gateway.getRef(), true, true));
+            member.ask(ClientRequest.Kind.COMMAND);
+            gateway.expectMessageClass(ClientWire.PlainRequest.class);
+        }
+    }
+}

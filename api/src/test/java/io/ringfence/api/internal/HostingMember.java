@@ -1,0 +1,102 @@
+package io.ringfence.api.internal;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Join;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.ClientActor;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.protocol.Payload;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A member of a cluster that may host the group, and a service on it. The test answers in place of
+ * the group.
+ */
+final class HostingMember implements AutoCloseable {
+    private static final String GROUP = "g";
+
+    private static final Config MEMBER =
+            ConfigFactory.parseString(
+                            """
+                            akka {
+                              actor.provider = cluster
+                              cluster.roles = [ringfence]
+                              remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
+                            }
+                            """)
+                    .withFallback(ConfigFactory.load());
+
+    private final ActorTestKit kit;
+    private final TestProbe<ClientWire.ToNode> asked;
+    private final ActorRef<ClientActor.Command> service;
+
+    private HostingMember(Config config) {
+        this.kit = ActorTestKit.create(config);
+        this.asked = kit.createTestProbe();
+        Cluster cluster = Cluster.get(kit.system());
+        cluster.manager().tell(Join.create(cluster.selfMember().address()));
+        kit.system()
+                .systemActorOf(
+                        Behaviors.<Void>setup(
+                                group -> {
+                                    group.spawn(
+                                            Behaviors.monitor(
+                                                    ClientWire.ToNode.class,
+                                                    asked.getRef(),
+                                                    Behaviors.ignore()),
+                                            "door");
+                                    return Behaviors.empty();
+                                }),
+                        "ringfence-" + GROUP,
+                        Props.empty());
+        Config settings = kit.system().settings().config().getConfig("ringfence.client");
+        this.service = kit.spawn(ClientActor.create(GROUP, settings));
+    }
+
+    static HostingMember start() {
+        return new HostingMember(MEMBER);
+    }
+
+    /** It joins, and becomes no full member. */
+    static HostingMember startJoining() {
+        Config waits = ConfigFactory.parseString("akka.cluster.min-nr-of-members = 2");
+        return new HostingMember(waits.withFallback(MEMBER));
+    }
+
+    String address() {
+        return Cluster.get(kit.system()).selfMember().address().toString();
+    }
+
+    /** What the service next asks whoever hosts the group. */
+    ClientWire.Connect connecting() {
+        return asked.expectMessageClass(ClientWire.Connect.class);
+    }
+
+    /** Accepts requests, if the service is told of it. */
+    TestProbe<ClientWire.ToNode> gateway() {
+        return kit.createTestProbe();
+    }
+
+    CompletableFuture<Outcome<Payload>> ask(ClientRequest.Kind kind) {
+        CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
+        service.tell(
+                new ClientActor.Take(
+                        new ClientRequest(
+                                kind, Payload.EMPTY, Duration.ofDays(1), outcome::complete)));
+        return outcome;
+    }
+
+    @Override
+    public void close() {
+        kit.shutdownTestKit();
+    }
+}

@@ -1,0 +1,219 @@
+package io.ringfence.api.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRefResolver;
+import akka.serialization.SerializationExtension;
+import akka.serialization.SerializerWithStringManifest;
+import io.ringfence.api.Consistency;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.proto.ClientProto;
+import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.api.internal.wire.OutcomeFormat;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import java.io.NotSerializableException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** What goes between services and nodes arrives as it was. */
+class ClientSerializerTest {
+    private static final ActorTestKit KIT = ActorTestKit.create("test");
+    private static final SerializerWithStringManifest SERIALIZER =
+            (SerializerWithStringManifest)
+                    SerializationExtension.get(KIT.system())
+                            .serializerByIdentity()
+                            .apply(ClientSerializer.IDENTIFIER);
+
+    private final TestProbe<ClientWire.ToNode> gateway = KIT.createTestProbe();
+    private final TestProbe<ClientWire.ToService> service = KIT.createTestProbe();
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
+
+    private static List<Outcome<Payload>> outcomes() {
+        List<Outcome<Payload>> outcomes = new ArrayList<>();
+        outcomes.add(new Outcome.Done<>(Payload.utf8("x"), EntryId.of(3, 4)));
+        outcomes.add(new Outcome.Unknown<>("why"));
+        Stream.of(
+                        new Rejection.NotServing("why"),
+                        new Rejection.Overloaded(7),
+                        new Rejection.TooLarge(9, 8),
+                        new Rejection.Failed("boom"),
+                        new Rejection.BadRequest("what"),
+                        new Rejection.SessionExpired(EntryId.of(3, 4)),
+                        new Rejection.SessionsFull("full", 1_000),
+                        new Rejection.ChangesGone(Index.of(7)))
+                .forEach(rejection -> outcomes.add(new Outcome.Rejected<>(rejection)));
+        return outcomes;
+    }
+
+    private List<ClientWire> samples() {
+        List<ClientWire> samples = new ArrayList<>();
+        samples.add(new ClientWire.Connect(service.getRef(), true));
+        samples.add(new ClientWire.ProcessEnded("akka://test@127.0.0.1:25520"));
+        samples.add(new ClientWire.Connected(gateway.getRef(), true, true));
+        Payload payload = Payload.utf8("x");
+        samples.add(new ClientWire.PlainRequest(1, true, false, payload, 3_000, service.getRef()));
+        samples.add(new ClientWire.PlainRequest(2, false, true, payload, 3_000, service.getRef()));
+        samples.add(
+                new ClientWire.PlainRequest(-1, false, false, Payload.EMPTY, 0, service.getRef()));
+        InSession session = new InSession(EntryId.of(3, 4), 12, 9);
+        samples.add(new ClientWire.SessionRequest(2, session, payload, 9, service.getRef()));
+        samples.add(new ClientWire.OpenSessionRequest(3, 9, service.getRef()));
+        samples.add(new ClientWire.WatchRequest(4, payload, 9, service.getRef()));
+        samples.add(
+                new ClientWire.Batch(
+                        List.of(
+                                new ClientWire.PlainRequest(
+                                        4, true, false, payload, 9, service.getRef()),
+                                new ClientWire.OpenSessionRequest(5, 9, service.getRef())),
+                        true));
+        for (Consistency consistency :
+                List.of(
+                        Consistency.LOCAL,
+                        Consistency.atLeast(7),
+                        Consistency.atLeast(EntryId.of(3, 7)))) {
+            samples.add(new ClientWire.ReadRequest(4, consistency, payload, 9, service.getRef()));
+        }
+        Outcome<Payload> old = new Outcome.Done<>(payload, EntryId.of(3, 4), 1_500);
+        samples.add(new ClientWire.Answered(5, old));
+        List<ClientWire.Answered> all = new ArrayList<>();
+        for (Outcome<Payload> outcome : outcomes()) {
+            all.add(new ClientWire.Answered(Long.MIN_VALUE, outcome));
+        }
+        samples.addAll(all);
+        samples.add(new ClientWire.AnsweredAll(all));
+        return samples;
+    }
+
+    @Test
+    void everyKindThatTravelsHasASample() {
+        assertThat(samples())
+                .extracting(Object::getClass)
+                .contains(ClientWire.Connect.class, ClientWire.Batch.class)
+                .contains(ClientWire.Request.class.getPermittedSubclasses())
+                .contains(ClientWire.ToService.class.getPermittedSubclasses());
+        List<Class<?>> rejections = new ArrayList<>();
+        for (Outcome<Payload> outcome : outcomes()) {
+            if (outcome instanceof Outcome.Rejected<Payload> rejected) {
+                rejections.add(rejected.rejection().getClass());
+            }
+        }
+        assertThat(rejections).containsExactlyInAnyOrder(Rejection.class.getPermittedSubclasses());
+    }
+
+    @Test
+    void whatTravelsArrivesAsItWas() {
+        for (ClientWire message : samples()) {
+            KIT.serializationTestKit().verifySerialization(message, true);
+        }
+    }
+
+    @Test
+    @DisplayName("F9 what is cut short, or lacks a number, is refused")
+    void whatLacksSomethingIsRefused() {
+        for (ClientWire message : samples()) {
+            String manifest = SERIALIZER.manifest(message);
+            assertThatThrownBy(() -> SERIALIZER.fromBinary(new byte[0], manifest))
+                    .as(manifest)
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining(manifest);
+            byte[] bytes = SERIALIZER.toBinary(message);
+            byte[] cut = Arrays.copyOf(bytes, bytes.length - 1);
+            assertThatThrownBy(() -> SERIALIZER.fromBinary(cut, manifest))
+                    .as(manifest)
+                    .isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    @Test
+    void aServiceOfAnOlderVersionTakesNoNews() throws NotSerializableException {
+        String ears = ActorRefResolver.get(KIT.system()).toSerializationFormat(service.getRef());
+        byte[] older = ClientProto.Knock.newBuilder().setReplyTo(ears).build().toByteArray();
+        assertThat(SERIALIZER.fromBinary(older, "C1:Knock"))
+                .isEqualTo(new ClientWire.Connect(service.getRef(), false));
+    }
+
+    @Test
+    void whatIsOfAnotherVersionIsRefused() {
+        assertThatThrownBy(() -> SERIALIZER.fromBinary(new byte[0], "C2:Asked"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("C2:Asked");
+    }
+
+    @Test
+    void theBytesOfAnOutcomeStayWhatTheyWere() {
+        List<String> golden =
+                outcomes().stream()
+                        .map(outcome -> OutcomeFormat.encode(outcome).toByteArray())
+                        .map(HexFormat.of()::formatHex)
+                        .toList();
+        assertThat(golden)
+                .containsExactly(
+                        "0a170a01781212090300000000000000110400000000000000",
+                        "1a03776879",
+                        "12050a03776879",
+                        "1209110700000000000000",
+                        "120c1a0a0d090000001508000000",
+                        "12062204626f6f6d",
+                        "12062a0477686174",
+                        "12143212090300000000000000110400000000000000",
+                        "12113a0f0a0466756c6c11e803000000000000",
+                        "120a81010700000000000000");
+    }
+
+    @Test
+    void plainBundlesHaveTheBytesOfTheGeneratedClasses() throws NotSerializableException {
+        SplittableRandom chance = new SplittableRandom(1);
+        for (int round = 0; round < 200; round++) {
+            List<ClientWire.Request> requests = new ArrayList<>();
+            List<ClientWire.Answered> answers = new ArrayList<>();
+            for (int i = chance.nextInt(20); i >= 0; i--) {
+                byte[] bytes = new byte[chance.nextInt(1 << chance.nextInt(16))];
+                chance.nextBytes(bytes);
+                Payload payload = Payload.wrap(bytes);
+                boolean rare = chance.nextInt(50) == 0;
+                requests.add(
+                        new ClientWire.PlainRequest(
+                                chance.nextLong(),
+                                chance.nextBoolean(),
+                                rare,
+                                payload,
+                                chance.nextInt(9_000),
+                                service.getRef()));
+                EntryId at = EntryId.of(1 + chance.nextInt(300), 1 + chance.nextLong(1L << 60));
+                answers.add(
+                        new ClientWire.Answered(
+                                chance.nextLong(), new Outcome.Done<>(payload, at, rare ? 5 : 0)));
+            }
+            assertBytes(
+                    new ClientWire.Batch(requests, true),
+                    RequestBatches.encode(requests, true, SERIALIZER));
+            ClientWire.AnsweredAll all = new ClientWire.AnsweredAll(answers);
+            assertBytes(all, ClientSerializer.record(all).toByteArray());
+        }
+    }
+
+    private static void assertBytes(ClientWire message, byte[] generated)
+            throws NotSerializableException {
+        assertThat(SERIALIZER.toBinary(message)).isEqualTo(generated);
+        assertThat(SERIALIZER.fromBinary(generated, SERIALIZER.manifest(message)))
+                .isEqualTo(message);
+    }
+}

@@ -1,0 +1,272 @@
+package io.ringfence.api.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.api.Outcome;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Each request of a JVM's clients has exactly one outcome. */
+class PendingRequestsTest {
+    private static final Outcome<Payload> DONE =
+            new Outcome.Done<>(Payload.EMPTY, EntryId.of(1, 2));
+
+    private static final String GONE = "that one is gone";
+
+    private static final Duration WITHIN = Duration.ofSeconds(60);
+
+    private final PendingRequests<String> pendingRequests =
+            new PendingRequests<>(0, "nobody serves yet");
+    private final List<Outcome<Payload>> told = new ArrayList<>();
+
+    private void add(boolean changes) {
+        Duration within = Duration.ofMillis(100);
+        pendingRequests.add(
+                new ClientRequest(
+                        changes ? ClientRequest.Kind.COMMAND : ClientRequest.Kind.QUERY,
+                        Payload.EMPTY,
+                        within,
+                        told::add),
+                1_000);
+    }
+
+    private static Outcome<Payload> notServing(String reason) {
+        return new Outcome.Rejected<>(new Rejection.NotServing(reason));
+    }
+
+    @Test
+    void aCommandIsHandedToOneLeaderOnly() {
+        add(true);
+        assertThat(pendingRequests.handAllTo("L1")).hasSize(1);
+        pendingRequests.takeBack("another was heard of");
+        assertThat(pendingRequests.handAllTo("L2")).isEmpty();
+    }
+
+    @Test
+    void aCommandThatWasCertainlyNotAppliedIsHandedOn() {
+        add(true);
+        long id = pendingRequests.handAllTo("L1").get(0).id();
+        pendingRequests.settle(id, notServing("stepping down"));
+        assertThat(told).isEmpty();
+        assertThat(pendingRequests.handAllTo("L2")).hasSize(1);
+        pendingRequests.settle(id, DONE);
+        assertThat(told).containsExactly(DONE);
+        assertThat(pendingRequests.size()).isZero();
+    }
+
+    @Test
+    @DisplayName("C7 a watch goes on at another node when the one that has it is gone, or away")
+    void aWatchIsHandedOn() {
+        pendingRequests.add(
+                new ClientRequest(ClientRequest.Kind.WATCH, Payload.EMPTY, WITHIN, told::add),
+                1_000);
+        assertThat(pendingRequests.handAllTo("r1")).hasSize(1);
+        pendingRequests.gone("r1", GONE);
+        assertThat(pendingRequests.handAllTo("r2")).hasSize(1);
+        pendingRequests.takeBack("r2 is away");
+        assertThat(pendingRequests.handAllTo("r3")).hasSize(1);
+        assertThat(told).isEmpty();
+    }
+
+    @Test
+    void whatALeaderThatIsGoneHadIsUnknown() {
+        add(true);
+        add(false);
+        List<PendingRequests.PendingRequest<String>> handed = pendingRequests.handAllTo("L1");
+        pendingRequests.gone("L2", GONE);
+        assertThat(told).isEmpty();
+        pendingRequests.gone("L1", GONE);
+        assertThat(told).containsExactly(new Outcome.Unknown<>(GONE));
+        assertThat(pendingRequests.handAllTo("L2"))
+                .extracting(pending -> pending.id())
+                .containsExactly(handed.get(1).id());
+    }
+
+    @Test
+    void nothingIsHandedToSomebodyWhoEnded() {
+        add(true);
+        pendingRequests.ended("L1");
+        assertThat(pendingRequests.handAllTo("L1")).isEmpty();
+        assertThat(pendingRequests.handAllTo("L2")).hasSize(1);
+    }
+
+    @Test
+    void whatSomebodyAnsweredBeforeHeEndedCounts() {
+        add(true);
+        long id = pendingRequests.handAllTo("L1").get(0).id();
+        pendingRequests.ended("L1");
+        pendingRequests.settle(id, DONE);
+        assertThat(told).containsExactly(DONE);
+    }
+
+    @Test
+    void aLateAnswerAfterTheOutcomeIsNobodys() {
+        add(true);
+        long id = pendingRequests.handAllTo("L1").get(0).id();
+        pendingRequests.gone("L1", GONE);
+        pendingRequests.settle(id, DONE);
+        assertThat(told).hasSize(1);
+    }
+
+    @Test
+    void atItsDeadlineACommandNobodyTookIsRejected() {
+        add(true);
+        pendingRequests.expire(1_099);
+        assertThat(told).isEmpty();
+        pendingRequests.expire(1_100);
+        assertThat(told).containsExactly(notServing("nobody serves yet"));
+        assertThat(pendingRequests.size()).isZero();
+    }
+
+    @Test
+    void atItsDeadlineACommandThatALeaderHasIsUnknown() {
+        add(true);
+        pendingRequests.handAllTo("L1");
+        pendingRequests.expire(1_100);
+        assertThat(told).containsExactly(new Outcome.Unknown<>("no answer within 100 ms"));
+    }
+
+    @Test
+    void atItsDeadlineAQueryIsRejected() {
+        add(false);
+        pendingRequests.handAllTo("L1");
+        pendingRequests.expire(1_100);
+        assertThat(told).containsExactly(notServing("no answer within 100 ms"));
+    }
+
+    @Test
+    void whenTheNodeEndsEveryRequestHasItsOutcome() {
+        add(true);
+        pendingRequests.handAllTo("L1");
+        add(true);
+        pendingRequests.giveUp("the end");
+        assertThat(told).containsExactly(notServing("the end"), new Outcome.Unknown<>("the end"));
+        assertThat(pendingRequests.size()).isZero();
+    }
+
+    private long addInSession() {
+        InSession session = new InSession(EntryId.of(1, 1), 1, 1);
+        pendingRequests.add(
+                ClientRequest.inSession(session, Payload.EMPTY, WITHIN, told::add), 1_000);
+        return pendingRequests.handAllTo("L1").get(0).id();
+    }
+
+    @Test
+    @DisplayName("C1 a command of a session goes to the next leader when the first is gone")
+    void aCommandOfASessionIsSentAgain() {
+        long id = addInSession();
+        pendingRequests.gone("L1", GONE);
+        assertThat(told).isEmpty();
+        assertThat(pendingRequests.handAllTo("L2"))
+                .extracting(pending -> pending.id())
+                .containsExactly(id);
+        pendingRequests.settle(id, DONE);
+        assertThat(told).containsExactly(DONE);
+        assertThat(pendingRequests.size()).isZero();
+    }
+
+    @Test
+    @DisplayName("C1 a command of a session that is unknown is sent again after a pause")
+    void whatIsUnknownIsSentAgain() {
+        long id = addInSession();
+        pendingRequests.settle(id, new Outcome.Unknown<>("stepped down"));
+        assertThat(pendingRequests.handAllTo("L1")).isEmpty();
+        pendingRequests.expire(1_100);
+        assertThat(pendingRequests.handAllTo("L1")).hasSize(1);
+        pendingRequests.settle(id, DONE);
+        assertThat(told).containsExactly(DONE);
+    }
+
+    @Test
+    void aCommandOfASessionThatNobodyAnswersIsSentAgain() {
+        addInSession();
+        pendingRequests.expire(2_999);
+        assertThat(pendingRequests.handAllTo("L1")).isEmpty();
+        pendingRequests.expire(3_000);
+        assertThat(pendingRequests.handAllTo("L1")).hasSize(1);
+        pendingRequests.expire(6_999);
+        assertThat(pendingRequests.handAllTo("L1")).isEmpty();
+        pendingRequests.expire(7_000);
+        assertThat(pendingRequests.handAllTo("L1")).hasSize(1);
+    }
+
+    @Test
+    void theAnswerToAnEarlierSendingCounts() {
+        long id = addInSession();
+        pendingRequests.takeBack("another was heard of");
+        pendingRequests.settle(id, notServing("of the first sending"));
+        assertThat(told).isEmpty();
+        pendingRequests.settle(id, DONE);
+        assertThat(told).containsExactly(DONE);
+        assertThat(pendingRequests.handAllTo("L2")).isEmpty();
+    }
+
+    @Test
+    @DisplayName("C1 what may have been applied is never told as rejected")
+    void whatMayHaveBeenAppliedIsNotRejected() {
+        List<Outcome<Payload>> refusals =
+                List.of(
+                        notServing("no leader"),
+                        new Outcome.Rejected<>(new Rejection.Overloaded(20)),
+                        new Outcome.Rejected<>(new Rejection.SessionsFull("full", 20)),
+                        new Outcome.Rejected<>(new Rejection.TooLarge(300_000, 262_144)),
+                        new Outcome.Rejected<>(new Rejection.BadRequest("invalid")),
+                        new Outcome.Rejected<>(new Rejection.ChangesGone(Index.of(1))),
+                        new Outcome.Rejected<>(new Rejection.SessionExpired(EntryId.of(1, 1))));
+        for (Outcome<Payload> refusal : refusals) {
+            long id = addInSession();
+            pendingRequests.gone("L1", GONE);
+            pendingRequests.handAllTo("L2");
+            pendingRequests.settle(id, refusal);
+            pendingRequests.expire(61_000);
+            assertThat(told).as(refusal.toString()).hasSize(1);
+            assertThat(told.remove(0)).isInstanceOf(Outcome.Unknown.class);
+        }
+        assertThat(pendingRequests.size()).isZero();
+    }
+
+    @Test
+    @DisplayName("C2 a session that expired before the command was sent anywhere is told so")
+    void anExpiredSessionIsToldTo() {
+        Outcome<Payload> expired =
+                new Outcome.Rejected<>(new Rejection.SessionExpired(EntryId.of(1, 1)));
+        pendingRequests.settle(addInSession(), expired);
+        assertThat(told).containsExactly(expired);
+    }
+
+    @Test
+    void aCommandOfASessionThatWasNeverSentIsRejectedAtItsDeadline() {
+        pendingRequests.settle(addInSession(), notServing("stepping down"));
+        pendingRequests.expire(61_000);
+        assertThat(told).containsExactly(notServing("stepping down"));
+    }
+
+    /** The session remembers that answer, and gives it to every copy of the command. */
+    @Test
+    void theStateMachinesRejectionOfAResentCommandIsFinal() {
+        Outcome<Payload> failed = new Outcome.Rejected<>(new Rejection.Failed("sold out"));
+        long id = addInSession();
+        pendingRequests.gone("L1", GONE);
+        pendingRequests.handAllTo("L2");
+        pendingRequests.settle(id, failed);
+        assertThat(told).containsExactly(failed);
+    }
+
+    @Test
+    void aCommandThatNoLeaderCanHaveAppliedIsRejectedAsTooLarge() {
+        Outcome<Payload> large = new Outcome.Rejected<>(new Rejection.TooLarge(300_000, 262_144));
+        long id = addInSession();
+        pendingRequests.settle(id, notServing("stepping down"));
+        pendingRequests.handAllTo("L2");
+        pendingRequests.settle(id, large);
+        assertThat(told).containsExactly(large);
+    }
+}

@@ -1,0 +1,17 @@
+package io.ringfence.app;
+
+/** Selects Logback's configuration file, without loading Logback. */
+public final class LogConfiguration {
+    private static final String LOGGING = "logback.configurationFile";
+
+    private LogConfiguration() {}
+
+    /**
+     * Call it before the first logger is made. Without a configuration, Logback logs everything.
+     */
+    public static void useDefault() {
+        if (System.getProperty(LOGGING) == null) {
+            System.setProperty(LOGGING, "io/ringfence/app/logback.xml");
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package io.ringfence.app.command.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.app.command.Console;
+import io.ringfence.app.command.support.ClientCommand;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.NodeCalls;
+import io.ringfence.fence.internal.DurableFile;
+import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.internal.client.HttpResponse;
+import io.ringfence.internal.client.HttpStream;
+import io.ringfence.persistence.BackupHeader;
+import io.ringfence.persistence.StartupException;
+import io.ringfence.protocol.EntryId;
+import java.io.DataInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "backup",
+        description = {
+            "Saves the whole state of the running group, as it is right after one entry.",
+            "An existing file is replaced when the new one is complete, and keeps its owner and"
+                    + " mode; only you can read a new file. A pipe or device is written to. See"
+                    + " restore."
+        })
+public final class BackupCommand extends ClientCommand {
+    private static final Duration SILENCE = Duration.ofSeconds(60);
+    private static final long WRITING_NANOS = TimeUnit.MINUTES.toNanos(30);
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final long MARKING_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int NOT_YET = 503;
+
+    /** No leader serves, or it has too much to do. */
+    private static final List<Integer> PASSING = List.of(429, NOT_YET, 504);
+
+    private static final int MEGABYTE = 1_000_000;
+
+    @Parameters(paramLabel = "FILE", description = "Where to save it.")
+    private Path file;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (Files.isDirectory(file)) {
+            throw new CommandFailure(Exit.USAGE, file + " is a directory: name a file in it");
+        }
+        Destination to = new Destination(file);
+        try {
+            // Nothing is asked of the group when there is no place for the answer.
+            BackupHeader saved = to.write(out -> save(mark(), out));
+            tell(saved, to.isStandardOutput() ? console.err() : console.out());
+            return Exit.OK;
+        } catch (IOException | StartupException e) {
+            throw new CommandFailure(Exit.REJECTED, "no backup: " + e.getMessage());
+        }
+    }
+
+    /** The index of the state to save. To ask again does no harm. */
+    private long mark() throws InterruptedException {
+        long begun = System.nanoTime();
+        while (true) {
+            HttpResponse answer = client().answer(client().request("/v1/snapshot").as("POST"));
+            boolean late = System.nanoTime() - begun > MARKING_NANOS;
+            if (late || !PASSING.contains(answer.status())) {
+                return Json.of(client().good(answer)).path("index").asLong();
+            }
+            console.err().println(NodeCalls.detail(answer) + "; trying again");
+            TimeUnit.SECONDS.sleep(1);
+        }
+    }
+
+    private BackupHeader save(long index, OutputStream out)
+            throws IOException, InterruptedException {
+        long begun = System.nanoTime();
+        while (true) {
+            HttpRequest request = client().request("/v1/backup?index=" + index);
+            try (HttpStream answer = client().open(request)) {
+                Optional<HttpResponse> refusal = answer.refusal();
+                if (refusal.isEmpty()) return save(answer.body(SILENCE), out);
+                String detail = NodeCalls.detail(refusal.get());
+                boolean late = System.nanoTime() - begun > WRITING_NANOS;
+                if (refusal.get().status() != NOT_YET || late) {
+                    throw new CommandFailure(Exit.REJECTED, "no backup: " + detail);
+                }
+                console.err().println(detail);
+            }
+        }
+    }
+
+    private BackupHeader save(InputStream body, OutputStream out) throws IOException {
+        BackupHeader header = BackupHeader.read(new DataInputStream(body));
+        out.write(header.encode());
+        long total = header.chunks().bytes();
+        Console.Progress progress = console.progress("MB saved", total / MEGABYTE);
+        MessageDigest digest = sha256();
+        byte[] buffer = new byte[BUFFER_BYTES];
+        long done = 0;
+        for (int n = body.read(buffer); n >= 0; n = body.read(buffer)) {
+            out.write(buffer, 0, n);
+            digest.update(buffer, 0, n);
+            done += n;
+            if (done < total) progress.at(done / MEGABYTE);
+        }
+        if (done != total) {
+            throw new IOException(
+                    "the connection ended after %d of %d bytes".formatted(done, total));
+        }
+        if (!HexFormat.of().formatHex(digest.digest()).equals(header.chunks().digest())) {
+            throw new IOException("what arrived is damaged: its checksum differs");
+        }
+        return header;
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every JDK has SHA-256", e);
+        }
+    }
+
+    private void tell(BackupHeader saved, PrintStream stream) {
+        EntryId at = saved.snapshot().at();
+        if (!options.json) {
+            stream.printf(
+                    "saved the group %s at entry %s, %,d bytes, to %s%n",
+                    saved.group(), at, saved.chunks().bytes(), file);
+            return;
+        }
+        ObjectNode json = Json.object();
+        json.put("group", saved.group());
+        json.put("epoch", at.epoch().value());
+        json.put("index", at.index().value());
+        json.put("bytes", saved.chunks().bytes());
+        json.put("sha256", saved.chunks().digest());
+        stream.println(Json.text(json));
+    }
+
+    /** What a user names for a command to write to: a file, a link to one, a pipe or a device. */
+    record Destination(Path named) {
+        private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
+
+        interface Writing<T> {
+            T to(OutputStream out) throws IOException, InterruptedException;
+        }
+
+        /**
+         * A file has its old content until the new one is whole and on disk. A pipe or a device
+         * gets it as it comes.
+         */
+        <T> T write(Writing<T> writing) throws IOException, InterruptedException {
+            if (isStandardOutput() || (Files.exists(named) && !Files.isRegularFile(named))) {
+                try (OutputStream out = new FileOutputStream(named.toFile())) {
+                    return writing.to(out);
+                }
+            }
+            Path file = DurableFile.behindLinks(named.toAbsolutePath());
+            Path part = part(file);
+            try {
+                T written = writeAll(part, writing);
+                if (Files.exists(file)) share(part, file);
+                DurableFile.move(part, file);
+                return written;
+            } finally {
+                Files.deleteIfExists(part);
+            }
+        }
+
+        boolean isStandardOutput() throws IOException {
+            return Files.exists(STANDARD_OUTPUT)
+                    && Files.exists(named)
+                    && Files.isSameFile(named, STANDARD_OUTPUT);
+        }
+
+        /** For its owner alone; gone when the command is stopped. */
+        private static Path part(Path file) throws IOException {
+            try {
+                Path part =
+                        Files.createTempFile(file.getParent(), file.getFileName() + ".", ".part");
+                part.toFile().deleteOnExit();
+                return part;
+            } catch (FileSystemException e) {
+                String reason =
+                        e.getReason() == null ? e.getClass().getSimpleName() : e.getReason();
+                throw new IOException(
+                        "a file cannot be created in " + file.getParent() + ": " + reason, e);
+            }
+        }
+
+        private static <T> T writeAll(Path part, Writing<T> writing)
+                throws IOException, InterruptedException {
+            try (FileOutputStream out = new FileOutputStream(part.toFile())) {
+                T written = writing.to(out);
+                out.getFD().sync();
+                return written;
+            }
+        }
+
+        /** Those who may read the older file may read the new one. */
+        private static void share(Path part, Path older) throws IOException {
+            var access = Files.getFileAttributeView(part, PosixFileAttributeView.class);
+            if (access == null) return;
+            PosixFileAttributes was = Files.readAttributes(older, PosixFileAttributes.class);
+            try {
+                access.setOwner(was.owner());
+                access.setGroup(was.group());
+            } catch (FileSystemException e) {
+                return; // It was another user's, and only root could give it back.
+            }
+            access.setPermissions(was.permissions());
+        }
+    }
+}

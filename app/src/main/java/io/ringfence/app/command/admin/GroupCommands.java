@@ -1,0 +1,192 @@
+package io.ringfence.app.command.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.app.command.support.ClientCommand;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Json;
+import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.machines.TimestampCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Commands that ask the group for one thing, each with one request. */
+public final class GroupCommands {
+    private GroupCommands() {}
+
+    @Command(
+            name = "health",
+            description = {
+                "Reports whether the group is serving, and whether the node's replica can vote.",
+                "Exits with 1 if the node is not healthy."
+            })
+    public static final class Health extends ClientCommand {
+        @Override
+        public Integer call() {
+            JsonNode health = ask(client().request("/health/ready"));
+            return tell(
+                    health,
+                    "%s is healthy, in epoch %d"
+                            .formatted(client().url(), health.path("epoch").asLong()));
+        }
+    }
+
+    @Command(
+            name = "snapshot",
+            description = {
+                "Makes every replica take a snapshot at one entry, and prints that entry.",
+                "Waits until the running replicas have written it and read it back. Exit code 1 if"
+                        + " one of them fails."
+            })
+    public static final class Snapshot extends ClientCommand {
+        private static final Duration WRITING = Duration.ofMinutes(30);
+        private static final long POLL_MILLIS = 200;
+        private static final long UNRESPONSIVE_MILLIS = 5_000;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            JsonNode at = ask(client().request("/v1/snapshot").as("POST"));
+            long index = at.path("index").asLong();
+            await(index);
+            return tell(
+                    at,
+                    "snapshot at epoch %d, index %d".formatted(at.path("epoch").asLong(), index));
+        }
+
+        private void await(long index) throws InterruptedException {
+            long begun = System.nanoTime();
+            while (!isTaken(ask(client().request("/v1/cluster")), index)) {
+                if (System.nanoTime() - begun > WRITING.toNanos()) {
+                    throw new CommandFailure(
+                            Exit.UNKNOWN,
+                            "the snapshot at index %d is incomplete after %d minutes: run status"
+                                    .formatted(index, WRITING.toMinutes()));
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        }
+
+        /**
+         * Whether a replica has the snapshot, or a later one, and no other is still to write it.
+         *
+         * @throws CommandFailure when the snapshot failed on a replica
+         */
+        static boolean isTaken(JsonNode cluster, long index) {
+            boolean taken = false;
+            boolean pending = false;
+            for (JsonNode replica : cluster.path("replicas")) {
+                JsonNode failure = replica.path("snapshotFailure");
+                if (failure.path("at").path("index").asLong() >= index) {
+                    throw new CommandFailure(
+                            Exit.REJECTED,
+                            replica.path("replica").asText()
+                                    + ": "
+                                    + failure.path("reason").asText());
+                }
+                if (replica.path("snapshot").path("index").asLong() >= index) taken = true;
+                else pending |= takesSnapshots(replica);
+            }
+            return taken && !pending;
+        }
+
+        private static boolean takesSnapshots(JsonNode replica) {
+            return replica.path("reachable").asBoolean()
+                    && replica.path("ageMillis").asLong() < UNRESPONSIVE_MILLIS
+                    && List.of("leader", "follower", "learner")
+                            .contains(replica.path("role").asText())
+                    && !replica.path("serving").path("state").asText().equals("poisoned")
+                    && !replica.path("rules").path("halted").isTextual()
+                    && !replica.path("resync").isObject();
+        }
+    }
+
+    @Command(
+            name = "timestamp",
+            description = {
+                "Takes timestamps, each higher than all earlier ones, across leaders.",
+                "They are microseconds since 1970 by the group's clock, or higher. Prints the first"
+                        + " one."
+            })
+    public static final class Timestamp extends ClientCommand {
+        @Option(
+                names = "--count",
+                paramLabel = "N",
+                description = "How many in a row, 1 to 1000000 (default: ${DEFAULT-VALUE}).")
+        private int count;
+
+        @Override
+        public Integer call() {
+            CommandFailure.requireBetween("--count", count, 1, TimestampCommand.COUNT_MAX);
+            JsonNode taken = ask(client().request("/v1/timestamps?count=" + count).as("POST"));
+            return tell(taken, taken.path("first").asText());
+        }
+    }
+
+    /** Commands about the leader print who leads after them. */
+    private abstract static class Leadership extends ClientCommand {
+        final int move(HttpRequest request) {
+            JsonNode now = moved(request);
+            return tell(
+                    now,
+                    "%s leads in epoch %d"
+                            .formatted(
+                                    now.path("leader").asText("the same replica"),
+                                    now.path("epoch").asLong()));
+        }
+
+        /** Who else could lead may be away because there is no quorum. */
+        private JsonNode moved(HttpRequest request) {
+            try {
+                return ask(request);
+            } catch (CommandFailure e) {
+                String reason = client().noQuorum().orElse(e.getMessage());
+                throw new CommandFailure(e.exit(), reason);
+            }
+        }
+    }
+
+    @Command(
+            name = "new-epoch",
+            description = "Makes the leader start a new epoch on the same node.")
+    public static class NewEpoch extends Leadership {
+        @Override
+        public Integer call() {
+            // The route that nodes of every version have.
+            return move(client().request("/v1/leader/promote").as("POST"));
+        }
+    }
+
+    /** Not an alias, because the settings of a command go by its name. */
+    @Command(
+            name = "promote",
+            description = "Deprecated name of new-epoch. To move the leader, use transfer.")
+    public static final class Promote extends NewEpoch {}
+
+    @Command(
+            name = "step-down",
+            description = "Transfers leadership to another node, and prints the new leader.")
+    public static final class StepDown extends Leadership {
+        @Override
+        public Integer call() {
+            return move(client().request("/v1/leader/step-down").as("POST"));
+        }
+    }
+
+    @Command(name = "transfer", description = "Transfers leadership to a replica.")
+    public static final class Transfer extends Leadership {
+        @Option(
+                names = "--to",
+                paramLabel = "R",
+                required = true,
+                description = "The replica that becomes the leader.")
+        private String to;
+
+        @Override
+        public Integer call() {
+            return move(client().json("POST", "/v1/leader/transfer", Json.object().put("to", to)));
+        }
+    }
+}

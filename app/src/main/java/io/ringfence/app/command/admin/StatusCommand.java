@@ -1,0 +1,186 @@
+package io.ringfence.app.command.admin;
+
+import static io.ringfence.app.command.support.Table.detail;
+import static io.ringfence.app.command.support.Table.number;
+import static io.ringfence.app.command.support.Table.text;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.app.command.support.ClientCommand;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.NodeCalls;
+import io.ringfence.app.command.support.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "status", description = "Shows every replica of the group, as one node knows it.")
+public final class StatusCommand extends ClientCommand {
+    private static final double MIB = 1024 * 1024;
+    private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
+
+    @Option(names = "--watch", description = "Refresh every second, until Ctrl-C.")
+    private boolean watch;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (!watch) {
+            console.out().println(shown());
+            return Exit.OK;
+        }
+        while (!console.isUnread()) {
+            String text = shownOrWhyNot();
+            boolean redraw = System.console() != null && !options.json;
+            console.out().println(redraw ? CLEAR_SCREEN + text : text);
+            TimeUnit.SECONDS.sleep(1);
+        }
+        return Exit.OK;
+    }
+
+    /** A node that is away for a while does not end the watch. */
+    private String shownOrWhyNot() {
+        try {
+            return shown();
+        } catch (CommandFailure e) {
+            return e.getMessage();
+        }
+    }
+
+    private String shown() {
+        JsonNode cluster = ask(client().request("/v1/cluster"));
+        return options.json
+                ? Json.text(cluster)
+                : String.join(System.lineSeparator(), lines(cluster));
+    }
+
+    public static List<String> lines(JsonNode cluster) {
+        JsonNode replicas = cluster.path("replicas");
+        long commit = 0;
+        for (JsonNode r : replicas) commit = Math.max(commit, r.path("commitIndex").asLong());
+        Table table =
+                new Table(
+                        text("REPLICA"),
+                        text("NODE"),
+                        text("ROLE"),
+                        number("EPOCH"),
+                        detail("VOTE"),
+                        number("LAST"),
+                        number("COMMIT"),
+                        number("APPLIED"),
+                        number("SNAPSHOT"),
+                        number("LAG"),
+                        detail("DIGEST"),
+                        text("SERVING"));
+        long epoch = leaderEpoch(replicas);
+        for (JsonNode r : replicas) table.row(cells(r, commit, epoch));
+        List<String> lines = new ArrayList<>(table.lines());
+        for (JsonNode r : replicas) {
+            for (String remark : remarks(r)) lines.add(r.path("replica").asText() + ": " + remark);
+        }
+        String rules = cluster.path("rules").path("summary").asText("");
+        if (!rules.isEmpty()) lines.add(rules);
+        NodeCalls.noQuorum(cluster)
+                .filter(said -> lines.stream().noneMatch(line -> line.contains(said)))
+                .ifPresent(lines::add);
+        return lines;
+    }
+
+    private static List<String> remarks(JsonNode r) {
+        List<String> remarks = new ArrayList<>();
+        String reason = r.path("serving").path("reason").asText("");
+        if (!reason.isEmpty()) remarks.add(reason);
+        String damage = r.path("quarantine").asText("");
+        if (!damage.isEmpty()) remarks.add("quarantined: " + damage);
+        String halted = r.path("rules").path("halted").asText("");
+        if (!halted.isEmpty()) remarks.add(halted);
+        String failure = r.path("snapshotFailure").path("reason").asText("");
+        if (!failure.isEmpty()) remarks.add(Table.plain(failure));
+        receives(r).ifPresent(remarks::add);
+        if (isLeader(r) && isReachable(r) && r.has("timers")) {
+            remarks.add(timers(r.path("timers")));
+            remarks.addAll(OutboxCommands.problems(r.path("outboxes")));
+        }
+        return remarks;
+    }
+
+    private static String timers(JsonNode timers) {
+        long lateSeconds = timers.path("lateMillis").asLong() / 1000;
+        return "timers: "
+                + timers.path("count").asLong()
+                + (lateSeconds == 0 ? "" : ", the earliest is overdue by " + lateSeconds + " s");
+    }
+
+    /** How much a replica has of the snapshot that it receives; empty when it receives none. */
+    static Optional<String> receives(JsonNode r) {
+        JsonNode resync = r.path("resync");
+        if (!resync.isObject()) return Optional.empty();
+        return Optional.of(
+                "receives the snapshot %s from %s, %.1f of %.1f MiB"
+                        .formatted(
+                                id(resync.path("snapshot")),
+                                resync.path("source").asText(),
+                                resync.path("storedBytes").asLong() / MIB,
+                                resync.path("bytes").asLong() / MIB));
+    }
+
+    /** Of two that say they lead, the one with the older epoch has not noticed yet. */
+    private static long leaderEpoch(JsonNode replicas) {
+        long epoch = 0;
+        for (JsonNode r : replicas) {
+            if (isReachable(r) && isLeader(r)) epoch = Math.max(epoch, r.path("term").asLong());
+        }
+        return epoch;
+    }
+
+    private static boolean isLeader(JsonNode r) {
+        return r.path("role").asText().equals("leader");
+    }
+
+    private static boolean isReachable(JsonNode r) {
+        return r.path("reachable").asBoolean(true);
+    }
+
+    /** What one that is away was when it was last seen is no news of today. */
+    private static String role(JsonNode r, long leaderEpoch) {
+        boolean past = !isReachable(r) || r.path("term").asLong() < leaderEpoch;
+        if (isLeader(r) && past) return "was leader";
+        String role = r.path("role").asText();
+        return role.equals("amnesiac") ? "recovering" : role;
+    }
+
+    private static Object[] cells(JsonNode r, long commit, long leaderEpoch) {
+        long lag = Math.max(0, commit - r.path("appliedIndex").asLong());
+        return new Object[] {
+            r.path("replica").asText(),
+            r.path("node").asText().replaceFirst("^akka://[^@]*@", ""),
+            role(r, leaderEpoch),
+            r.path("term").asLong(),
+            r.path("vote").asText("-"),
+            id(r.path("last")),
+            r.path("commitIndex").asLong(),
+            r.path("appliedIndex").asLong(),
+            id(r.path("snapshot")),
+            lag,
+            r.path("digest").asText("-"),
+            serving(r)
+        };
+    }
+
+    private static String id(JsonNode id) {
+        return id.path("epoch").asLong() + "/" + id.path("index").asLong();
+    }
+
+    private static String serving(JsonNode r) {
+        if (!isReachable(r)) {
+            long age = r.path("ageMillis").asLong();
+            return age < 0 ? "never seen" : "seen " + age / 1000 + "s ago";
+        }
+        JsonNode serving = r.path("serving");
+        String state = serving.path("state").asText();
+        return state.equals("serving") ? "epoch " + serving.path("epoch").asLong() : state;
+    }
+}

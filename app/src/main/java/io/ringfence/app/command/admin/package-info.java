@@ -1,0 +1,2 @@
+/** The commands that operate a running group. */
+package io.ringfence.app.command.admin;

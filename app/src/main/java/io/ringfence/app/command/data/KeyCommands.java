@@ -1,0 +1,195 @@
+package io.ringfence.app.command.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.app.command.support.ClientCommand;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.NodeCalls;
+import io.ringfence.app.command.support.Table;
+import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.internal.client.HttpResponse;
+import io.ringfence.machines.RegistryCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Commands that list and delete keys, and all keys below a prefix. */
+public final class KeyCommands {
+    private static final int PAGE = 100;
+    private static final int NOT_FOUND = 404;
+
+    private KeyCommands() {}
+
+    /** Which part of a listing to show, in order. */
+    static final class Listing {
+        @Parameters(
+                paramLabel = "PREFIX",
+                arity = "0..1",
+                defaultValue = "",
+                description = "Else all.")
+        private String prefix;
+
+        @Option(
+                names = "--limit",
+                paramLabel = "N",
+                description =
+                        "The maximum number of results, up to 1000 (default: ${DEFAULT-VALUE}).")
+        private int limit;
+
+        @Option(
+                names = "--after",
+                paramLabel = "NAME",
+                defaultValue = "",
+                description = "Start after this name, to continue a listing.")
+        private String after;
+
+        /**
+         * Shows it, and how to go on behind it.
+         *
+         * @param path of the route that lists
+         * @param most that it lists at once
+         * @param name the field that names an item
+         * @param row adds an item to the table
+         */
+        int show(
+                ClientCommand command,
+                String path,
+                int most,
+                Table table,
+                String name,
+                Consumer<JsonNode> row) {
+            CommandFailure.requireBetween("--limit", limit, 1, most);
+            String query =
+                    "?prefix=" + NodeCalls.escaped(prefix) + "&after=" + NodeCalls.escaped(after);
+            JsonNode listing =
+                    command.ask(command.client().request(path + query + "&limit=" + limit));
+            JsonNode items = listing.path("items");
+            items.forEach(row);
+            command.tell(listing, String.join(System.lineSeparator(), table.lines()));
+            if (!command.options.json && listing.path("more").asBoolean()) {
+                String last = items.path(items.size() - 1).path(name).asText();
+                command.console
+                        .err()
+                        .println("there are more: --after '" + Table.plain(last) + "'");
+            }
+            return Exit.OK;
+        }
+    }
+
+    @Command(name = "list", description = "Lists the keys that begin with a prefix, in order.")
+    public static final class ListAll extends ClientCommand {
+        @Mixin private Listing part;
+
+        @Override
+        public Integer call() {
+            Table table =
+                    new Table(Table.text("KEY"), Table.number("VERSION"), Table.number("BYTES"));
+            return part.show(
+                    this,
+                    "/v1/registry",
+                    RegistryCommand.LISTING_MAX,
+                    table,
+                    "key",
+                    item ->
+                            table.row(
+                                    item.path("key").asText(),
+                                    item.path("version"),
+                                    item.path("bytes")));
+        }
+    }
+
+    @Command(name = "delete", aliases = "del", description = "Removes a key.")
+    public static final class Delete extends ClientCommand {
+        @Parameters(paramLabel = "KEY")
+        private String key;
+
+        @Option(
+                names = "--prefix",
+                description = "Remove all keys that begin with KEY, some at a time.")
+        private boolean prefix;
+
+        @Option(
+                names = "--if-version",
+                paramLabel = "V",
+                description = "Only if the key has this version now.")
+        private Long version;
+
+        @Override
+        public Integer call() {
+            if (prefix) return deleteAll();
+            HttpRequest request = client().key(key).as("DELETE");
+            if (version != null) request = request.header("If-Match", "\"" + version + "\"");
+            JsonNode deleted = ask(request);
+            return tell(deleted, written("deleted", deleted));
+        }
+
+        private int deleteAll() {
+            if (key.isEmpty()) {
+                throw new CommandFailure(Exit.USAGE, "an empty prefix would remove every key");
+            }
+            if (version != null) {
+                throw new CommandFailure(
+                        Exit.USAGE, "--if-version is for one key, without --prefix");
+            }
+            AtomicLong deleted = new AtomicLong();
+            try {
+                KeyWriter.deleteAll(client(), key, deleted);
+            } catch (CommandFailure e) {
+                String line =
+                        "%s; at least %d keys were deleted"
+                                .formatted(e.getMessage(), deleted.get());
+                throw new CommandFailure(e.exit(), line);
+            }
+            return tell(
+                    Json.object().put("deleted", deleted.get()),
+                    "deleted " + deleted + (deleted.get() == 1 ? " key" : " keys"));
+        }
+    }
+
+    /** The result of a write, as a line. */
+    static String written(String verb, JsonNode written) {
+        return "%s %s, version %d (epoch %d, index %d)"
+                .formatted(
+                        verb,
+                        Table.plain(written.path("key").asText()),
+                        written.path("version").asLong(),
+                        written.path("epoch").asLong(),
+                        written.path("index").asLong());
+    }
+
+    /**
+     * Goes through all keys that begin with a prefix, in their order, some at a time, until a page
+     * is the last that is wanted.
+     *
+     * @param query the rest of the listing's: empty, or {@code &name=value}
+     */
+    static void forPages(
+            NodeCalls client, String prefix, String query, Predicate<List<String>> isLast) {
+        String path = "/v1/registry?limit=" + PAGE + "&prefix=" + NodeCalls.escaped(prefix) + query;
+        String after = "";
+        boolean more = true;
+        while (more) {
+            JsonNode listing =
+                    Json.of(
+                            client.send(
+                                    client.request(path + "&after=" + NodeCalls.escaped(after))));
+            List<String> keys = new ArrayList<>();
+            for (JsonNode item : listing.path("items")) keys.add(item.path("key").asText());
+            boolean last = keys.isEmpty() || isLast.test(keys);
+            more = listing.path("more").asBoolean() && !last;
+            if (more) after = keys.get(keys.size() - 1);
+        }
+    }
+
+    /** Somebody else was quicker. */
+    static boolean isGone(HttpResponse answer) {
+        return answer.status() == NOT_FOUND;
+    }
+}

@@ -1,0 +1,173 @@
+package io.ringfence.app.command.data;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.app.command.support.ClientCommand;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Input;
+import io.ringfence.app.command.support.Json;
+import io.ringfence.http.StrictJson;
+import io.ringfence.http.Utf8;
+import io.ringfence.internal.client.HttpResponse;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Commands that write keys with their values to a file, and read them from it. A line is {@code
+ * {"key":"a","value":"text"}}, or has {@code valueBase64} for what is not text.
+ */
+public final class KeyFiles {
+    private static final String VALUE = "value";
+    private static final String BASE64 = "valueBase64";
+
+    private KeyFiles() {}
+
+    @Command(
+            name = "export",
+            description = {
+                "Prints all keys that begin with a prefix, with their values, a line of JSON each:"
+                        + " see import.",
+                "Each key is as it was when it was read. For one state of the whole group see"
+                        + " backup."
+            })
+    public static final class Export extends ClientCommand {
+        @Parameters(
+                paramLabel = "PREFIX",
+                arity = "0..1",
+                defaultValue = "",
+                description = "Else all.")
+        private String prefix;
+
+        @Override
+        public Integer call() {
+            KeyCommands.forPages(client(), prefix, "", this::print);
+            return Exit.OK;
+        }
+
+        /** Whether nobody reads it any more. */
+        private boolean print(List<String> keys) {
+            List<HttpResponse> answers =
+                    client().answers(keys.stream().map(client()::key).toList());
+            for (int i = 0; i < keys.size(); i++) {
+                HttpResponse answer = answers.get(i);
+                if (KeyCommands.isGone(answer)) continue;
+                ObjectNode line = Json.object().put("key", keys.get(i));
+                console.out().println(Json.text(Json.putValue(line, client().good(answer).body())));
+            }
+            return console.isUnread();
+        }
+    }
+
+    @Command(
+            name = "import",
+            description = {
+                "Stores keys with their values, from a line of JSON each, as export prints them:",
+                "  {\"key\":\"a\",\"value\":\"text\"}   {\"key\":\"b\",\"valueBase64\":\"/w==\"}",
+                "Existing keys are overwritten. The command can be repeated after a failure."
+            })
+    public static final class Import extends ClientCommand {
+        private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+        @Parameters(
+                paramLabel = "FILE",
+                arity = "0..1",
+                defaultValue = Input.STANDARD,
+                description = "Default: standard input.")
+        private String file;
+
+        private KeyWriter keys;
+        private long toldNanos = System.nanoTime();
+
+        @Override
+        public Integer call() {
+            keys = new KeyWriter(client());
+            BufferedReader lines = lines();
+            try (lines) {
+                store(lines);
+            } catch (IOException e) {
+                throw failure(Input.unreadable(file, e));
+            } catch (CommandFailure e) {
+                throw failure(e);
+            }
+            return tell(Json.object().put("imported", keys.written()), "imported " + written());
+        }
+
+        private CommandFailure failure(CommandFailure cause) {
+            String before = "; " + written() + " were imported before";
+            return new CommandFailure(cause.exit(), cause.getMessage() + before);
+        }
+
+        private String written() {
+            return "%,d %s".formatted(keys.written(), keys.written() == 1 ? "key" : "keys");
+        }
+
+        /** Each with a character for each of its bytes, so that {@link #text} finds a wrong one. */
+        private BufferedReader lines() {
+            try {
+                return new BufferedReader(
+                        new InputStreamReader(Input.text(file), StandardCharsets.ISO_8859_1));
+            } catch (IOException e) {
+                throw Input.unreadable(file, e);
+            }
+        }
+
+        private static String text(String line, long number) {
+            try {
+                return Utf8.text(line.getBytes(StandardCharsets.ISO_8859_1), number);
+            } catch (IllegalArgumentException e) {
+                throw new CommandFailure(Exit.USAGE, e.getMessage());
+            }
+        }
+
+        private void store(BufferedReader lines) throws IOException {
+            long number = 0;
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                number++;
+                if (line.isBlank()) continue;
+                add(text(line, number), number);
+                if (System.nanoTime() - toldNanos < TELL_NANOS) continue;
+                toldNanos = System.nanoTime();
+                console.err().println(written() + " so far");
+            }
+            keys.finish();
+        }
+
+        private void add(String line, long number) {
+            if (line.stripLeading().startsWith("[")) {
+                throw wrong(
+                        number,
+                        "import takes one object on each line, not an array; jq -c '.[]' converts"
+                                + " one");
+            }
+            try {
+                JsonNode json = StrictJson.read(line);
+                boolean text = json.path(VALUE).isTextual();
+                if (json.path("key").isTextual() && text != json.has(BASE64)) {
+                    byte[] value =
+                            text
+                                    ? Utf8.bytes(VALUE, json.path(VALUE).textValue())
+                                    : json.path(BASE64).binaryValue();
+                    keys.put(json.path("key").textValue(), value);
+                    return;
+                }
+            } catch (JsonProcessingException e) {
+                throw wrong(number, e.getOriginalMessage());
+            } catch (IOException | IllegalArgumentException e) {
+                throw wrong(number, e.getMessage());
+            }
+            throw wrong(number, "it is not like {\"key\":\"a\",\"value\":\"text\"}");
+        }
+
+        private static CommandFailure wrong(long number, String reason) {
+            return new CommandFailure(Exit.USAGE, "line " + number + " cannot be read: " + reason);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.ringfence.app.command.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.NodeCalls;
+import io.ringfence.internal.client.HttpResponse;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Writes and deletes many keys, some at a time as a transaction. */
+final class KeyWriter {
+    private static final int TOGETHER = 100;
+
+    /** Well below what a group takes as one command. */
+    private static final int TOGETHER_BYTES = 64 << 10;
+
+    private final NodeCalls client;
+    private final Map<String, byte[]> next = new LinkedHashMap<>();
+    private int nextBytes;
+    private long begun;
+    private long written;
+
+    KeyWriter(NodeCalls client) {
+        this.client = client;
+    }
+
+    /**
+     * Of a key that is there twice the last value stays.
+     *
+     * @throws CommandFailure when one of the keys cannot be written
+     */
+    void put(String key, byte[] value) {
+        next.put(key, value);
+        nextBytes += value.length;
+        begun++;
+        if (next.size() == TOGETHER || nextBytes >= TOGETHER_BYTES) finish();
+    }
+
+    /** Writes what is left. */
+    void finish() {
+        if (next.isEmpty()) return;
+        ObjectNode all = Json.object();
+        ArrayNode puts = all.putArray("then");
+        next.forEach((key, value) -> puts.addObject().put("put", key).put("valueBase64", value));
+        if (together(client, all).isEmpty()) {
+            next.forEach((key, value) -> client.send(client.put(key, value)));
+        }
+        next.clear();
+        nextBytes = 0;
+        written = begun;
+    }
+
+    /** How many certainly are. */
+    long written() {
+        return written;
+    }
+
+    /**
+     * Deletes all keys that begin with a prefix.
+     *
+     * @param deleted counts those that were there
+     */
+    static void deleteAll(NodeCalls client, String prefix, AtomicLong deleted) {
+        KeyCommands.forPages(
+                client,
+                prefix,
+                "",
+                keys -> {
+                    deleted.addAndGet(delete(client, keys));
+                    return false;
+                });
+    }
+
+    private static long delete(NodeCalls client, List<String> keys) {
+        ObjectNode all = Json.object();
+        ArrayNode deletes = all.putArray("then");
+        for (String key : keys) deletes.addObject().put("delete", key);
+        Optional<JsonNode> results = together(client, all);
+        long found = 0;
+        if (results.isPresent()) {
+            for (JsonNode each : results.get()) if (each.path("found").asBoolean()) found++;
+            return found;
+        }
+        for (String key : keys) {
+            HttpResponse answer = client.answer(client.key(key).as("DELETE"));
+            if (KeyCommands.isGone(answer)) continue;
+            client.good(answer);
+            found++;
+        }
+        return found;
+    }
+
+    /** Empty where that is refused, and one of the keys may be the reason, or their number. */
+    private static Optional<JsonNode> together(NodeCalls client, ObjectNode transaction) {
+        HttpResponse answer = client.answer(client.json("POST", "/v1/transactions", transaction));
+        return answer.isOk() ? Optional.of(Json.of(answer).path("results")) : Optional.empty();
+    }
+}

@@ -1,0 +1,213 @@
+package io.ringfence.app.command.data;
+
+import io.ringfence.app.command.support.ClientCommand;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Durations;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Table;
+import io.ringfence.client.HeldLease;
+import io.ringfence.client.Outcome;
+import io.ringfence.client.RegistryClient;
+import io.ringfence.client.Rejection;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.Charset;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "lock",
+        showEndOfOptionsDelimiterInUsageHelp = true,
+        description = {
+            "Holds a lease while a command runs, so that only one instance of the command runs at a"
+                    + " time.",
+            "It waits until the lease is free, and releases it when the command and all that it"
+                    + " started have ended. If the lease is lost, it ends them.",
+            "The command has the lease's token in the variable RINGFENCE_LOCK_TOKEN."
+        },
+        footerHeading = "%nExit codes: those of the command, and%n",
+        footer = {
+            "  1    the lease is not free, or no node answers; the command was not run",
+            "  2    wrong usage",
+            "  3    the lease was lost, and the command ended",
+            "  127  there is no such command",
+            "",
+            "Example: ringfence lock backup --wait 0s -- ./backup.sh --full"
+        })
+public final class LockCommand extends ClientCommand {
+    private static final Duration TTL_MIN = Duration.ofSeconds(1);
+
+    /** What shells answer for a program that they do not find. */
+    private static final int NO_SUCH_COMMAND = 127;
+
+    private static final Duration ASK_AGAIN = Duration.ofSeconds(1);
+
+    /** For the command to end, and for the lease to be released. */
+    private static final long STOP_MILLIS = 20_000;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The lease.")
+    private String name;
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "COMMAND",
+            description = "What to run, with its arguments.")
+    private List<String> command;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "T",
+            description =
+                    "How long the lease lasts when this process or its machine dies, 1s at least"
+                            + " (default: ${DEFAULT-VALUE}).")
+    private String ttl;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "T",
+            description = "How long to wait for the lease; 0s: not at all (default: no limit).")
+    private String wait;
+
+    @Option(
+            names = "--holder",
+            paramLabel = "H",
+            description =
+                    "The name of the holder (default: user@host). A unique suffix is added for each"
+                            + " run.")
+    private String holder;
+
+    private final CompletableFuture<Void> stopAsked = new CompletableFuture<>();
+    private final CompletableFuture<Void> lost = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Duration lasting = Duration.ofMillis(LeaseCommands.ttlMillis(ttl));
+        if (lasting.compareTo(TTL_MIN) < 0) {
+            throw new CommandFailure(Exit.USAGE, "--ttl has to be 1s at least, but was " + ttl);
+        }
+        command.forEach(LockCommand::requireEncodable);
+        Optional<Duration> waitMax = Optional.ofNullable(wait).map(Durations::parse);
+        // Says best what is wrong with the connection.
+        ask(client().request("/v1/status"));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "lock-stop"));
+        try {
+            return runHeld(acquired(lasting, waitMax), lasting);
+        } finally {
+            ended.complete(null);
+        }
+    }
+
+    /** Java hands words on in the encoding of the locale, and replaces what that does not have. */
+    private static void requireEncodable(String word) {
+        Charset locale = Charset.forName(System.getProperty("sun.jnu.encoding"));
+        if (locale.newEncoder().canEncode(word)) return;
+        throw new CommandFailure(
+                Exit.USAGE,
+                "'" + word + "' has characters that this locale does not have: set LC_ALL=C.UTF-8");
+    }
+
+    /** The process was told to stop, and goes on when the command has ended. */
+    private void stop() {
+        stopAsked.complete(null);
+        ended.completeOnTimeout(null, STOP_MILLIS, TimeUnit.MILLISECONDS).join();
+    }
+
+    /** Waits for the lease, at most so long; without a limit for ever. */
+    private HeldLease acquired(Duration lasting, Optional<Duration> waitMax)
+            throws InterruptedException {
+        RegistryClient group = RegistryClient.connect(options.settings());
+        String own = uniqueHolder();
+        long begunNanos = System.nanoTime();
+        boolean told = false;
+        while (true) {
+            Outcome<HeldLease> outcome = group.hold(name, own, lasting, () -> lost.complete(null));
+            if (outcome instanceof Outcome.Done<HeldLease> held) return held.result();
+            Optional<Rejection.Held> taken = taken(outcome);
+            // A node that is away for a while ends no wait that has begun.
+            if (!told && taken.isEmpty()) throw failure(outcome);
+            Duration waited = Duration.ofNanos(System.nanoTime() - begunNanos);
+            Duration left = waitMax.map(p -> p.minus(waited)).orElse(ASK_AGAIN);
+            if (left.isNegative() || left.isZero()) throw failure(outcome);
+            if (!told) {
+                console.err().println("waiting: " + Table.plain(failure(outcome).getMessage()));
+            }
+            told = true;
+            Duration free = taken.map(Rejection.Held::expiresIn).orElse(ASK_AGAIN);
+            Duration pause = shorter(shorter(free, left).plusMillis(1), ASK_AGAIN);
+            if (RunningCommand.isDone(stopAsked, pause)) {
+                throw new CommandFailure(Exit.REJECTED, "stopped while waiting");
+            }
+        }
+    }
+
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+
+    private static Optional<Rejection.Held> taken(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Rejected<?> refused
+                        && refused.rejection() instanceof Rejection.Held held
+                ? Optional.of(held)
+                : Optional.empty();
+    }
+
+    private static CommandFailure failure(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Rejected<?> refused
+                ? new CommandFailure(Exit.REJECTED, refused.rejection().reason())
+                : new CommandFailure(Exit.UNKNOWN, ((Outcome.Unknown<?>) outcome).reason());
+    }
+
+    /** No other process has the same. */
+    private String uniqueHolder() {
+        String readable = holder == null ? System.getProperty("user.name") + "@" + host() : holder;
+        int random = ThreadLocalRandom.current().nextInt(0x1000000);
+        // Processes in containers often have the same id.
+        return String.format(
+                Locale.ROOT, "%s #%d-%06x", readable, ProcessHandle.current().pid(), random);
+    }
+
+    private static String host() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return "localhost";
+        }
+    }
+
+    private int runHeld(HeldLease lease, Duration lasting) throws InterruptedException {
+        RunningCommand running = new RunningCommand(console, lease, lasting, lost, stopAsked);
+        List<ProcessHandle> left;
+        try {
+            left = running.run(command);
+        } catch (IOException e) {
+            lease.close();
+            throw new CommandFailure(NO_SUCH_COMMAND, e.getMessage());
+        }
+        String ends =
+                left.isEmpty()
+                        ? "the command ended"
+                        : "these processes do not end, " + RunningCommand.describe(left);
+        if (running.isLost()) {
+            String reason = lease.failure().orElse("it was not renewed in time");
+            throw ended("was lost, and " + ends + ": " + reason);
+        }
+        if (!left.isEmpty()) throw ended("could not be released, and will expire: " + ends);
+        lease.close();
+        return running.exitCode();
+    }
+
+    private CommandFailure ended(String how) {
+        return new CommandFailure(Exit.UNKNOWN, "the lease " + name + " " + how);
+    }
+}

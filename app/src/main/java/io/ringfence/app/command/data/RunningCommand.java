@@ -1,0 +1,225 @@
+package io.ringfence.app.command.data;
+
+import io.ringfence.app.command.Console;
+import io.ringfence.client.EntryId;
+import io.ringfence.client.HeldLease;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+
+/**
+ * A program that runs under a lease, until it and everything that it started have ended. Used by
+ * one thread.
+ */
+final class RunningCommand {
+    /** For what was asked to end. */
+    private static final Duration END = Duration.ofSeconds(10);
+
+    /** For what was killed: the system may be busy with it. */
+    private static final Duration KILLED = Duration.ofSeconds(5);
+
+    /** What Java answers for a program that Ctrl-C ended, and for itself. */
+    private static final int INTERRUPTED = 130;
+
+    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration LEFT_LOOK = Duration.ofMillis(250);
+
+    private final Console console;
+    private final HeldLease lease;
+
+    /** The rest of the lease's time is for the command to end. */
+    private final Duration spareMin;
+
+    private final CompletableFuture<Void> lost;
+    private final CompletableFuture<Void> stopAsked;
+    private volatile StartedProcesses started;
+    private volatile boolean interrupted;
+    private boolean wasLost;
+
+    /**
+     * @param lasting how long the lease lasts without renewals
+     * @param lost when somebody else may have it
+     * @param stopAsked when this process has to end
+     */
+    RunningCommand(
+            Console console,
+            HeldLease lease,
+            Duration lasting,
+            CompletableFuture<Void> lost,
+            CompletableFuture<Void> stopAsked) {
+        this.console = console;
+        this.lease = lease;
+        this.spareMin = lasting.dividedBy(4);
+        this.lost = lost;
+        this.stopAsked = stopAsked;
+    }
+
+    /** Whether the lease was lost, or would have been before the command could end. */
+    boolean isLost() {
+        wasLost |= spare().isNegative();
+        return wasLost;
+    }
+
+    private Duration spare() {
+        return lease.left().minus(spareMin);
+    }
+
+    /** What the program told when it ended. */
+    int exitCode() throws InterruptedException {
+        return started.command().waitFor();
+    }
+
+    /**
+     * Starts it, and waits until everything has ended; sees to that when the lease is lost or this
+     * process was told to stop.
+     *
+     * @return what could not be ended; empty otherwise
+     */
+    List<ProcessHandle> run(List<String> command) throws IOException, InterruptedException {
+        Optional<EntryId> token = lease.token();
+        if (token.isEmpty() || isLost()) return List.of();
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        builder.environment().put("RINGFENCE_LOCK_TOKEN", token.get().toString());
+        TerminalInterrupt handler = TerminalInterrupt.handledBy(this::interrupt);
+        try {
+            started = StartedProcesses.start(builder);
+            var over = CompletableFuture.anyOf(started.command().onExit(), stopAsked, lost);
+            while (!isLost() && !over.isDone()) isDone(over, spare());
+            return awaitLeft() ? List.of() : end();
+        } finally {
+            handler.close();
+        }
+    }
+
+    /**
+     * A terminal sends Ctrl-C to the command, too, and what that does about it is its own affair,
+     * as with {@code system} in C.
+     */
+    private void interrupt() {
+        boolean runs = started == null || started.command().isAlive();
+        boolean told = runs && StartedProcesses.isThisInForeground();
+        if (told) interrupted = true;
+        else Runtime.getRuntime().exit(INTERRUPTED);
+    }
+
+    /**
+     * The command may have ended by itself, and have left something in the background.
+     *
+     * @return whether that has ended, too
+     */
+    private boolean awaitLeft() throws InterruptedException {
+        boolean told = false;
+        while (!isLost() && !stopAsked.isDone()) {
+            List<ProcessHandle> left = started.inThisSession();
+            if (left.isEmpty()) return true;
+            if (interrupted) return false;
+            if (!told) console.err().println("waiting: the command left " + describe(left));
+            told = true;
+            isDone(stopAsked, LEFT_LOOK);
+        }
+        return false;
+    }
+
+    /** Asks everything to end, and kills what does not in time, before the lease is over. */
+    private List<ProcessHandle> end() throws InterruptedException {
+        List<ProcessHandle> running = started.running();
+        running.forEach(ProcessHandle::destroy);
+        long endNanos = System.nanoTime() + END.toNanos();
+        while (!running.isEmpty() && isBefore(endNanos) && lease.left().compareTo(LOOK) > 0) {
+            TimeUnit.MILLISECONDS.sleep(LOOK.toMillis());
+            running = started.running();
+        }
+        long giveUpNanos = System.nanoTime() + KILLED.toNanos();
+        while (!running.isEmpty() && isBefore(giveUpNanos)) {
+            running.forEach(ProcessHandle::destroyForcibly);
+            TimeUnit.MILLISECONDS.sleep(LOOK.toMillis());
+            running = started.running();
+        }
+        return running;
+    }
+
+    private static boolean isBefore(long nanos) {
+        return nanos - System.nanoTime() > 0;
+    }
+
+    static String describe(List<ProcessHandle> processes) {
+        return processes.stream()
+                .map(each -> each.pid() + each.info().command().map(c -> " (" + c + ")").orElse(""))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Waits for it, at most so long. */
+    static boolean isDone(CompletableFuture<?> future, Duration within)
+            throws InterruptedException {
+        try {
+            future.get(Math.max(1, within.toMillis()), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    /**
+     * What Ctrl-C does to this process. The JDK has no public type for that, and the compiler warns
+     * of {@code sun.misc.Signal}.
+     */
+    static final class TerminalInterrupt {
+        private final Optional<Object> before;
+
+        private TerminalInterrupt(Optional<Object> before) {
+            this.before = before;
+        }
+
+        /** Has that done instead, until this is closed. */
+        static TerminalInterrupt handledBy(Runnable work) {
+            Class<?> type = type("sun.misc.SignalHandler");
+            Object handler =
+                    Proxy.newProxyInstance(
+                            type.getClassLoader(),
+                            new Class<?>[] {type},
+                            (proxy, method, arguments) -> {
+                                work.run();
+                                return null;
+                            });
+            return new TerminalInterrupt(handle(handler));
+        }
+
+        /** What handled it before; empty when the JVM was told to leave signals alone, by -Xrs. */
+        private static Optional<Object> handle(Object handler) {
+            Class<?> signal = type("sun.misc.Signal");
+            try {
+                Object interrupt = signal.getConstructor(String.class).newInstance("INT");
+                return Optional.of(
+                        signal.getMethod("handle", signal, type("sun.misc.SignalHandler"))
+                                .invoke(null, interrupt, handler));
+            } catch (InvocationTargetException e) {
+                if (e.getCause() instanceof IllegalArgumentException) return Optional.empty();
+                throw new IllegalStateException(e.getCause());
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+
+        private static Class<?> type(String name) {
+            try {
+                return Class.forName(name);
+            } catch (ClassNotFoundException e) {
+                throw new IllegalStateException("this Java lacks the module jdk.unsupported", e);
+            }
+        }
+
+        void close() {
+            before.ifPresent(TerminalInterrupt::handle);
+        }
+    }
+}

@@ -1,0 +1,275 @@
+package io.ringfence.app.command.local;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.app.Logging;
+import io.ringfence.app.command.Console;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.LoadedSettings;
+import io.ringfence.persistence.Database;
+import io.ringfence.persistence.StartupException;
+import io.ringfence.persistence.inspection.InspectionFailure;
+import io.ringfence.persistence.inspection.JournalFinding;
+import io.ringfence.persistence.inspection.JournalFinding.Row;
+import io.ringfence.persistence.inspection.JournalInspection;
+import io.ringfence.persistence.inspection.StateFinding;
+import io.ringfence.persistence.snapshot.ChunksFinding;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Invariants;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.SnapshotId;
+import io.ringfence.protocol.log.KeptSnapshots;
+import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.replica.Discarded;
+import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.ReplicaLines;
+import io.ringfence.protocol.replica.ReplicaState;
+import io.ringfence.protocol.replica.VolatileState;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "journal",
+        description = "Shows what a replica has written.",
+        synopsisSubcommandLabel = "COMMAND")
+public final class JournalCommand {
+    @Command(
+            name = "inspect",
+            description = {
+                "Shows the journal of a stopped replica: its state, its last events, "
+                        + "its snapshots, and what is missing or damaged. It changes nothing.",
+                "Exits with 1 when something is missing or damaged."
+            })
+    public static final class Inspect implements Callable<Integer> {
+        private final Console console;
+        private final LoadedSettings settings;
+
+        @Spec private CommandSpec spec;
+
+        @Option(
+                names = "--data-dir",
+                paramLabel = "DIR",
+                description = "The data directory of a stopped node.")
+        private Path dataDirectory;
+
+        @Mixin private NodeCommand.DatabaseOptions database;
+
+        @Option(
+                names = "--last",
+                paramLabel = "N",
+                defaultValue = "20",
+                description = "How many of the last events to show (default: ${DEFAULT-VALUE}).")
+        private int last;
+
+        @Option(names = "--json", description = "Print JSON, one line for each replica.")
+        private boolean json;
+
+        Inspect(Console console, LoadedSettings settings) {
+            this.console = console;
+            this.settings = settings;
+        }
+
+        @Override
+        public Integer call() throws InterruptedException {
+            Logging.useStandardError();
+            try (JournalInspection inspection = open()) {
+                boolean sound = true;
+                for (String persistenceId : inspection.persistenceIds()) {
+                    ReplicaInspection replica = new ReplicaInspection(persistenceId, last);
+                    sound &= replica.look(inspection);
+                    if (json) console.out().println(Json.text(replica.json()));
+                    else replica.lines().forEach(console.out()::println);
+                }
+                return sound ? Exit.OK : Exit.REJECTED;
+            } catch (InspectionFailure | StartupException e) {
+                throw new CommandFailure(Exit.REJECTED, e.getMessage());
+            }
+        }
+
+        /** The command line takes precedence over the environment, which may be a node's. */
+        private JournalInspection open() throws InterruptedException {
+            boolean directory = spec.commandLine().getParseResult().hasMatchedOption("--data-dir");
+            boolean database = spec.commandLine().getParseResult().hasMatchedOption("--jdbc-url");
+            if (directory && database) throw wrong("--data-dir and --jdbc-url exclude each other");
+            Optional<Database> named = directory ? Optional.empty() : named();
+            if (named.isPresent()) return JournalInspection.of(named.get());
+            if (dataDirectory != null) {
+                return JournalInspection.ofDirectory(dataDirectory, settings.all());
+            }
+            throw wrong("give --data-dir or --jdbc-url, to say where the journal is");
+        }
+
+        private Optional<Database> named() {
+            try {
+                return database.database();
+            } catch (IllegalArgumentException e) {
+                throw wrong(e.getMessage());
+            }
+        }
+
+        private ParameterException wrong(String sentence) {
+            return new ParameterException(spec.commandLine(), sentence);
+        }
+    }
+
+    /** Describes the result of an inspection in lines for people. */
+    static final class ReplicaInspection {
+        private final String persistenceId;
+        private final int lastMax;
+        private final Deque<String> events = new ArrayDeque<>();
+        private final List<String> trouble = new ArrayList<>();
+        private final List<String> snapshots = new ArrayList<>();
+        private final List<EntryId> present = new ArrayList<>();
+        private ReplicaState state;
+        private long stateNumber;
+        private long rows;
+        private long discarded;
+
+        /**
+         * @param lastMax how many events are shown
+         */
+        ReplicaInspection(String persistenceId, int lastMax) {
+            this.persistenceId = persistenceId;
+            this.lastMax = lastMax;
+            String replica = persistenceId.substring(persistenceId.lastIndexOf('|') + 1);
+            this.state = ReplicaState.blank(ReplicaId.of(replica));
+        }
+
+        /** False when something is missing or damaged. */
+        boolean look(JournalInspection inspection) {
+            inspection.states(persistenceId, this::onState);
+            inspection.events(persistenceId, this::onEvent);
+            inspection.chunks(persistenceId, this::onChunks);
+            miss(state.snapshots());
+            return trouble.isEmpty();
+        }
+
+        private void onState(StateFinding found) {
+            if (found.state().isEmpty()) {
+                trouble.add("Akka's snapshot at " + found.sequenceNumber() + ": " + found.wrong());
+                return;
+            }
+            state = found.state().get();
+            stateNumber = found.sequenceNumber();
+        }
+
+        void onEvent(JournalFinding finding) {
+            if (finding instanceof JournalFinding.ReadableRow found) {
+                rows++;
+                show(found.row(), fold(found.row(), found.event()));
+            } else if (finding instanceof JournalFinding.Unreadable found) {
+                rows++;
+                trouble.add("event " + found.row().sequenceNumber() + ": " + found.wrong());
+                show(found.row(), "cannot be read: " + found.wrong());
+            } else if (finding instanceof JournalFinding.Removed found) {
+                remember(
+                        "%8d  to %d are compacted into a snapshot"
+                                .formatted(found.from(), found.to()));
+            } else if (finding instanceof JournalFinding.Gap found) {
+                trouble.add("events " + found.from() + " to " + found.to() + " are missing");
+            }
+        }
+
+        /** The event in words. Events that Akka's snapshot includes are not folded again. */
+        private String fold(Row row, Event event) {
+            String line = ReplicaLines.event(event);
+            if (row.sequenceNumber() <= stateNumber) return line;
+            try {
+                Optional<Discarded> gone = Discarded.by(event, state, state.commitIndex());
+                state = state.replay(event);
+                if (gone.isEmpty()) return line;
+                discarded += gone.get().count();
+                return line + ", " + ReplicaLines.discarded(gone.get());
+            } catch (Invariants.Violation e) {
+                trouble.add("event " + row.sequenceNumber() + " does not fit: " + e.getMessage());
+                return line;
+            }
+        }
+
+        private void show(Row row, String what) {
+            remember("%8d  %s  %s".formatted(row.sequenceNumber(), row.written(), what));
+        }
+
+        private void remember(String line) {
+            events.add(line);
+            if (events.size() > lastMax) events.remove();
+        }
+
+        private void onChunks(ChunksFinding found) {
+            snapshots.add(
+                    "snapshot %s: %s, %d chunks, %,d bytes%s"
+                            .formatted(
+                                    found.entryId(),
+                                    found.verdict().name().toLowerCase(Locale.ROOT),
+                                    found.chunks(),
+                                    found.bytes(),
+                                    standing(found.entryId())));
+            present.add(found.entryId());
+            boolean partial = found.verdict() == ChunksFinding.Verdict.INCOMPLETE;
+            boolean named = !standing(found.entryId()).isEmpty();
+            if (found.verdict() == ChunksFinding.Verdict.CORRUPT || (partial && named)) {
+                trouble.add(
+                        "snapshot " + found.entryId() + ": " + String.join("; ", found.wrong()));
+            }
+        }
+
+        /** What the replica uses the snapshot at that entry for; empty if no event names it. */
+        private String standing(EntryId at) {
+            KeptSnapshots kept = state.snapshots();
+            if (isAt(kept.newest(), at)) return ", the newest";
+            return isAt(kept.before(), at) ? ", the one before" : "";
+        }
+
+        private static boolean isAt(Optional<Snapshot> snapshot, EntryId at) {
+            return snapshot.map(Snapshot::at).equals(Optional.of(at));
+        }
+
+        /** A version that kept one snapshot removed the one before. That is not damage. */
+        private void miss(KeptSnapshots kept) {
+            for (SnapshotId id : kept.ids()) {
+                if (present.contains(id.at())) continue;
+                snapshots.add("snapshot " + id.at() + ": missing" + standing(id.at()));
+                boolean newest = isAt(kept.newest(), id.at());
+                if (newest) trouble.add("snapshot " + id.at() + " is missing");
+            }
+        }
+
+        /** The same as JSON: what is a line for people is a text there. */
+        ObjectNode json() {
+            ObjectNode json = Json.object();
+            json.put("persistenceId", persistenceId);
+            json.put("remembers", ReplicaLines.replica(state, VolatileState.NONE));
+            json.put("events", rows).put("discarded", discarded);
+            snapshots.forEach(json.putArray("snapshots")::add);
+            events.stream().map(String::strip).forEach(json.putArray("last")::add);
+            trouble.forEach(json.putArray("damage")::add);
+            return json;
+        }
+
+        List<String> lines() {
+            List<String> lines = new ArrayList<>();
+            lines.add(persistenceId);
+            lines.add("  " + ReplicaLines.replica(state, VolatileState.NONE));
+            lines.add(
+                    "  %d events in the journal, %d entries discarded in them"
+                            .formatted(rows, discarded));
+            snapshots.forEach(line -> lines.add("  " + line));
+            events.forEach(line -> lines.add("  " + line));
+            trouble.forEach(line -> lines.add("  DAMAGE " + line));
+            return lines;
+        }
+    }
+}

@@ -1,0 +1,313 @@
+package io.ringfence.app.command.local;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
+import io.ringfence.app.Logging;
+import io.ringfence.app.Node;
+import io.ringfence.app.NodeSettings;
+import io.ringfence.app.NodeSettings.HttpAddress;
+import io.ringfence.app.Protection;
+import io.ringfence.app.command.support.ClientOptions;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.LoadedSettings;
+import io.ringfence.http.HttpException;
+import io.ringfence.http.tls.TlsException;
+import io.ringfence.internal.config.HostPort;
+import io.ringfence.persistence.Database;
+import io.ringfence.persistence.StartupException;
+import io.ringfence.protocol.ReplicaId;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+@Command(
+        name = "node",
+        description = "Runs one node with its replica in the foreground. SIGTERM stops it.")
+public final class NodeCommand implements Callable<Integer> {
+    private static final ConfigValue ON = ConfigValueFactory.fromAnyRef(true);
+
+    private final LoadedSettings loaded;
+
+    @Spec private CommandSpec spec;
+
+    @Option(
+            names = "--replica",
+            paramLabel = "ID",
+            required = true,
+            description =
+                    "The replica on this node. A data directory belongs to one replica"
+                            + " permanently.")
+    private String replica;
+
+    @Option(
+            names = "--voters",
+            paramLabel = "ID",
+            split = ",",
+            description =
+                    "The initial voters of the group, the same list on every node: r1,r2,r3."
+                            + " Required without --join.")
+    private List<String> voters = List.of();
+
+    @Option(
+            names = "--join",
+            description =
+                    "Join an existing group. The replica need not be among --voters, and joins once"
+                            + " it is added as a member.")
+    private boolean join;
+
+    @Option(
+            names = "--reader",
+            description =
+                    "Like --join, for a read-only replica: it never votes, and no leader is placed"
+                            + " on its node.")
+    private boolean reader;
+
+    @Option(
+            names = "--host",
+            paramLabel = "H",
+            description = "Where other nodes reach this one (default: ${DEFAULT-VALUE}).")
+    private String host;
+
+    @Option(
+            names = "--port",
+            paramLabel = "P",
+            description = "The port for other nodes (default: ${DEFAULT-VALUE}).")
+    private int port;
+
+    @Option(
+            names = "--bind",
+            paramLabel = "H:P",
+            converter = Address.class,
+            description = "Address to listen on for other nodes, if they use a proxy.")
+    private HostPort bind;
+
+    @Option(
+            names = "--seeds",
+            paramLabel = "H:P",
+            split = ",",
+            converter = Address.class,
+            description =
+                    "Nodes through which to find the cluster, the same list on every " + "node.")
+    private List<HostPort> seeds = List.of();
+
+    @Option(
+            names = "--contact-points",
+            paramLabel = "H:P",
+            split = ",",
+            converter = Address.class,
+            description =
+                    "Instead of seeds: the HTTP addresses of all nodes, through which "
+                            + "they find one another.")
+    private List<HostPort> contactPoints = List.of();
+
+    @Option(
+            names = "--http-host",
+            paramLabel = "H",
+            description = "Where HTTP listens (default: ${DEFAULT-VALUE}).")
+    private String httpHost;
+
+    @Option(
+            names = "--http-port",
+            paramLabel = "P",
+            description = "The port of HTTP, 0 for any (default: ${DEFAULT-VALUE}).")
+    private int httpPort;
+
+    @Mixin private ProtectionOptions protection;
+
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            required = true,
+            description = "The replica's own directory.")
+    private Path dataDirectory;
+
+    @Option(
+            names = "--profile",
+            paramLabel = "P",
+            description = "default or fast; the same on every node (default: default).")
+    private String profile;
+
+    @Mixin private DatabaseOptions database;
+
+    @Option(names = "--json", description = "Log in JSON, one object a line.")
+    private boolean json;
+
+    @Option(
+            names = "--stop-at-end-of-input",
+            hidden = true,
+            description =
+                    "Stop when standard input ends, as it does when the process that "
+                            + "started the node ends.")
+    private boolean stopAtEndOfInput;
+
+    static final class Address implements ITypeConverter<HostPort> {
+        @Override
+        public HostPort convert(String text) {
+            try {
+                return HostPort.parse(text.strip());
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
+    }
+
+    NodeCommand(LoadedSettings loaded) {
+        this.loaded = loaded;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (json) Logging.useJson();
+        NodeSettings settings = settings();
+        if (stopAtEndOfInput) stopAtEndOfInput();
+        try {
+            return new Node(settings, loaded.all()).run();
+        } catch (StartupException | HttpException | TlsException e) {
+            throw new CommandFailure(Exit.REJECTED, e.getMessage());
+        }
+    }
+
+    private NodeSettings settings() {
+        if (voters.isEmpty() && !join && !reader) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "Missing required option: '--voters=ID', or --join for a replica that joins a"
+                            + " group that exists");
+        }
+        Config file = loaded.file();
+        if (join) file = file.withValue("ringfence.join", ON);
+        if (reader) file = file.withValue("ringfence.reader", ON);
+        try {
+            return new NodeSettings(
+                    ReplicaId.of(replica),
+                    voters.stream().map(String::strip).toList(),
+                    new HostPort(host, port),
+                    Optional.ofNullable(bind),
+                    seeds,
+                    contactPoints,
+                    new HttpAddress(httpHost, httpPort),
+                    protection.asked(),
+                    dataDirectory,
+                    database.database(),
+                    Optional.ofNullable(profile),
+                    file);
+        } catch (IllegalArgumentException | StartupException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage());
+        }
+    }
+
+    private static void stopAtEndOfInput() {
+        Thread reader = new Thread(NodeCommand::exitAtEndOfInput, "end-of-input");
+        reader.setDaemon(true);
+        reader.start();
+    }
+
+    private static void exitAtEndOfInput() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            LoggerFactory.getLogger(NodeCommand.class)
+                    .warn("standard input cannot be read: {}", e.getMessage());
+        }
+        System.exit(Exit.OK);
+    }
+
+    /** The options for a node's token and certificates. */
+    static final class ProtectionOptions {
+        @Option(
+                names = "--http-token",
+                paramLabel = "T",
+                description = "Prefer --http-token-file: other users can read command lines.")
+        private String token;
+
+        @Option(
+                names = "--http-token-file",
+                paramLabel = "FILE",
+                description =
+                        "File with the bearer token that HTTP requires, except for health and"
+                                + " metrics.")
+        private Path tokenFile;
+
+        @Option(
+                names = "--tls-cert",
+                paramLabel = "FILE",
+                description = "The node's certificate (PEM). HTTP uses TLS then.")
+        private Path certificate;
+
+        @Option(names = "--tls-key", paramLabel = "FILE", description = "Its private key (PEM).")
+        private Path key;
+
+        @Option(
+                names = "--tls-ca",
+                paramLabel = "FILE",
+                description =
+                        "CA of all nodes' certificates (PEM). Nodes then use mutual TLS, and reject"
+                                + " other connections.")
+        private Path authority;
+
+        @Option(
+                names = "--http-client-ca",
+                paramLabel = "FILE",
+                description = "CA that must have signed the certificates of HTTP clients (PEM).")
+        private Path clientAuthority;
+
+        /**
+         * @throws IllegalArgumentException with a sentence for people when they do not fit together
+         * @throws CommandFailure when the token cannot be read
+         */
+        Protection asked() {
+            return new Protection(
+                    ClientOptions.token(token, tokenFile),
+                    ClientOptions.pair(certificate, key),
+                    Optional.ofNullable(authority),
+                    Optional.ofNullable(clientAuthority));
+        }
+    }
+
+    /** The options for a replica's database outside its data directory. */
+    static final class DatabaseOptions {
+        @Option(
+                names = "--jdbc-url",
+                paramLabel = "U",
+                description =
+                        "The replica's PostgreSQL database, jdbc:postgresql://HOST:PORT/NAME, if it"
+                                + " is not the embedded one.")
+        private String url;
+
+        @Option(names = "--jdbc-user", paramLabel = "U", description = "Its user.")
+        private String user;
+
+        @Option(
+                names = "--jdbc-password",
+                paramLabel = "P",
+                description = "Prefer RINGFENCE_JDBC_PASSWORD: other users can read command lines.")
+        private String password;
+
+        /**
+         * Empty when no database was given.
+         *
+         * @throws IllegalArgumentException without a user
+         * @throws io.ringfence.persistence.StartupException when the URL is none; both messages are
+         *     for people
+         */
+        Optional<Database> database() {
+            if (url == null) return Optional.empty();
+            if (user == null) throw new IllegalArgumentException("--jdbc-url needs --jdbc-user");
+            return Optional.of(new Database(url, user, password == null ? "" : password));
+        }
+    }
+}

@@ -1,0 +1,369 @@
+package io.ringfence.app.command.local;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.app.GroupReplica;
+import io.ringfence.app.Logging;
+import io.ringfence.app.NodeSettings;
+import io.ringfence.app.StoppedNode;
+import io.ringfence.app.command.Console;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Input;
+import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.LoadedSettings;
+import io.ringfence.persistence.BackupHeader;
+import io.ringfence.persistence.Database;
+import io.ringfence.persistence.StartupException;
+import io.ringfence.persistence.inspection.InspectionFailure;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.replica.FoundingAnew;
+import io.ringfence.protocol.replica.ReplicaState;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Commands that begin a group again, with the data of a stopped replica or of a backup. */
+public final class RecoveryCommands {
+    private RecoveryCommands() {}
+
+    /** Which replica a command is for that works on a data directory. */
+    static final class ReplicaOptions {
+        @Option(
+                names = "--replica",
+                paramLabel = "ID",
+                required = true,
+                description = "The replica whose data directory it is.")
+        private String replica;
+
+        @Option(
+                names = "--group",
+                paramLabel = "NAME",
+                defaultValue = NodeSettings.GROUP,
+                description =
+                        "Its group. Needed for your own application (default: ${DEFAULT-VALUE}).")
+        private String group;
+
+        /**
+         * @throws IllegalArgumentException when the replica's name is none; says why
+         */
+        GroupReplica named() {
+            return new GroupReplica(group, ReplicaId.of(replica));
+        }
+    }
+
+    @Command(
+            name = "recover-group",
+            aliases = "found-anew",
+            description = {
+                "Recovers a group that lost a majority of its disks, from the log of "
+                        + "this stopped replica. The group gets a new id.",
+                "Whatever other replicas committed beyond that log is lost permanently, though"
+                    + " clients were told that it was done. Without --yes, the command changes"
+                    + " nothing, prints what would be lost and how to continue, and ends with 1."
+            })
+    public static final class RecoverGroup implements Callable<Integer> {
+        private final Console console;
+        private final LoadedSettings settings;
+
+        @Spec private CommandSpec spec;
+
+        @Mixin private ReplicaOptions replica;
+
+        @Option(
+                names = "--data-dir",
+                paramLabel = "DIR",
+                required = true,
+                description = "Its data directory. The node must be stopped.")
+        private Path dataDirectory;
+
+        @Mixin private NodeCommand.DatabaseOptions database;
+
+        @Option(
+                names = "--quarantined",
+                description =
+                        "Also accept a quarantined replica. Only for when no healthy one is "
+                                + "left.")
+        private boolean quarantined;
+
+        @Option(names = "--yes", description = "Do it.")
+        private boolean yes;
+
+        @Option(names = "--json", description = "Print JSON.")
+        private boolean json;
+
+        RecoverGroup(Console console, LoadedSettings settings) {
+            this.console = console;
+            this.settings = settings;
+        }
+
+        @Override
+        public Integer call() throws InterruptedException {
+            Logging.useStandardError();
+            GroupReplica chosen = chosen();
+            Optional<Database> named = named();
+            try (StoppedNode node =
+                    StoppedNode.open(chosen, dataDirectory, named, settings.file())) {
+                ReplicaState state = node.state();
+                refuse(chosen, FoundingAnew.refusal(state, quarantined));
+                refuse(chosen, node.flaw());
+                Consequences text = new Consequences(state);
+                if (!json) text.cost().forEach(console.out()::println);
+                if (yes) setApart(node);
+                if (json) console.out().println(Json.text(text.json(yes)));
+                else text.next(yes).forEach(console.out()::println);
+                return yes ? Exit.OK : Exit.REJECTED;
+            } catch (InspectionFailure | StartupException e) {
+                throw new CommandFailure(Exit.REJECTED, e.getMessage());
+            }
+        }
+
+        private GroupReplica chosen() {
+            try {
+                return replica.named();
+            } catch (IllegalArgumentException e) {
+                throw new ParameterException(spec.commandLine(), e.getMessage());
+            }
+        }
+
+        private Optional<Database> named() {
+            try {
+                return database.database();
+            } catch (IllegalArgumentException | StartupException e) {
+                throw new ParameterException(spec.commandLine(), e.getMessage());
+            }
+        }
+
+        private void refuse(GroupReplica chosen, Optional<String> reason) {
+            if (reason.isEmpty()) return;
+            throw new CommandFailure(
+                    Exit.REJECTED,
+                    "replica " + chosen.replica() + " cannot be chosen: " + reason.get());
+        }
+
+        private void setApart(StoppedNode node) {
+            try {
+                node.foundAnew(quarantined);
+            } catch (CompletionException e) {
+                throw new CommandFailure(
+                        Exit.UNKNOWN,
+                        "it may have been done; run the command again to see: "
+                                + e.getCause().getMessage());
+            }
+        }
+    }
+
+    /**
+     * The explanations of {@code recover-group}: what is lost, what is kept, and what to do next.
+     */
+    static final class Consequences {
+        private final ReplicaState state;
+
+        /**
+         * @param state of the replica that is chosen, before
+         */
+        Consequences(ReplicaState state) {
+            this.state = state;
+        }
+
+        List<String> cost() {
+            EntryId last = state.log().lastId();
+            List<String> lines = new ArrayList<>();
+            lines.add(
+                    ("Replica %s of group %s, epoch %s: its log ends with entry %s, and is known"
+                                    + " here")
+                            .formatted(
+                                    state.replica(),
+                                    state.founding().orElseThrow().group(),
+                                    state.term(),
+                                    last));
+            lines.add("to be committed up to index %s.".formatted(state.commitIndex()));
+            FoundingAnew.lacking(state).ifPresent(origin -> lines.add(lacking(origin)));
+            state.recovery().quarantine().ifPresent(damage -> lines.addAll(warning(damage)));
+            lines.add("");
+            lines.add("To recover the group from it means:");
+            lines.add(
+                    "- Whatever other replicas committed beyond %s is lost permanently."
+                            .formatted(last));
+            lines.add("  Clients were told that it was done.");
+            lines.add(kept(last.index()));
+            lines.add("- The group gets a new id, and rejects replicas with data of the old one:");
+            lines.add("  all other replicas must start with empty disks.");
+            lines.add(
+                    "- Terms, epochs and fencing tokens continue above %s."
+                            .formatted(FoundingAnew.term(state)));
+            return lines;
+        }
+
+        private static List<String> warning(String damage) {
+            return List.of(
+                    "It is QUARANTINED: " + damage + ".",
+                    "Whatever it lacks or has wrong, the new group will too. Choose it only",
+                    "when no healthy replica is left, and keep a copy of its disk.");
+        }
+
+        private static String lacking(EntryId origin) {
+            return "It LACKS entries that its own group began with, which went up to entry %s."
+                    .formatted(origin);
+        }
+
+        private String kept(Index last) {
+            if (last.equals(state.commitIndex())) return "- All of this log stays.";
+            return "- All of this log stays. Entries above index %s may never have been committed."
+                    .formatted(state.commitIndex());
+        }
+
+        /** The same as JSON: where the log ends, the explanations, and whether it is done. */
+        JsonNode json(boolean done) {
+            ObjectNode json = Json.object();
+            json.put("replica", state.replica().name()).put("done", done);
+            EntryId last = state.log().lastId();
+            json.putObject("last")
+                    .put("epoch", last.epoch().value())
+                    .put("index", last.index().value());
+            json.put("commitIndex", state.commitIndex().value());
+            cost().forEach(json.putArray("cost")::add);
+            next(done).forEach(json.putArray("next")::add);
+            return json;
+        }
+
+        List<String> next(boolean done) {
+            return done ? done() : nextSteps();
+        }
+
+        private List<String> nextSteps() {
+            return List.of(
+                    "",
+                    "Nothing is changed yet. To continue:",
+                    "1. Make sure that the disks of a majority are lost for good, and that no node"
+                            + " runs.",
+                    "2. Choose the replica whose log ends highest, the epoch first: 'ringfence"
+                            + " journal",
+                    "   inspect' says last=EPOCH/INDEX. Choose one only.",
+                    "3. Repeat this command with --yes.",
+                    "4. Empty the data directories of all others, and their databases if these are",
+                    "   elsewhere.",
+                    "5. Start all nodes. The group begins once all of its voters are there.");
+        }
+
+        private List<String> done() {
+            return List.of(
+                    "",
+                    ("Replica %s is now the recovery source. Start all nodes, the others with empty"
+                                    + " disks: the")
+                            .formatted(state.replica()),
+                    "group begins again once all of its voters are there.");
+        }
+    }
+
+    @Command(
+            name = "restore",
+            description = {
+                "Bootstraps a new group from a backup, in the empty data directory of one of its"
+                        + " replicas.",
+                "Then start all nodes, the others with empty data directories. Epochs, timestamps"
+                    + " and fencing tokens continue above those of the old group, which must not"
+                    + " run any more."
+            })
+    public static final class Restore implements Callable<Integer> {
+        private static final int MEGABYTE = 1_000_000;
+
+        private final Console console;
+        private final LoadedSettings settings;
+
+        @Spec private CommandSpec spec;
+
+        @Parameters(paramLabel = "FILE", description = "As backup saved it.")
+        private Path file;
+
+        @Mixin private ReplicaOptions replica;
+
+        @Option(
+                names = "--data-dir",
+                paramLabel = "DIR",
+                required = true,
+                description = "Its data directory, which is empty or not there yet.")
+        private Path dataDirectory;
+
+        @Mixin private NodeCommand.DatabaseOptions database;
+
+        Restore(Console console, LoadedSettings settings) {
+            this.console = console;
+            this.settings = settings;
+        }
+
+        @Override
+        public Integer call() throws InterruptedException {
+            Logging.useStandardError();
+            GroupReplica chosen = legal(replica::named);
+            Optional<Database> named = legal(database::database);
+            try (DataInputStream in =
+                    new DataInputStream(new BufferedInputStream(Input.file(file)))) {
+                BackupHeader header = BackupHeader.read(in);
+                if (!header.group().equals(chosen.group())) {
+                    throw new StartupException(
+                            "it is of the group %s, and not of %s: name the group with --group"
+                                    .formatted(header.group(), chosen.group()));
+                }
+                restore(chosen, named, header, in);
+                console.out()
+                        .printf(
+                                "%s has the state of the group %s at entry %s.%nStart all nodes"
+                                        + " now, the others with empty data directories.%n",
+                                chosen.replica(), header.group(), header.snapshot().at());
+                return Exit.OK;
+            } catch (IOException | StartupException e) {
+                throw new CommandFailure(Exit.REJECTED, "not restored: " + e.getMessage());
+            }
+        }
+
+        private void restore(
+                GroupReplica chosen,
+                Optional<Database> named,
+                BackupHeader header,
+                DataInputStream in)
+                throws IOException, InterruptedException {
+            long total = header.chunks().bytes() / MEGABYTE;
+            Console.Progress progress = console.progress("MB restored", total);
+            try (StoppedNode node =
+                    StoppedNode.create(chosen, dataDirectory, named, settings.file())) {
+                node.restore(
+                        header,
+                        in,
+                        bytes -> {
+                            if (bytes / MEGABYTE < total) progress.at(bytes / MEGABYTE);
+                        });
+            } catch (CompletionException e) {
+                throw new CommandFailure(
+                        Exit.UNKNOWN,
+                        "it may be restored or not: empty the data directory, and run the command"
+                                + " again: "
+                                + e.getCause().getMessage());
+            }
+        }
+
+        private <T> T legal(Supplier<T> reading) {
+            try {
+                return reading.get();
+            } catch (IllegalArgumentException | StartupException e) {
+                throw new ParameterException(spec.commandLine(), e.getMessage());
+            }
+        }
+    }
+}

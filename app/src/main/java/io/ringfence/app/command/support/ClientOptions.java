@@ -1,0 +1,144 @@
+package io.ringfence.app.command.support;
+
+import io.ringfence.client.ClientSettings;
+import io.ringfence.http.Token;
+import io.ringfence.http.tls.PemFiles;
+import io.ringfence.http.tls.Tls;
+import io.ringfence.http.tls.TlsException;
+import io.ringfence.internal.client.Nodes;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** The options of every command that talks to a running node. */
+public final class ClientOptions {
+    @Option(
+            names = "--url",
+            paramLabel = "U",
+            split = ",",
+            converter = NodeUrl.class,
+            description =
+                    "Any node of the group, or several with commas: the first that serves is used"
+                            + " (default: ${DEFAULT-VALUE}).")
+    public List<URI> urls;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "T",
+            description = "How long to wait for a response (default: ${DEFAULT-VALUE}).")
+    String timeout;
+
+    @Option(names = "--json", description = "Print JSON, one object on one line.")
+    public boolean json;
+
+    @Option(
+            names = "--http-token",
+            paramLabel = "T",
+            description = "Prefer --http-token-file: other users can read command lines.")
+    private String token;
+
+    @Option(
+            names = "--http-token-file",
+            paramLabel = "FILE",
+            description = "File with the bearer token that the node requires.")
+    private Path tokenFile;
+
+    @Option(
+            names = "--tls-ca",
+            paramLabel = "FILE",
+            description =
+                    "CA that signed the node's certificate, for https (PEM; default: the JVM's"
+                            + " trust store).")
+    private Path authority;
+
+    @Option(
+            names = "--tls-cert",
+            paramLabel = "FILE",
+            description = "Client certificate, for nodes that require one (PEM).")
+    private Path certificate;
+
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "Its private key (PEM).")
+    private Path key;
+
+    /**
+     * @throws CommandFailure when it cannot be read
+     */
+    Optional<Token> token() {
+        return token(token, tokenFile);
+    }
+
+    /** The same for the library's client. */
+    public ClientSettings settings() {
+        ClientSettings settings =
+                ClientSettings.of(urls.stream().map(URI::toString).toArray(String[]::new))
+                        .withTimeout(Durations.parse(timeout));
+        if (urls.stream().anyMatch(url -> url.getScheme().equals("https"))) {
+            settings = settings.withTls(tls());
+        }
+        Optional<Token> word = token();
+        return word.isPresent() ? settings.withToken(word.get().word()) : settings;
+    }
+
+    /**
+     * @throws CommandFailure when one of the files is of no use
+     */
+    SSLContext tls() {
+        try {
+            return Tls.context(pair(certificate, key), Optional.ofNullable(authority));
+        } catch (IllegalArgumentException | TlsException e) {
+            throw new CommandFailure(Exit.USAGE, e.getMessage());
+        }
+    }
+
+    public static final class NodeUrl implements ITypeConverter<URI> {
+        @Override
+        public URI convert(String text) {
+            try {
+                return nodeUrl(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
+    }
+
+    /**
+     * @throws IllegalArgumentException with a sentence for people when the text is not such an
+     *     address
+     */
+    private static URI nodeUrl(String text) {
+        return Nodes.address(text.strip());
+    }
+
+    /**
+     * The token of a client or of a node, if one is given.
+     *
+     * @throws CommandFailure with one line for people when the token is missing or unusable
+     */
+    public static Optional<Token> token(String text, Path file) {
+        if (text != null && file != null) {
+            throw new CommandFailure(
+                    Exit.USAGE,
+                    "both --http-token and --http-token-file are given (possibly in a variable or a"
+                            + " setting): remove one");
+        }
+        try {
+            if (file != null) return Optional.of(Token.read(file));
+            return Optional.ofNullable(text).map(Token::of);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(Exit.USAGE, e.getMessage());
+        }
+    }
+
+    public static Optional<PemFiles> pair(Path certificate, Path key) {
+        if (certificate == null && key == null) return Optional.empty();
+        if (certificate == null || key == null) {
+            throw new IllegalArgumentException("--tls-cert and --tls-key must be given together");
+        }
+        return Optional.of(new PemFiles(certificate, key));
+    }
+}

@@ -1,0 +1,109 @@
+package io.ringfence.app.command.support;
+
+import io.ringfence.app.demo.DemoAddresses;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The defaults of options: the environment variable, or else the setting. For {@code --http-port}
+ * of {@code node} these are {@code RINGFENCE_HTTP_PORT} and {@code ringfence.node.http-port}.
+ * Clients share {@code ringfence.client}.
+ */
+public record Defaults(LoadedSettings settings, Map<String, String> environment) {
+    /**
+     * What the options' settings are in {@code reference.conf}, which takes longer to read than
+     * most commands. A test compares the two.
+     */
+    private static final String REFERENCE =
+            """
+            client.url=http://127.0.0.1:8081
+            client.timeout=5s
+            client.json=false
+            client.consistency=linearizable
+            node.host=127.0.0.1
+            node.port=25520
+            node.http-host=127.0.0.1
+            node.http-port=8081
+            node.stop-at-end-of-input=false
+            demo.nodes=3
+            demo.dir=ringfence-demo
+            demo.http-port=8081
+            list.limit=100
+            lease.acquire.ttl=10s
+            lease.list.limit=100
+            lock.ttl=10s
+            timestamp.count=1
+            status.watch=false
+            step-down.timeout=60s
+            transfer.timeout=60s
+            member.add.timeout=60s
+            member.promote.timeout=60s
+            member.remove.timeout=60s
+            member.replace.timeout=60s
+            bench.write.outstanding=64
+            bench.write.seconds=10
+            bench.write.value-bytes=100
+            bench.write.keys=1000
+            bench.read.outstanding=64
+            bench.read.seconds=10
+            bench.read.value-bytes=100
+            bench.read.keys=1000
+            bench.mixed.outstanding=64
+            bench.mixed.seconds=10
+            bench.mixed.value-bytes=100
+            bench.mixed.keys=1000
+            bench.mixed.reads=90
+            """;
+
+    /** Options that take a time. A number alone is one in milliseconds, as in all settings. */
+    private static final Set<String> TIMES = Set.of("timeout", "ttl", "wait");
+
+    /** What only makes sense for one call. Such variables may mean something else. */
+    private static final Set<String> ONLY_TYPED = Set.of("prefix", "file");
+
+    /**
+     * @param command its whole name, {@code ringfence.lease.acquire}
+     * @param option its name without dashes
+     * @param isClient whether the command talks to a node: one that runs a node has options of the
+     *     same names
+     */
+    public Optional<String> of(String command, String option, boolean isClient) {
+        if (ONLY_TYPED.contains(option)) return Optional.empty();
+        String variable = environment.get(variable(option));
+        if (variable != null) return Optional.of(variable);
+        Optional<String> own = settings.option(command + "." + option);
+        boolean shared = own.isEmpty() && isClient;
+        Optional<String> set = shared ? settings.option("ringfence.client." + option) : own;
+        if (isClient && option.equals("url")) return set.map(this::withDemo);
+        return set.map(value -> isMillis(option, value) ? value + "ms" : value);
+    }
+
+    /** The first node of a demo that runs here stands for all of its nodes. */
+    private String withDemo(String url) {
+        return of("ringfence.demo", "dir", false)
+                .flatMap(directory -> DemoAddresses.startingWith(url, Path.of(directory)))
+                .orElse(url);
+    }
+
+    private static boolean isMillis(String option, String value) {
+        return TIMES.contains(option) && value.matches("\\d+");
+    }
+
+    static String variable(String option) {
+        return "RINGFENCE_" + option.toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    /** What nobody has set, by the paths of the settings. */
+    static Map<String, String> reference() {
+        Map<String, String> settings = new HashMap<>();
+        for (String line : REFERENCE.split("\n")) {
+            int equals = line.indexOf('=');
+            settings.put("ringfence." + line.substring(0, equals), line.substring(equals + 1));
+        }
+        return settings;
+    }
+}

@@ -1,0 +1,36 @@
+package io.ringfence.app.command.support;
+
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValueFactory;
+import java.time.Duration;
+
+/** Reads the durations of options. */
+public final class Durations {
+    private Durations() {}
+
+    /**
+     * A duration as settings write it, with its unit. Common forms are read without the settings
+     * library.
+     *
+     * @throws CommandFailure when it is none
+     */
+    public static Duration parse(String text) {
+        if (text.matches("\\d{1,9}ms")) return Duration.ofMillis(number(text, 2));
+        if (text.matches("\\d{1,9}s")) return Duration.ofSeconds(number(text, 1));
+        if (text.matches("[\\d.]+")) {
+            throw new CommandFailure(
+                    Exit.USAGE,
+                    "'%1$s' is a time without a unit: write %1$ss or %1$sms".formatted(text));
+        }
+        try {
+            return ConfigValueFactory.fromAnyRef(text).atKey("t").getDuration("t");
+        } catch (ConfigException e) {
+            throw new CommandFailure(
+                    Exit.USAGE, "'" + text + "' is not a duration such as 500ms or 5s");
+        }
+    }
+
+    private static long number(String text, int unitLength) {
+        return Long.parseLong(text.substring(0, text.length() - unitLength));
+    }
+}

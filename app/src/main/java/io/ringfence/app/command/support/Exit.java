@@ -1,0 +1,19 @@
+package io.ringfence.app.command.support;
+
+/** The exit codes. Scripts depend on them. */
+public final class Exit {
+    public static final int OK = 0;
+
+    /**
+     * Certainly not done: rejected, not found, a condition that failed, a node that cannot start.
+     */
+    public static final int REJECTED = 1;
+
+    /** The command line itself is wrong; nothing was tried. */
+    public static final int USAGE = 2;
+
+    /** It may be done or not: the answer was lost. */
+    public static final int UNKNOWN = 3;
+
+    private Exit() {}
+}

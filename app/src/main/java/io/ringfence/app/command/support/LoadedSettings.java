@@ -1,0 +1,128 @@
+package io.ringfence.app.command.support;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueType;
+import io.ringfence.http.TextFile;
+import java.io.File;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The settings of this process. They are loaded only if somebody set any, because reading HOCON
+ * takes longer than most commands.
+ */
+public final class LoadedSettings {
+    private final Optional<File> path;
+    private final Map<String, String> reference;
+
+    /** The operator's settings file; empty without one. */
+    private final Optional<Config> file;
+
+    private final Optional<Config> options;
+
+    private LoadedSettings(Optional<File> path, Optional<Config> file) {
+        this.path = path;
+        this.reference = Defaults.reference();
+        this.file = file;
+        this.options = file.map(this::options);
+    }
+
+    /**
+     * @param path of the operator's file
+     * @throws CommandFailure when the file cannot be read
+     */
+    public static LoadedSettings of(Optional<File> path) {
+        if (path.isEmpty() && !isSet()) return new LoadedSettings(path, Optional.empty());
+        try {
+            return new LoadedSettings(path, Optional.of(read(path)));
+        } catch (ConfigException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private static Config read(Optional<File> path) {
+        path.filter(File::isFile).ifPresent(LoadedSettings::requireUtf8);
+        ConfigParseOptions strict = ConfigParseOptions.defaults().setAllowMissing(false);
+        return path.map(f -> ConfigFactory.parseFile(f, strict)).orElse(ConfigFactory.empty());
+    }
+
+    private static void requireUtf8(File file) {
+        try {
+            TextFile.read(file.toPath());
+        } catch (IllegalArgumentException | IOException e) {
+            throw new CommandFailure(Exit.USAGE, "the settings cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** Whether system properties say something, or how to read settings. */
+    private static boolean isSet() {
+        for (String name : System.getProperties().stringPropertyNames()) {
+            if (name.startsWith("ringfence.") || name.startsWith("config.")) return true;
+        }
+        return false;
+    }
+
+    /** A file for nodes may refer to what only the whole reference configuration has. */
+    private Config options(Config read) {
+        try {
+            return ConfigFactory.defaultOverrides()
+                    .withFallback(read)
+                    .withFallback(ConfigFactory.parseMap(reference))
+                    .resolve();
+        } catch (ConfigException.UnresolvedSubstitution e) {
+            return ConfigFactory.load(read);
+        }
+    }
+
+    /** Those that may be defaults of options, over which they are known to have. */
+    public Config options() {
+        return options.orElse(ConfigFactory.empty());
+    }
+
+    /** The path of the operator's file. */
+    public Optional<File> path() {
+        return path;
+    }
+
+    /** The value that the settings have for an option. */
+    Optional<String> option(String setting) {
+        return options.isPresent()
+                ? text(options.get(), setting)
+                : Optional.ofNullable(reference.get(setting));
+    }
+
+    private static Optional<String> text(Config config, String setting) {
+        if (!config.hasPath(setting)) return Optional.empty();
+        ConfigValue value = config.getValue(setting);
+        if (value.valueType() != ConfigValueType.LIST) {
+            return Optional.of(config.getString(setting));
+        }
+        List<?> all = (List<?>) value.unwrapped();
+        return Optional.of(all.stream().map(String::valueOf).collect(Collectors.joining(",")));
+    }
+
+    /** Those of the operator's file alone. */
+    public Config file() {
+        return file.orElse(ConfigFactory.empty());
+    }
+
+    /** Those of the operator's file, over the reference configuration. */
+    public Config all() {
+        try {
+            return ConfigFactory.load(file());
+        } catch (ConfigException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private static CommandFailure unreadable(ConfigException e) {
+        return new CommandFailure(Exit.USAGE, "the settings cannot be read: " + e.getMessage());
+    }
+}

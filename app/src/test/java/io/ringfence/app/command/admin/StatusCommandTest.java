@@ -1,0 +1,73 @@
+package io.ringfence.app.command.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.NodeCalls;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class StatusCommandTest {
+    @Test
+    void withoutAQuorumItSaysSo() throws IOException {
+        String away = "{\"replica\":\"r%d\",\"role\":\"%s\",\"reachable\":false}";
+        String here = "{\"replica\":\"r1\",\"role\":\"follower\",\"reachable\":true}";
+        String second = away.formatted(2, "unknown");
+        assertThat(missing(here, second, away.formatted(3, "follower")))
+                .contains("no quorum: 1 of 3 replicas answer");
+        assertThat(missing(here, second)).contains("no quorum: 1 of 2 replicas answer");
+        assertThat(missing(here, here, second)).isEmpty();
+        String serving = here.replace("}", ",\"serving\":{\"state\":\"serving\"}}");
+        assertThat(missing(serving, second, second)).isEmpty();
+        assertThat(missing(here, away.formatted(4, "learner"))).isEmpty();
+        assertThat(missing()).isEmpty();
+        String members = "{\"members\":{\"voters\":[\"r1\"]},\"replicas\":[%s,%s]}";
+        assertThat(NodeCalls.noQuorum(Json.read(members.formatted(here, second)))).isEmpty();
+    }
+
+    private static Optional<String> missing(String... replicas) throws IOException {
+        String all = "{\"replicas\":[" + String.join(",", replicas) + "]}";
+        return NodeCalls.noQuorum(Json.read(all));
+    }
+
+    private static List<String> remarks(String replica) throws Exception {
+        String cluster = "{'replicas': [%s]}".formatted(replica).replace('\'', '"');
+        List<String> lines = StatusCommand.lines(new ObjectMapper().readTree(cluster));
+        return lines.subList(2, lines.size());
+    }
+
+    @Test
+    void aReplicaThatIsWellHasNoRemark() throws Exception {
+        assertThat(
+                        remarks(
+                                """
+                                {'replica': 'r1', 'serving': {'state': 'serving', 'reason': null},
+                                 'quarantine': null, 'resync': null}
+                                """))
+                .isEmpty();
+    }
+
+    @Test
+    void aFailedSnapshotIsShown() throws Exception {
+        assertThat(remarks("{'replica': 'r1', 'snapshotFailure': {'reason': 'it is unreadable'}}"))
+                .containsExactly("r1: it is unreadable");
+    }
+
+    @Test
+    void damageAndItsCureAreShown() throws Exception {
+        assertThat(
+                        remarks(
+                                """
+                                {'replica': 'r1', 'serving': {'state': 'serving', 'reason': null},
+                                 'quarantine': 'its state differs',
+                                 'resync': {'snapshot': {'epoch': 4, 'index': 20000},
+                                   'source': 'r2', 'storedBytes': 1572864, 'bytes': 209715200}}
+                                """))
+                .containsExactly(
+                        "r1: quarantined: its state differs",
+                        "r1: receives the snapshot 4/20000 from r2, 1.5 of 200.0 MiB");
+    }
+}

@@ -1,0 +1,76 @@
+package io.ringfence.http.internal.routes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.typesafe.config.Config;
+import io.ringfence.http.HttpSettings;
+import io.ringfence.http.NodeMetrics;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.Access;
+import io.ringfence.http.internal.server.OperatedGroup;
+import io.ringfence.http.internal.server.Routes;
+import io.ringfence.http.internal.status.PageRoutes;
+import io.ringfence.http.internal.status.StatusRoutes;
+import io.ringfence.http.internal.token.Right;
+import io.ringfence.machines.SuiteCommand;
+import io.ringfence.machines.SuiteReply;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** All that is answered for one group. */
+public final class GroupRoutes {
+    private static final String METRICS = "text/plain; version=0.0.4; charset=UTF-8";
+
+    private GroupRoutes() {}
+
+    /**
+     * What operators ask, whatever the group's state machine; and the status page.
+     *
+     * @param names of all groups here, for the page
+     */
+    public static Routes ofOperators(
+            HttpSettings settings,
+            String name,
+            OperatedGroup<?, ?> group,
+            List<String> names,
+            NodeMetrics metrics) {
+        Routes routes = new Routes(name);
+        new SnapshotRoutes(settings, group).addTo(routes);
+        new BackupRoutes(settings, group).addTo(routes);
+        new LeaderRoutes(settings, group).addTo(routes);
+        new MembersRoutes(settings, group).addTo(routes);
+        new OutboxRoutes(settings, group).addTo(routes);
+        new StatusRoutes(group, names).addTo(routes);
+        PageRoutes.addTo(routes);
+        return routes.on(
+                "GET",
+                "/metrics",
+                Access.OPEN,
+                request ->
+                        CompletableFuture.completedFuture(
+                                Response.of(200, METRICS, metrics.text().getBytes(UTF_8))));
+    }
+
+    /** Keys, leases and timestamps. */
+    public static void addSuite(
+            Config config, OperatedGroup<SuiteCommand, SuiteReply> group, Routes routes) {
+        HttpSettings settings = HttpSettings.of(config);
+        int commandBytesMax = Math.toIntExact(config.getBytes("ringfence.leader.command-size"));
+        new RegistryRoutes(settings, group).addTo(routes);
+        WatchRoutes<SuiteCommand, SuiteReply> watches =
+                new WatchRoutes<>(
+                        settings,
+                        group,
+                        new WatchFeed.OfKeys(),
+                        new WatchPlaces(config.getInt("ringfence.http.watches")));
+        routes.on(
+                "GET",
+                "/v1/watch",
+                Access.toPrefix(Right.READ_KEYS),
+                request -> watches.answer(request));
+        new TransactionRoutes(settings, group, commandBytesMax).addTo(routes);
+        new LeaseRoutes(settings, group).addTo(routes);
+        new TimestampRoutes(settings, group).addTo(routes);
+        new SessionRoutes(settings, group).addTo(routes);
+    }
+}

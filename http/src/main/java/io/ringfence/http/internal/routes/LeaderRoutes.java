@@ -1,0 +1,159 @@
+package io.ringfence.http.internal.routes;
+
+import io.ringfence.ReplicaStatus;
+import io.ringfence.api.Outcome;
+import io.ringfence.http.HttpSettings;
+import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.Refusal;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.Access;
+import io.ringfence.http.internal.server.Body;
+import io.ringfence.http.internal.server.OperatedGroup;
+import io.ringfence.http.internal.server.Request;
+import io.ringfence.http.internal.server.Requests;
+import io.ringfence.http.internal.server.Routes;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.ServingState;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * {@code /v1/leader}: an operator's requests about the leader. They are answered when this node
+ * knows who leads next.
+ */
+final class LeaderRoutes {
+    private static final Body.Limit BODY = Body.Limit.of("a request to move the leader", 4096);
+    private static final String SEE = "; GET /v1/cluster tells who leads";
+
+    private final HttpSettings settings;
+    private final OperatedGroup<?, ?> group;
+    private final LeaderWatch watch;
+
+    /** How long a request may take, and its deadline. */
+    private record Limit(Duration within, long deadlineNanos) {}
+
+    LeaderRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
+        this.settings = settings.forOperators();
+        this.group = group;
+        this.watch = new LeaderWatch(group);
+    }
+
+    void addTo(Routes routes) {
+        routes.on("POST", "/v1/leader/new-epoch", Access.OPERATE, this::newEpoch)
+                .on("POST", "/v1/leader/promote", Access.OPERATE, this::newEpoch)
+                .on("POST", "/v1/leader/step-down", Access.OPERATE, this::stepDown)
+                .on("POST", "/v1/leader/transfer", Access.OPERATE, request -> transfer(request));
+    }
+
+    private Limit limit(Request request) {
+        Duration within = Requests.timeout(request, settings);
+        return new Limit(within, System.nanoTime() + within.toNanos());
+    }
+
+    private CompletionStage<Response> newEpoch(Request request) {
+        Limit limit = limit(request);
+        return Outcomes.inTime(group.handle().newEpoch(limit.within()), limit.within())
+                .thenCompose(outcome -> promoted(outcome, limit));
+    }
+
+    /**
+     * The epoch is durable by then. This node's replica learns the leader's name a moment later.
+     */
+    private CompletionStage<Response> promoted(Outcome<EntryId> outcome, Limit limit) {
+        if (!(outcome instanceof Outcome.Done<EntryId> done)) return problem(outcome);
+        long epoch = done.at().epoch().value();
+        return watch.await(serving(s -> epochOf(s) >= epoch), limit.deadlineNanos())
+                .thenApply(
+                        status -> {
+                            Map<String, Object> body = body(epoch, status);
+                            body.put("index", done.at().index().value());
+                            return Json.response(200, body);
+                        });
+    }
+
+    private CompletionStage<Response> stepDown(Request request) {
+        Limit limit = limit(request);
+        return Outcomes.inTime(group.handle().stepDown(limit.within()), limit.within())
+                .thenCompose(outcome -> steppedDown(outcome, limit));
+    }
+
+    private CompletionStage<Response> steppedDown(Outcome<EntryId> outcome, Limit limit) {
+        if (!(outcome instanceof Outcome.Done<EntryId> done)) return problem(outcome);
+        long ended = done.at().epoch().value();
+        return awaited(
+                s -> epochOf(s) > ended, limit, "epoch " + ended + " ends, and none began in time");
+    }
+
+    private CompletionStage<Response> transfer(Request request) {
+        Limit limit = limit(request);
+        // Nothing is asked for before all of the request is understood.
+        return request.body(BODY, limit.within())
+                .thenCompose(body -> transfer(target(body), limit));
+    }
+
+    private CompletionStage<Response> transfer(String to, Limit limit) {
+        return Outcomes.inTime(group.handle().transfer(to, limit.within()), limit.within())
+                .thenCompose(outcome -> transferred(outcome, to, limit));
+    }
+
+    /**
+     * The leader may have moved though the target's answer was lost: then this node sees it lead.
+     */
+    private CompletionStage<Response> transferred(
+            Outcome<EntryId> outcome, String to, Limit limit) {
+        if (outcome instanceof Outcome.Rejected) return problem(outcome);
+        if (outcome instanceof Outcome.Done<EntryId> done) {
+            Map<String, Object> body = body(done.at().epoch().value(), Optional.empty());
+            body.put("leader", to);
+            return CompletableFuture.completedFuture(Json.response(200, body));
+        }
+        String late = to + " does not lead yet: " + ((Outcome.Unknown<EntryId>) outcome).reason();
+        return awaited(s -> s.leader().filter(to::equals).isPresent(), limit, late);
+    }
+
+    private CompletionStage<Response> awaited(
+            Predicate<ReplicaStatus> wanted, Limit limit, String late) {
+        return watch.await(serving(wanted), limit.deadlineNanos())
+                .thenApply(
+                        status ->
+                                status.isPresent()
+                                        ? Json.response(200, body(epochOf(status.get()), status))
+                                        : Problem.unknown(late + SEE).response());
+    }
+
+    private static CompletionStage<Response> problem(Outcome<EntryId> outcome) {
+        return CompletableFuture.completedFuture(Problem.of(outcome).response());
+    }
+
+    /** A replica that follows the epoch that serves knows its leader. */
+    private static Predicate<ReplicaStatus> serving(Predicate<ReplicaStatus> wanted) {
+        return status ->
+                status.leader().isPresent()
+                        && epochOf(status) == status.term()
+                        && wanted.test(status);
+    }
+
+    private static long epochOf(ReplicaStatus status) {
+        return status.serving() instanceof ServingState.Serving s ? s.epoch().value() : -1;
+    }
+
+    private static Map<String, Object> body(long epoch, Optional<ReplicaStatus> seen) {
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("epoch", epoch);
+        seen.flatMap(ReplicaStatus::leader).ifPresent(leader -> body.put("leader", leader));
+        return body;
+    }
+
+    private static String target(Payload body) {
+        String to = Json.read(body.toByteArray()).path("to").asText();
+        if (!to.isEmpty()) return to;
+        throw new Refusal(Problem.badRequest("the body names no replica: {\"to\":\"r2\"}"));
+    }
+}

@@ -1,0 +1,55 @@
+package io.ringfence.http.internal.routes;
+
+import io.ringfence.ReplicaStatus;
+import io.ringfence.http.internal.server.OperatedGroup;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** Repeatedly looks who leads, also while this node's actor system is replaced. */
+final class LeaderWatch {
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    /** A status that is asked for while its actor system ends may never come. */
+    private static final Duration LOST = Duration.ofSeconds(3);
+
+    private final OperatedGroup<?, ?> group;
+
+    LeaderWatch(OperatedGroup<?, ?> group) {
+        this.group = group;
+    }
+
+    /** The first status of this node's replica that is as wanted; empty when it is too late. */
+    CompletionStage<Optional<ReplicaStatus>> await(
+            Predicate<ReplicaStatus> wanted, long deadlineNanos) {
+        return look().thenCompose(
+                        seen -> {
+                            Optional<ReplicaStatus> found = seen.filter(wanted);
+                            if (found.isPresent() || System.nanoTime() - deadlineNanos >= 0) {
+                                return CompletableFuture.completedFuture(found);
+                            }
+                            return paused().thenCompose(p -> await(wanted, deadlineNanos));
+                        });
+    }
+
+    private CompletableFuture<Optional<ReplicaStatus>> look() {
+        CompletableFuture<Optional<ReplicaStatus>> seen = new CompletableFuture<>();
+        group.up()
+                .ifPresentOrElse(
+                        handle ->
+                                handle.status()
+                                        .whenComplete(
+                                                (status, failure) ->
+                                                        seen.complete(Optional.ofNullable(status))),
+                        () -> seen.complete(Optional.empty()));
+        return seen.completeOnTimeout(Optional.empty(), LOST.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static CompletableFuture<Void> paused() {
+        return new CompletableFuture<Void>()
+                .completeOnTimeout(null, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+    }
+}

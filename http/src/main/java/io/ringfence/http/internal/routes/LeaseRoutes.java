@@ -1,0 +1,131 @@
+package io.ringfence.http.internal.routes;
+
+import io.ringfence.api.Outcome;
+import io.ringfence.http.HttpSettings;
+import io.ringfence.http.internal.message.PercentEncoding;
+import io.ringfence.http.internal.message.Refusal;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.Access;
+import io.ringfence.http.internal.server.Body;
+import io.ringfence.http.internal.server.OperatedGroup;
+import io.ringfence.http.internal.server.Request;
+import io.ringfence.http.internal.server.Requests;
+import io.ringfence.http.internal.server.Routes;
+import io.ringfence.http.internal.token.Right;
+import io.ringfence.machines.LeaseCommand;
+import io.ringfence.machines.LeaseCommand.Acquire;
+import io.ringfence.machines.LeaseCommand.Check;
+import io.ringfence.machines.LeaseCommand.Release;
+import io.ringfence.machines.LeaseCommand.Renew;
+import io.ringfence.machines.ListLeases;
+import io.ringfence.machines.SuiteCommand;
+import io.ringfence.machines.SuiteReply;
+import io.ringfence.protocol.Payload;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * {@code /v1/leases}, {@code /v1/leases/NAME} and {@code /v1/leases/NAME/check}; a slash in a name
+ * is percent-encoded.
+ */
+final class LeaseRoutes {
+    private static final int LISTING = 100;
+    private static final String NAME = "lease's name";
+    private static final Body.Limit BODY = Body.Limit.of("a request for a lease", 4096);
+
+    private final HttpSettings settings;
+    private final OperatedGroup<SuiteCommand, SuiteReply> group;
+
+    LeaseRoutes(HttpSettings settings, OperatedGroup<SuiteCommand, SuiteReply> group) {
+        this.settings = settings;
+        this.group = group;
+    }
+
+    void addTo(Routes routes) {
+        String one = "/v1/leases/" + Routes.NAME;
+        Access read = Access.toName(Right.READ_LEASES, NAME);
+        Access write = Access.toName(Right.WRITE_LEASES, NAME);
+        routes.on("GET", "/v1/leases", Access.toPrefix(Right.READ_LEASES), this::list)
+                .on(
+                        "POST",
+                        one + "/check",
+                        read,
+                        (r, name) -> on(r, name, (n, b) -> new Check(n, b.token())))
+                .on("GET", one, read, this::one)
+                .on("POST", one, write, (r, name) -> on(r, name, LeaseRoutes::acquire))
+                .on("PUT", one, write, (r, name) -> on(r, name, LeaseRoutes::renew))
+                .on(
+                        "DELETE",
+                        one,
+                        write,
+                        (r, name) -> on(r, name, (n, b) -> new Release(n, b.token())));
+    }
+
+    private static LeaseCommand acquire(String name, LeaseBody body) {
+        return new Acquire(name, body.holder(), body.ttlMillis());
+    }
+
+    private static LeaseCommand renew(String name, LeaseBody body) {
+        return new Renew(name, body.token(), body.ttlIfAny());
+    }
+
+    private static String decoded(String name) {
+        return PercentEncoding.decode(NAME, name);
+    }
+
+    private CompletionStage<Response> list(Request request) {
+        String prefix = request.query("prefix").orElse("");
+        String after = request.query("after").orElse("");
+        int limit = Requests.number(request, "limit", LISTING);
+        ListLeases query = Refusal.legal(() -> new ListLeases(prefix, after, limit));
+        return ask(request, query, LeaseAnswers::toList);
+    }
+
+    private CompletionStage<Response> one(Request request, String encoded) {
+        String name = decoded(encoded);
+        ListLeases first = new ListLeases(name, "", 1);
+        return ask(request, first, done -> LeaseAnswers.toGet(name, done));
+    }
+
+    /** Whatever was done before the request is seen. */
+    private CompletionStage<Response> ask(
+            Request request,
+            ListLeases query,
+            Function<Outcome.Done<SuiteReply>, Response> answer) {
+        Duration within = Requests.timeout(request, settings);
+        return Outcomes.answered(group.toLeader().query(query, within), within, answer);
+    }
+
+    /** Nothing is submitted before all of the request is understood. */
+    private CompletionStage<Response> on(
+            Request request, String encoded, BiFunction<String, LeaseBody, LeaseCommand> making) {
+        String name = decoded(encoded);
+        Duration within = Requests.timeout(request, settings);
+        Optional<String> token = request.query("token");
+        SessionHeaders.of(request);
+        return request.body(BODY, within)
+                .thenCompose(
+                        bytes ->
+                                submit(
+                                        request,
+                                        command(body -> making.apply(name, body), bytes, token),
+                                        within));
+    }
+
+    private static LeaseCommand command(
+            Function<LeaseBody, LeaseCommand> making, Payload bytes, Optional<String> token) {
+        LeaseBody body = LeaseBody.of(bytes.toByteArray(), token);
+        return Refusal.legal(() -> making.apply(body));
+    }
+
+    private CompletionStage<Response> submit(
+            Request request, LeaseCommand command, Duration within) {
+        return Outcomes.answered(
+                Outcomes.submitted(request, command, within, group.toLeader()),
+                within,
+                done -> LeaseAnswers.of(command, done.result()));
+    }
+}

@@ -1,0 +1,102 @@
+package io.ringfence.http.internal.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.api.Outcome;
+import io.ringfence.http.HttpSettings;
+import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.Refusal;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.Access;
+import io.ringfence.http.internal.server.Body;
+import io.ringfence.http.internal.server.OperatedGroup;
+import io.ringfence.http.internal.server.Request;
+import io.ringfence.http.internal.server.Requests;
+import io.ringfence.http.internal.server.Routes;
+import io.ringfence.http.internal.status.MembersJson;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.MemberChange;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.NamedMembers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** {@code /v1/members}: who votes in the group, and an operator's changes of that. */
+final class MembersRoutes {
+    private static final Body.Limit BODY = Body.Limit.of("a change of members", 64 * 1024);
+
+    private final HttpSettings settings;
+    private final HttpSettings changing;
+    private final OperatedGroup<?, ?> group;
+
+    MembersRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
+        this.settings = settings;
+        // A replica that is to vote first receives the whole log.
+        this.changing = settings.forOperators();
+        this.group = group;
+    }
+
+    void addTo(Routes routes) {
+        routes.on("GET", "/v1/members", Access.STATUS, this::members);
+        on(routes, "add", body -> MemberChange.add(replicas(body)));
+        on(routes, "promote", body -> MemberChange.promote(replicas(body)));
+        on(routes, "remove", body -> MemberChange.remove(replicas(body)));
+        on(routes, "replace", MembersRoutes::replacement);
+    }
+
+    private void on(Routes routes, String name, Function<JsonNode, MemberChange> reading) {
+        routes.on(
+                "POST", "/v1/members/" + name, Access.OPERATE, request -> change(request, reading));
+    }
+
+    private CompletionStage<Response> members(Request request) {
+        Duration within = Requests.timeout(request, settings);
+        return answered(group.toLeader().members(within), within);
+    }
+
+    private CompletionStage<Response> change(
+            Request request, Function<JsonNode, MemberChange> reading) {
+        Duration within = Requests.timeout(request, changing);
+        Optional<EntryId> ifAt = request.query("if").map(MembersRoutes::entry);
+        return request.body(BODY, within)
+                .thenApply(body -> Json.read(body.toByteArray()))
+                .thenApply(body -> Refusal.legal(() -> reading.apply(body)))
+                .thenCompose(
+                        change -> answered(group.toLeader().change(change, ifAt, within), within));
+    }
+
+    private static CompletionStage<Response> answered(
+            CompletionStage<Outcome<Members>> outcome, Duration within) {
+        return Outcomes.answered(outcome, within, MembersRoutes::response);
+    }
+
+    private static EntryId entry(String text) {
+        return Requests.entryId("if", text, "an epoch and an index, such as 3/17");
+    }
+
+    private static String[] replicas(JsonNode body) {
+        List<String> names = new ArrayList<>();
+        for (JsonNode each : body.path("replicas")) names.add(each.asText());
+        if (names.isEmpty()) {
+            throw new Refusal(
+                    Problem.badRequest("the body names no replicas: {\"replicas\":[\"r4\"]}"));
+        }
+        return names.toArray(String[]::new);
+    }
+
+    private static MemberChange replacement(JsonNode body) {
+        String voter = body.path("replica").asText();
+        String with = body.path("with").asText();
+        if (!voter.isEmpty() && !with.isEmpty()) return MemberChange.replace(voter, with);
+        String example = "{\"replica\":\"r2\",\"with\":\"r4\"}";
+        throw new Refusal(Problem.badRequest("the body does not name two replicas: " + example));
+    }
+
+    private static Response response(Outcome.Done<Members> done) {
+        return Json.response(200, MembersJson.of(new NamedMembers(done.result(), done.at())));
+    }
+}

@@ -1,0 +1,61 @@
+package io.ringfence.http.internal.routes;
+
+import io.ringfence.http.HttpSettings;
+import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.PercentEncoding;
+import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.Refusal;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.Access;
+import io.ringfence.http.internal.server.OperatedGroup;
+import io.ringfence.http.internal.server.Request;
+import io.ringfence.http.internal.server.Requests;
+import io.ringfence.http.internal.server.Routes;
+import io.ringfence.http.internal.status.StatusJson;
+import io.ringfence.protocol.EntryId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** {@code /v1/outboxes}: the outboxes as the leader sees them, and skipping their events. */
+final class OutboxRoutes {
+    private static final Pattern ENTRY = Pattern.compile("([1-9]\\d{0,17})/([1-9]\\d{0,17})");
+
+    private final HttpSettings settings;
+    private final OperatedGroup<?, ?> group;
+
+    OutboxRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
+        this.settings = settings;
+        this.group = group;
+    }
+
+    void addTo(Routes routes) {
+        routes.on("GET", "/v1/outboxes", Access.STATUS, this::list)
+                .on("POST", "/v1/outboxes/" + Routes.NAME + "/skip", Access.OPERATE, this::skip);
+    }
+
+    private CompletionStage<Response> list(Request request) {
+        Duration within = Requests.timeout(request, settings);
+        return Outcomes.answered(
+                group.toLeader().outboxes(within),
+                within,
+                done -> Json.response(200, Map.of("outboxes", StatusJson.outboxes(done.result()))));
+    }
+
+    private CompletionStage<Response> skip(Request request, String encoded) {
+        Duration within = Requests.timeout(request, settings);
+        String name = PercentEncoding.decode("outbox", encoded);
+        Matcher upTo = ENTRY.matcher(request.query("up-to").orElse(""));
+        if (!upTo.matches()) {
+            throw new Refusal(
+                    Problem.badRequest("up-to must be the id of an entry, such as 3/1207"));
+        }
+        EntryId last = EntryId.of(Long.parseLong(upTo.group(1)), Long.parseLong(upTo.group(2)));
+        return Outcomes.answered(
+                group.toLeader().skip(name, last, within),
+                within,
+                done -> Json.response(200, StatusJson.of(done.result())));
+    }
+}

@@ -1,0 +1,44 @@
+package io.ringfence.http.internal.routes;
+
+import io.ringfence.http.HttpSettings;
+import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.Access;
+import io.ringfence.http.internal.server.OperatedGroup;
+import io.ringfence.http.internal.server.Request;
+import io.ringfence.http.internal.server.Requests;
+import io.ringfence.http.internal.server.Routes;
+import io.ringfence.protocol.EntryId;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** {@code /v1/snapshot}: a snapshot on demand. */
+final class SnapshotRoutes {
+    private final HttpSettings settings;
+    private final OperatedGroup<?, ?> group;
+
+    SnapshotRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
+        this.settings = settings;
+        this.group = group;
+    }
+
+    void addTo(Routes routes) {
+        routes.on("POST", "/v1/snapshot", Access.OPERATE, this::take);
+    }
+
+    private CompletionStage<Response> take(Request request) {
+        Duration within = Requests.timeout(request, settings);
+        // The body is ignored.
+        return Outcomes.answered(
+                group.toLeader().snapshot(within), within, done -> marked(done.result()));
+    }
+
+    private static Response marked(EntryId at) {
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("epoch", at.epoch().value());
+        body.put("index", at.index().value());
+        return Json.response(200, body);
+    }
+}

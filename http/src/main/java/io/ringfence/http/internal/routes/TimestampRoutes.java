@@ -1,0 +1,78 @@
+package io.ringfence.http.internal.routes;
+
+import io.ringfence.GroupHandle;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.Outcome.Done;
+import io.ringfence.api.Outcome.Rejected;
+import io.ringfence.http.HttpSettings;
+import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.Refusal;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.Access;
+import io.ringfence.http.internal.server.OperatedGroup;
+import io.ringfence.http.internal.server.Request;
+import io.ringfence.http.internal.server.Requests;
+import io.ringfence.http.internal.server.Routes;
+import io.ringfence.http.internal.token.Right;
+import io.ringfence.machines.SuiteCommand;
+import io.ringfence.machines.SuiteReply;
+import io.ringfence.machines.TimestampCommand.Take;
+import io.ringfence.machines.TimestampReply.Taken;
+import io.ringfence.protocol.Rejection;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** {@code /v1/timestamps}: takes timestamps. */
+final class TimestampRoutes {
+    private final HttpSettings settings;
+    private final OperatedGroup<SuiteCommand, SuiteReply> group;
+
+    TimestampRoutes(HttpSettings settings, OperatedGroup<SuiteCommand, SuiteReply> group) {
+        this.settings = settings;
+        this.group = group;
+    }
+
+    void addTo(Routes routes) {
+        routes.on("POST", "/v1/timestamps", Access.to(Right.TIMESTAMPS), this::take);
+    }
+
+    private CompletionStage<Response> take(Request request) {
+        Duration within = Requests.timeout(request, settings);
+        int count = Requests.number(request, "count", 1);
+        Take take = Refusal.legal(() -> new Take(count));
+        GroupHandle<SuiteCommand, SuiteReply> leader = group.toLeader();
+        // A request of a session is an entry, because it needs the same answer again. For others
+        // the leader answers from memory.
+        CompletionStage<Outcome<SuiteReply>> outcome =
+                SessionHeaders.of(request)
+                        .map(session -> leader.submit(take, session, within))
+                        .orElseGet(() -> given(take, within, leader));
+        return Outcomes.answered(outcome, within, TimestampRoutes::taken);
+    }
+
+    /** A leader of an older version knows the command only, and refuses the query. */
+    private static CompletionStage<Outcome<SuiteReply>> given(
+            Take take, Duration within, GroupHandle<SuiteCommand, SuiteReply> leader) {
+        return leader.query(take, within)
+                .thenCompose(
+                        outcome ->
+                                outcome instanceof Rejected<SuiteReply> refused
+                                                && refused.rejection() instanceof Rejection.Failed
+                                        ? leader.submit(take, within)
+                                        : CompletableFuture.completedFuture(outcome));
+    }
+
+    private static Response taken(Done<SuiteReply> done) {
+        if (!(done.result() instanceof Taken taken)) {
+            throw new AssertionError("the oracle answered " + done.result());
+        }
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("first", taken.first());
+        body.put("count", taken.count());
+        body.put("epoch", done.at().epoch().value());
+        return Json.response(200, body);
+    }
+}

@@ -1,0 +1,37 @@
+package io.ringfence.http.internal.routes;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Limits how many watches there are. Each has its place from its request on, because many requests
+ * can come at once. Thread-safe.
+ */
+final class WatchPlaces {
+    private final int max;
+    private final AtomicInteger taken = new AtomicInteger();
+
+    WatchPlaces(int max) {
+        this.max = max;
+    }
+
+    int max() {
+        return max;
+    }
+
+    /** Empty when there is none left. */
+    Optional<Place> take() {
+        boolean free = taken.getAndUpdate(n -> n < max ? n + 1 : n) < max;
+        return free ? Optional.of(new Place()) : Optional.empty();
+    }
+
+    /** The place of one watch. */
+    final class Place {
+        private final AtomicBoolean held = new AtomicBoolean(true);
+
+        void free() {
+            if (held.getAndSet(false)) taken.decrementAndGet();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.ringfence.http.internal.server;
+
+import io.ringfence.http.internal.message.PercentEncoding;
+import io.ringfence.http.internal.message.Refusal;
+import io.ringfence.http.internal.token.Right;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+
+/**
+ * What a route requires of its caller. Every route declares it.
+ *
+ * @param rights of which the caller needs one; empty for a route that needs no token
+ * @param check gets the request and the name in its path, and throws a {@link Refusal}
+ */
+public record Access(List<Right> rights, BiConsumer<Request, String> check) {
+    /** Health, metrics, the files of the status page, and what nodes need to find each other. */
+    public static final Access OPEN = new Access(List.of(), (request, name) -> {});
+
+    public static final Access STATUS = to(Right.STATUS);
+    public static final Access OPERATE = to(Right.OPERATE);
+
+    public static Access to(Right right) {
+        return to(right, (request, none) -> "");
+    }
+
+    /**
+     * For the key or the lease in the path.
+     *
+     * @param what the name is called in errors
+     */
+    public static Access toName(Right right, String what) {
+        return to(right, (request, encoded) -> PercentEncoding.decode(what, encoded));
+    }
+
+    /** For all names that start with the parameter {@code prefix}. */
+    public static Access toPrefix(Right right) {
+        return to(right, (request, none) -> request.query("prefix").orElse(""));
+    }
+
+    private static Access to(Right right, BiFunction<Request, String, String> scope) {
+        return new Access(
+                List.of(right),
+                (request, name) -> request.caller().require(right, scope.apply(request, name)));
+    }
+
+    /** For a route whose handler checks the names, or that has none. */
+    public static Access toSome(Right... rights) {
+        List<Right> any = List.of(rights);
+        return new Access(any, (request, none) -> request.caller().requireSome(any));
+    }
+
+    boolean isOpen() {
+        return rights.isEmpty();
+    }
+}

@@ -1,0 +1,99 @@
+package io.ringfence.http.internal.server;
+
+import io.ringfence.http.internal.message.ClientMemory;
+import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.Refusal;
+import io.ringfence.protocol.Payload;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The bytes of a request, read up to a limit and no further. */
+public final class Body implements Request.Source {
+    private static final Problem NO_MEMORY =
+            Problem.rejected(429, "this node holds too many bytes for its clients")
+                    .with("retryAfterMillis", 1_000L);
+
+    private final Vertx vertx;
+    private final HttpServerRequest asked;
+    private final ClientMemory memory;
+    private Optional<ClientMemory.Hold<Buffer>> held = Optional.empty();
+
+    Body(Vertx vertx, HttpServerRequest asked, ClientMemory memory) {
+        this.vertx = vertx;
+        this.asked = asked;
+        this.memory = memory;
+    }
+
+    /**
+     * How much is read.
+     *
+     * @param more what is answered when there is more
+     */
+    public record Limit(int bytes, Problem more) {
+        /**
+         * @param what the body is, for who has to shorten it
+         */
+        public static Limit of(String what, int bytes) {
+            return new Limit(bytes, tooLarge(what, bytes));
+        }
+    }
+
+    public static Problem tooLarge(String what, int bytesMax) {
+        return Problem.rejected(413, what + " has at most " + bytesMax + " bytes")
+                .with("bytesMax", bytesMax);
+    }
+
+    @Override
+    public CompletionStage<Payload> read(Limit limit, Duration within) {
+        String length = asked.getHeader(HttpHeaders.CONTENT_LENGTH);
+        if (length != null && Long.parseLong(length) > limit.bytes()) {
+            throw new Refusal(limit.more());
+        }
+        CompletableFuture<Payload> all = new CompletableFuture<>();
+        ClientMemory.Hold<Buffer> hold =
+                memory.hold(
+                        Buffer.buffer(),
+                        0,
+                        () -> all.completeExceptionally(new Refusal(NO_MEMORY)));
+        held = Optional.of(hold);
+        asked.handler(
+                part -> {
+                    Optional<Buffer> read = hold.content();
+                    if (read.isEmpty()) return;
+                    if (read.get().length() + part.length() > limit.bytes()) {
+                        all.completeExceptionally(new Refusal(limit.more()));
+                        return;
+                    }
+                    read.get().appendBuffer(part);
+                    hold.grow(part.length());
+                });
+        asked.endHandler(
+                end -> {
+                    Optional<Buffer> read = hold.pin() ? hold.take() : Optional.empty();
+                    if (read.isPresent()) all.complete(Payload.wrap(read.get().getBytes()));
+                    else all.completeExceptionally(new Refusal(NO_MEMORY));
+                });
+        asked.exceptionHandler(gone -> late(all));
+        if ("100-continue".equalsIgnoreCase(asked.getHeader(HttpHeaders.EXPECT))) {
+            asked.response().writeContinue();
+        }
+        long timer = vertx.setTimer(within.toMillis(), over -> late(all));
+        return all.whenComplete((payload, failure) -> vertx.cancelTimer(timer));
+    }
+
+    /** Called when the request has its response. */
+    void release() {
+        held.ifPresent(ClientMemory.Hold::release);
+    }
+
+    private static void late(CompletableFuture<Payload> all) {
+        all.completeExceptionally(
+                new Refusal(Problem.rejected(408, "the body did not arrive in time")));
+    }
+}

@@ -1,0 +1,91 @@
+package io.ringfence.http.internal.server;
+
+import io.ringfence.http.Token;
+import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.Refusal;
+import io.ringfence.http.internal.token.Account;
+import io.ringfence.http.internal.token.Right;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Who sent a request, and which rights the request has needed. For the server's thread only. */
+public final class Caller {
+    /** The token that the request showed, among those that were in force. */
+    record Credential(String secret, Token tokens) {
+        @Override
+        public String toString() {
+            return "Credential(...)";
+        }
+    }
+
+    private record Need(Right right, String name) {}
+
+    private final Account account;
+    private final String group;
+    private final Optional<Credential> credential;
+    private final List<Need> needs = new ArrayList<>();
+
+    Caller(Account account, String group, Optional<Credential> credential) {
+        this.account = account;
+        this.group = group;
+        this.credential = credential;
+    }
+
+    /** A client that showed no token, where none is required. */
+    static Caller anonymous(String group) {
+        return new Caller(Account.ANONYMOUS, group, Optional.empty());
+    }
+
+    boolean hasToken() {
+        return credential.isPresent();
+    }
+
+    /** For the log and for errors. */
+    String name() {
+        return hasToken() ? "the token '" + account.name() + "'" : "a client without a token";
+    }
+
+    /**
+     * @param name a key, a lease, or the prefix of a listing; empty for a right without names
+     * @throws Refusal 403 that names the missing right
+     */
+    public void require(Right right, String name) {
+        if (hasToken()) needs.add(new Need(right, name));
+        if (account.may(right, group, name)) return;
+        String scope = name.isEmpty() ? " for all names" : " for '" + name + "'";
+        throw forbidden(right, right.hasPrefix() ? scope : "");
+    }
+
+    /**
+     * Requires one of the rights, for any name.
+     *
+     * @throws Refusal 403 that names the first right
+     */
+    void requireSome(List<Right> rights) {
+        if (rights.stream().noneMatch(right -> account.maySome(right, group))) {
+            throw forbidden(rights.get(0), "");
+        }
+    }
+
+    private Refusal forbidden(Right right, String scope) {
+        String detail =
+                "%s lacks the right %s%s in the group %s"
+                        .formatted(name(), right.word(), scope, group);
+        return new Refusal(Problem.rejected(403, detail).with("missingRight", right.word()));
+    }
+
+    /** Whether the request would be allowed under these tokens too. */
+    boolean isAllowedBy(Token tokens) {
+        if (credential.isEmpty()) return true;
+        return tokens.account(credential.get().secret())
+                .filter(now -> needs.stream().allMatch(n -> now.may(n.right(), group, n.name())))
+                .isPresent();
+    }
+
+    public SessionIds sessionIds() {
+        if (account.unrestricted()) return SessionIds.PLAIN;
+        List<String> keys = credential.orElseThrow().tokens().unrestricted();
+        return new SessionIds(keys, group + " " + account.name());
+    }
+}

@@ -1,0 +1,45 @@
+package io.ringfence.http.internal.server;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+
+/**
+ * What the section {@code ringfence.http} says of connections: {@code reference.conf} tells what
+ * each setting means. Earlier names of theirs are below {@code
+ * ringfence.http.actor-system.akka.http.server}.
+ */
+public record ConnectionSettings(
+        Duration idle,
+        Duration linger,
+        int max,
+        int backlog,
+        int targetBytesMax,
+        String server,
+        long memoryBytesMax) {
+    private static final String EARLIER = "actor-system.akka.http.server.";
+
+    /** What Akka called infinite; Vert.x counts it in milliseconds, up to 24 days. */
+    private static final Duration EVER = Duration.ofDays(20);
+
+    public static ConnectionSettings of(Config config) {
+        Config http = config.getConfig("ringfence.http");
+        return new ConnectionSettings(
+                duration(http, "idle-timeout"),
+                duration(http, "linger-timeout"),
+                http.getInt(name(http, "max-connections", "max-connections")),
+                http.getInt(name(http, "backlog", "backlog")),
+                Math.toIntExact(
+                        http.getBytes(name(http, "max-uri-length", "parsing.max-uri-length"))),
+                http.getString(name(http, "server-header", "server-header")),
+                http.getBytes("client-memory"));
+    }
+
+    private static String name(Config http, String today, String earlier) {
+        return http.hasPath(EARLIER + earlier) ? EARLIER + earlier : today;
+    }
+
+    private static Duration duration(Config http, String today) {
+        String name = name(http, today, today);
+        return http.getString(name).equals("infinite") ? EVER : http.getDuration(name);
+    }
+}

@@ -1,0 +1,189 @@
+package io.ringfence.http.internal.server;
+
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.ringfence.http.NodeMetrics;
+import io.ringfence.http.internal.message.ClientMemory;
+import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.Site.Found;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Gives each request its answer, and measures it. Called on the server's thread. */
+public final class Exchanges {
+    private static final Set<String> METHODS =
+            Set.of("GET", "PUT", "POST", "DELETE", "HEAD", "OPTIONS");
+
+    private static final String NOWHERE = "other";
+
+    /** Proxies repeat a PUT or a DELETE whose response was lost, but not a POST. */
+    private static final String METHOD = "Ringfence-Method";
+
+    private final Vertx vertx;
+    private final Site site;
+    private final Dispatcher dispatcher;
+    private final Draining draining;
+    private final NodeMetrics metrics;
+    private final Connections connections;
+    private final ClientMemory memory;
+    private final ResponseWriter writer;
+
+    /** The requests whose streams are being sent. */
+    private final Set<Exchange> streams = new HashSet<>();
+
+    private record Exchange(
+            HttpServerRequest asked, Request request, Optional<Found> found, long begunNanos) {}
+
+    public Exchanges(
+            Vertx vertx,
+            Site site,
+            Dispatcher dispatcher,
+            Draining draining,
+            NodeMetrics metrics,
+            Connections connections,
+            ConnectionSettings settings) {
+        this.vertx = vertx;
+        this.site = site;
+        this.dispatcher = dispatcher;
+        this.draining = draining;
+        this.metrics = metrics;
+        this.connections = connections;
+        this.memory = new ClientMemory(settings.memoryBytesMax());
+        this.writer = new ResponseWriter(vertx, settings.server(), settings.linger(), memory);
+        metrics.clientMemory(memory);
+    }
+
+    public void on(HttpServerRequest asked) {
+        if (!connections.asked(asked.connection())) return;
+        String coding = asked.getHeader(HttpHeaders.TRANSFER_ENCODING);
+        if (coding != null && !coding.equalsIgnoreCase("chunked")) {
+            // Where its body ends is not known, and so not where the next request begins.
+            refuse(asked, Problem.badRequest("unsupported body encoding: " + coding));
+            return;
+        }
+        long begun = System.nanoTime();
+        draining.asked();
+        Context context = vertx.getOrCreateContext();
+        Body body = new Body(vertx, asked, memory);
+        Request request =
+                new Request(method(asked), asked.uri(), name -> asked.headers().getAll(name), body);
+        Exchange exchange = new Exchange(asked, request, site.at(request.path()), begun);
+        dispatcher
+                .answer(request, exchange.found(), source(asked))
+                .thenAccept(
+                        response -> {
+                            body.release();
+                            answered(exchange, response, context);
+                        });
+    }
+
+    private static String method(HttpServerRequest asked) {
+        String meant = asked.getHeader(METHOD);
+        boolean other = "PUT".equals(meant) || "DELETE".equals(meant);
+        return other && asked.method().equals(HttpMethod.POST) ? meant : asked.method().name();
+    }
+
+    private static Dispatcher.Source source(HttpServerRequest asked) {
+        String local = asked.localAddress().hostAddress();
+        boolean loopback = local.startsWith("127.") || local.startsWith("0:0:0:0:0:0:0:1");
+        return new Dispatcher.Source(
+                asked.remoteAddress().hostAddress(), loopback && !asked.isSSL());
+    }
+
+    /** On any thread. The response counts from here on, also while it waits for the server's. */
+    private void answered(Exchange exchange, Response response, Context context) {
+        count(exchange, response.status());
+        HttpConnection connection = exchange.asked().connection();
+        AtomicReference<Response> unsent = new AtomicReference<>(response);
+        Runnable evicted =
+                () -> {
+                    discard(unsent.getAndSet(null));
+                    Connections.abort(connection);
+                };
+        ClientMemory.Hold<?> hold = memory.hold(unsent, response.bytesHeld(), evicted);
+        if (Vertx.currentContext() == context) send(exchange, unsent.getAndSet(null), hold);
+        else context.runOnContext(now -> send(exchange, unsent.getAndSet(null), hold));
+    }
+
+    private void count(Exchange exchange, int status) {
+        String method = exchange.request().method();
+        metrics.answered(
+                METHODS.contains(method) ? method : "other",
+                exchange.found().map(f -> f.place().counted()).orElse(NOWHERE),
+                status,
+                Duration.ofNanos(System.nanoTime() - exchange.begunNanos()));
+    }
+
+    private static void discard(Response response) {
+        if (response != null) response.stream().ifPresent(Response.Stream::ended);
+    }
+
+    /**
+     * @param response null when it was evicted
+     */
+    private void send(Exchange exchange, Response response, ClientMemory.Hold<?> hold) {
+        HttpServerRequest asked = exchange.asked();
+        if (response == null || asked.response().closed()) {
+            discard(response);
+            hold.release();
+            return;
+        }
+        boolean last = response.header("Connection").filter("close"::equals).isPresent();
+        boolean closes = draining.endsWithAnswer() || last;
+        if (closes) connections.ends(asked.connection());
+        String method = exchange.request().method();
+        if (!method.equals(asked.method().name())) asked.response().putHeader(METHOD, method);
+        if (response.stream().isPresent()) {
+            // Its pieces count by themselves.
+            hold.release();
+            streams.add(exchange);
+            abortIfRevoked(exchange);
+        }
+        writer.send(asked, response, closes)
+                .onComplete(
+                        done -> {
+                            hold.release();
+                            streams.remove(exchange);
+                            connections.answered(asked.connection());
+                        });
+    }
+
+    /** Ends the watches and backups that the tokens in force no longer allow. */
+    public void abortRevoked() {
+        List.copyOf(streams).forEach(this::abortIfRevoked);
+    }
+
+    private void abortIfRevoked(Exchange exchange) {
+        if (dispatcher.guard().stillAllows(exchange.request().caller())) return;
+        Connections.abort(exchange.asked().connection());
+    }
+
+    /** What came is no request, or none that is read. The connection ends with the answer. */
+    public void onInvalid(HttpServerRequest asked) {
+        if (!connections.asked(asked.connection())) return;
+        Throwable cause = asked.decoderResult().cause();
+        Problem problem = Problem.badRequest("invalid HTTP request: " + cause.getMessage());
+        if (cause instanceof TooLongHttpLineException) {
+            problem = Problem.rejected(414, "the target is too long: " + cause.getMessage());
+        } else if (cause instanceof TooLongHttpHeaderException) {
+            problem = Problem.rejected(431, "the headers are too long: " + cause.getMessage());
+        }
+        refuse(asked, problem);
+    }
+
+    private void refuse(HttpServerRequest asked, Problem problem) {
+        connections.ends(asked.connection());
+        writer.send(asked, problem.response(), true);
+    }
+}

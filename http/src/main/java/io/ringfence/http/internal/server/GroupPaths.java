@@ -1,0 +1,41 @@
+package io.ringfence.http.internal.server;
+
+import io.ringfence.http.internal.message.Response;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The paths of several groups: those of each behind its name, {@code /groups/NAME/v1/status}, and
+ * those of one of them also without it.
+ *
+ * @param first its name
+ */
+public record GroupPaths(Map<String, Routes> groups, String first) implements Site {
+    private static final Pattern GROUP = Pattern.compile("/groups/([A-Za-z0-9_-]{1,64})(/.*)?");
+
+    @Override
+    public Optional<Found> at(String path) {
+        Matcher named = GROUP.matcher(path);
+        if (!named.matches()) return groups.get(first).at(path);
+        String name = named.group(1);
+        Routes routes = groups.get(name);
+        if (routes == null) return Optional.empty();
+        return named.group(2) == null ? Optional.of(toPage(name)) : routes.at(named.group(2));
+    }
+
+    /** The files of a page are found only behind a slash. */
+    private static Found toPage(String name) {
+        Response moved = Response.withoutBody(302).with("Location", name + "/");
+        Routes.Handler moves = (request, none) -> CompletableFuture.completedFuture(moved);
+        return new Found(new Place("/", Map.of("GET", new Route(Access.OPEN, moves))), "", name);
+    }
+
+    /** The path that a request takes within its group. */
+    static String withinGroup(String path) {
+        Matcher named = GROUP.matcher(path);
+        return named.matches() && named.group(2) != null ? named.group(2) : path;
+    }
+}

@@ -1,0 +1,59 @@
+package io.ringfence.http.internal.server;
+
+import io.ringfence.http.Token;
+import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.Refusal;
+import io.ringfence.http.internal.token.Account;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds out who sent a request, by its token.
+ *
+ * @param tokens empty when the node requires none
+ */
+public record Guard(Optional<CurrentTokens> tokens) {
+    private static final Pattern BEARER = Pattern.compile("(?i)Bearer +(\\S+)");
+
+    /**
+     * @param open whether the route needs no token
+     * @throws Refusal 401 without a valid token
+     */
+    Caller caller(Request request, String group, boolean open) {
+        if (tokens.isEmpty() || open) return Caller.anonymous(group);
+        Token current = tokens.get().get();
+        String shown =
+                shown(request.headers("Authorization"))
+                        .orElseThrow(
+                                () ->
+                                        unauthorized(
+                                                "this node requires a bearer token: Authorization:"
+                                                        + " Bearer TOKEN"));
+        Account account =
+                current.account(shown)
+                        .orElseThrow(
+                                () ->
+                                        unauthorized(
+                                                "the bearer token is not the one that this node"
+                                                        + " was given"));
+        return new Caller(account, group, Optional.of(new Caller.Credential(shown, current)));
+    }
+
+    /** Whether the tokens that are in force now allow what the caller has started. */
+    boolean stillAllows(Caller caller) {
+        return tokens.isEmpty() || caller.isAllowedBy(tokens.get().get());
+    }
+
+    private static Refusal unauthorized(String detail) {
+        return new Refusal(Problem.rejected(401, detail));
+    }
+
+    /** Two would be two opinions. */
+    private static Optional<String> shown(List<String> credentials) {
+        if (credentials.size() != 1) return Optional.empty();
+        Matcher bearer = BEARER.matcher(credentials.get(0).strip());
+        return bearer.matches() ? Optional.of(bearer.group(1)) : Optional.empty();
+    }
+}

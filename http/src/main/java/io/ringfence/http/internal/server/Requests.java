@@ -1,0 +1,193 @@
+package io.ringfence.http.internal.server;
+
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValueFactory;
+import io.ringfence.api.Consistency;
+import io.ringfence.http.HttpSettings;
+import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.Refusal;
+import io.ringfence.machines.RegistryCommand.Condition;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** What a request says beside its body; whatever makes no sense is a {@link Refusal} 400. */
+public final class Requests {
+    /** A strong entity tag that holds a version; RFC 9110 wants the quotes, people forget them. */
+    private static final Pattern ENTRY_ID = Pattern.compile("(\\d{1,18})/(\\d{1,18})");
+
+    private static final Pattern VERSION = Pattern.compile("\"(\\d{1,18})\"|(\\d{1,18})");
+
+    private Requests() {}
+
+    /** How long the client wants to wait: {@code ?timeout=500ms}. A number alone is in ms. */
+    public static Duration timeout(Request head, HttpSettings settings) {
+        return head.query("timeout")
+                .map(text -> timeout(text, settings))
+                .orElse(settings.timeout());
+    }
+
+    private static Duration timeout(String text, HttpSettings settings) {
+        Duration timeout;
+        try {
+            timeout = ConfigValueFactory.fromAnyRef(text).atKey("timeout").getDuration("timeout");
+        } catch (ConfigException e) {
+            throw new Refusal(
+                    Problem.badRequest(
+                            "timeout is '"
+                                    + text
+                                    + "', which is not a duration such as 500ms or 5s"));
+        }
+        if (timeout.compareTo(Duration.ofMillis(1)) < 0
+                || timeout.compareTo(settings.timeoutMax()) > 0) {
+            throw new Refusal(
+                    Problem.badRequest(
+                            "timeout is '"
+                                    + text
+                                    + "', but must be from 1 ms to "
+                                    + settings.timeoutMax().toMillis()
+                                    + " ms"));
+        }
+        return timeout;
+    }
+
+    /** {@code ?consistency=at-least&index=I}, with {@code &epoch=E} as an earlier answer had it. */
+    public static Consistency consistency(Request head) {
+        String named = head.query("consistency").orElse("linearizable");
+        Optional<String> index = head.query("index");
+        if (named.equals("at-least")) {
+            if (index.isEmpty()) {
+                throw new Refusal(
+                        Problem.badRequest(
+                                "consistency 'at-least' needs the index of an entry, as"
+                                        + " Ringfence-Index gave it: &index=I"));
+            }
+            long epoch = head.query("epoch").map(e -> number("epoch", e)).orElse(0L);
+            return atLeast(epoch, number("index", index.get()));
+        }
+        if (index.isPresent()) {
+            throw new Refusal(Problem.badRequest("index goes with consistency 'at-least' only"));
+        }
+        return switch (named) {
+            case "linearizable" -> Consistency.LINEARIZABLE;
+            case "lease" -> Consistency.LEASE;
+            case "local" -> Consistency.LOCAL;
+            default ->
+                    throw new Refusal(
+                            Problem.badRequest(
+                                    "unknown consistency '"
+                                            + named
+                                            + "'; use linearizable, lease, local or at-least"));
+        };
+    }
+
+    private static Consistency atLeast(long epoch, long index) {
+        return Refusal.legal(
+                () ->
+                        epoch == 0
+                                ? Consistency.atLeast(index)
+                                : Consistency.atLeast(EntryId.of(epoch, index)));
+    }
+
+    /**
+     * The id of an entry, as {@code EPOCH/INDEX}.
+     *
+     * @param wanted what it has to be, for who sent something else
+     */
+    public static EntryId entryId(String name, String text, String wanted) {
+        Matcher matcher = ENTRY_ID.matcher(text);
+        if (!matcher.matches()) {
+            String sentence = name + " is '" + text + "', and has to be " + wanted;
+            throw new Refusal(Problem.badRequest(sentence));
+        }
+        long epoch = Long.parseLong(matcher.group(1));
+        long index = Long.parseLong(matcher.group(2));
+        return Refusal.legal(() -> EntryId.of(epoch, index));
+    }
+
+    public static Optional<Index> index(Request request) {
+        return request.query("index")
+                .map(text -> number("index", text))
+                .map(value -> Refusal.legal(() -> Index.of(value)));
+    }
+
+    public static int number(Request request, String name, int otherwise) {
+        return request.query(name)
+                .map(text -> number(name, text))
+                .map(n -> (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, n)))
+                .orElse(otherwise);
+    }
+
+    private static long number(String name, String text) {
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw new Refusal(
+                    Problem.badRequest(name + " is '" + text + "', which is not a number"));
+        }
+    }
+
+    /**
+     * {@code If-Match} with several versions, or {@code *} for any: of which the key is to have
+     * one. Empty when there is at most one.
+     */
+    public static Optional<Predicate<Index>> anyOf(Request head) {
+        String tags = String.join(",", head.headers("If-Match")).strip();
+        if (!tags.equals("*") && !tags.contains(",")) return Optional.empty();
+        if (head.header("If-None-Match").isPresent()) throw contradiction();
+        if (tags.equals("*")) return Optional.of(version -> true);
+        List<Index> versions = Stream.of(tags.split(",")).map(Requests::version).toList();
+        return Optional.of(versions::contains);
+    }
+
+    private static Refusal contradiction() {
+        return new Refusal(Problem.badRequest("If-Match and If-None-Match exclude each other"));
+    }
+
+    /** {@code If-Match: "VERSION"} or {@code If-None-Match: *}. Both together are refused. */
+    public static Condition condition(Request head) {
+        Optional<String> match = head.header("If-Match");
+        Optional<String> noneMatch = head.header("If-None-Match");
+        if (match.isPresent() && noneMatch.isPresent()) throw contradiction();
+        if (match.isPresent()) return new Condition.IfVersion(version(match.get()));
+        if (noneMatch.isEmpty()) return Condition.NONE;
+        if (noneMatch.get().trim().equals("*")) return new Condition.IfAbsent();
+        throw new Refusal(
+                Problem.badRequest(
+                        "If-None-Match is '"
+                                + noneMatch.get()
+                                + "', and can only be * (there is no such key)"));
+    }
+
+    /** Whether the client already has that version, by {@code If-None-Match}. */
+    public static boolean isKnown(Request head, Index version) {
+        for (String tags : head.headers("If-None-Match")) {
+            for (String tag : tags.split(",")) {
+                String known = tag.strip();
+                if (known.startsWith("W/")) known = known.substring(2);
+                if (known.equals("*") || known.equals("\"" + version + "\"")) return true;
+            }
+        }
+        return false;
+    }
+
+    private static Index version(String tag) {
+        Matcher matcher = VERSION.matcher(tag.trim());
+        if (!matcher.matches()) {
+            throw new Refusal(
+                    Problem.badRequest(
+                            "If-Match is '"
+                                    + tag
+                                    + "', and has to be a version in quotes, as ETag gave it, or"
+                                    + " several, or *"));
+        }
+        String digits = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
+        return Index.of(Long.parseLong(digits));
+    }
+}

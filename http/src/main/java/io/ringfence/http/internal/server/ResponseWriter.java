@@ -1,0 +1,126 @@
+package io.ringfence.http.internal.server;
+
+import io.ringfence.http.internal.message.ClientMemory;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.protocol.Payload;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.OptionalLong;
+
+/** Sends answers. For the server's thread only. */
+final class ResponseWriter {
+    private static final DateTimeFormatter DATE =
+            DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)
+                    .withZone(ZoneOffset.UTC);
+
+    private static final int NOT_MODIFIED = 304;
+
+    private final Vertx vertx;
+    private final String server;
+    private final Duration linger;
+    private final ClientMemory memory;
+    private long dateSecond;
+    private String date = "";
+
+    /**
+     * @param server the header of that name
+     * @param linger how long a client may go on sending a body that nobody reads
+     */
+    ResponseWriter(Vertx vertx, String server, Duration linger, ClientMemory memory) {
+        this.vertx = vertx;
+        this.server = server;
+        this.linger = linger;
+        this.memory = memory;
+    }
+
+    /**
+     * @param closes the connection ends with it
+     * @return fails when the client has gone
+     */
+    Future<Void> send(HttpServerRequest asked, Response response, boolean closes) {
+        HttpServerResponse out = asked.response();
+        out.setStatusCode(response.status());
+        head(out.headers(), response);
+        if (closes) out.headers().set("Connection", "close");
+        return body(asked, response)
+                .onComplete(
+                        done -> {
+                            if (closes || !asked.isEnded()) finish(asked, closes);
+                        });
+    }
+
+    private void head(MultiMap headers, Response response) {
+        for (Response.Header header : response.headers()) {
+            headers.add(header.name(), header.value());
+        }
+        // The answer may change at any moment, and a cache checks no token.
+        if (!headers.contains("Cache-Control")) headers.set("Cache-Control", "no-store");
+        // As nginx understands it, and others after it: a proxy would keep a stream until its end.
+        if (response.stream().isPresent()) headers.set("X-Accel-Buffering", "no");
+        // Clients tell a node's response from a proxy's by it.
+        headers.set("Ringfence-Api", "1");
+        if (!server.isEmpty()) headers.set("Server", server);
+        headers.set("Date", date());
+    }
+
+    private String date() {
+        long second = System.currentTimeMillis() / 1000;
+        if (second != dateSecond) {
+            dateSecond = second;
+            date = DATE.format(Instant.ofEpochSecond(second));
+        }
+        return date;
+    }
+
+    private Future<Void> body(HttpServerRequest asked, Response response) {
+        HttpServerResponse out = asked.response();
+        boolean head = asked.method().equals(HttpMethod.HEAD);
+        if (response.stream().isPresent()) {
+            Response.Stream stream = response.stream().get();
+            OptionalLong bytes = stream.bytes();
+            if (bytes.isPresent()) length(out, bytes.getAsLong());
+            else out.setChunked(true);
+            if (!head) return StreamWriter.send(vertx.getOrCreateContext(), asked, stream, memory);
+            stream.ended();
+            return out.end();
+        }
+        if (response.status() == NOT_MODIFIED) return out.end();
+        if (head) length(out, response.body().size());
+        return head ? out.end() : out.end(buffer(response.body()));
+    }
+
+    private static void length(HttpServerResponse out, long bytes) {
+        out.putHeader("Content-Length", Long.toString(bytes));
+    }
+
+    static Buffer buffer(Payload payload) {
+        return Buffer.buffer(payload.toByteArray());
+    }
+
+    /** A client that still sends would lose its answer if the connection ended at once. */
+    private void finish(HttpServerRequest asked, boolean ends) {
+        HttpConnection connection = asked.connection();
+        if (asked.isEnded()) {
+            connection.close();
+            return;
+        }
+        long timer = vertx.setTimer(Math.max(1, linger.toMillis()), over -> connection.close());
+        asked.end()
+                .onComplete(
+                        done -> {
+                            vertx.cancelTimer(timer);
+                            if (ends) connection.close();
+                        });
+    }
+}

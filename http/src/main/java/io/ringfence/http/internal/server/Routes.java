@@ -1,0 +1,116 @@
+package io.ringfence.http.internal.server;
+
+import io.ringfence.http.internal.message.Refusal;
+import io.ringfence.http.internal.message.Response;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What is answered at which path. Only paths without a name may be added while the server runs. */
+public final class Routes implements Site {
+    /** Any text in the place of a name; a slash in it is percent-encoded. */
+    public static final String NAME = "{name}";
+
+    /** The same at the end of a path, with slashes as they are. */
+    public static final String REST = "{name...}";
+
+    /** Answers a request to one path by one method. */
+    public interface Handler {
+        /**
+         * @param name what the path has in the place of {@link #NAME}, still percent-encoded
+         * @throws Refusal when it makes no sense
+         */
+        CompletionStage<Response> answer(Request request, String name);
+    }
+
+    /** A path that has a name in it. */
+    private record Pattern(String before, String behind, boolean slashes, Place place) {
+        Optional<String> nameIn(String path) {
+            int end = path.length() - behind.length();
+            if (end < before.length() || !path.startsWith(before) || !path.endsWith(behind)) {
+                return Optional.empty();
+            }
+            String name = path.substring(before.length(), end);
+            return slashes || name.indexOf('/') < 0 ? Optional.of(name) : Optional.empty();
+        }
+    }
+
+    private final String group;
+    private final Map<String, Place> whole = new ConcurrentHashMap<>();
+    private final List<Pattern> patterns = new ArrayList<>();
+
+    /**
+     * @param group its name, to which rights refer
+     */
+    public Routes(String group) {
+        this.group = group;
+    }
+
+    /**
+     * @param path such as {@code /v1/status} or {@code /v1/leases/{name}/check}; of two that match
+     *     the first one counts
+     */
+    public Routes on(String method, String path, Access access, Handler handler) {
+        return on(method, path, path, new Route(access, handler));
+    }
+
+    /**
+     * @param counted the name under which its requests are counted
+     */
+    public Routes on(String method, String path, String counted, Route route) {
+        place(path, counted.replace(REST, NAME)).methods().put(method, route);
+        return this;
+    }
+
+    /** The same for a path without a name. */
+    public Routes on(
+            String method,
+            String path,
+            Access access,
+            Function<Request, CompletionStage<Response>> answer) {
+        return on(method, path, access, (request, none) -> answer.apply(request));
+    }
+
+    /** Every route, as its method and its path. */
+    public Set<String> declared() {
+        return Stream.concat(whole.values().stream(), patterns.stream().map(Pattern::place))
+                .flatMap(p -> p.methods().keySet().stream().map(m -> m + " " + p.counted()))
+                .collect(Collectors.toSet());
+    }
+
+    private Place place(String path, String counted) {
+        int name = path.indexOf('{');
+        if (name < 0) {
+            return whole.computeIfAbsent(path, p -> new Place(counted, new ConcurrentHashMap<>()));
+        }
+        String before = path.substring(0, name);
+        String behind = path.substring(path.indexOf('}') + 1);
+        for (Pattern known : patterns) {
+            if (known.before().equals(before) && known.behind().equals(behind)) {
+                return known.place();
+            }
+        }
+        Place place = new Place(counted, new LinkedHashMap<>());
+        patterns.add(new Pattern(before, behind, path.endsWith(REST), place));
+        return place;
+    }
+
+    @Override
+    public Optional<Found> at(String path) {
+        Place place = whole.get(path);
+        if (place != null) return Optional.of(new Found(place, "", group));
+        for (Pattern pattern : patterns) {
+            Optional<String> name = pattern.nameIn(path);
+            if (name.isPresent()) return Optional.of(new Found(pattern.place(), name.get(), group));
+        }
+        return Optional.empty();
+    }
+}

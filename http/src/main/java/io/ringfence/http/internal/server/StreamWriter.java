@@ -1,0 +1,100 @@
+package io.ringfence.http.internal.server;
+
+import io.ringfence.http.internal.message.ClientMemory;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.protocol.Payload;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import java.nio.channels.ClosedChannelException;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a stream. Its next piece is asked for when the client took the last one. For the server's
+ * thread only.
+ */
+final class StreamWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(StreamWriter.class);
+
+    private final Context context;
+    private final HttpConnection connection;
+    private final HttpServerResponse out;
+    private final Response.Stream stream;
+    private final ClientMemory memory;
+    private final Promise<Void> sent = Promise.promise();
+
+    private StreamWriter(
+            Context context, HttpServerRequest asked, Response.Stream stream, ClientMemory memory) {
+        this.context = context;
+        this.connection = asked.connection();
+        this.out = asked.response();
+        this.stream = stream;
+        this.memory = memory;
+    }
+
+    /**
+     * @param context of the server's thread
+     * @return fails when the client has gone
+     */
+    static Future<Void> send(
+            Context context, HttpServerRequest asked, Response.Stream stream, ClientMemory memory) {
+        StreamWriter writer = new StreamWriter(context, asked, stream, memory);
+        writer.out.exceptionHandler(writer::ended);
+        writer.next();
+        return writer.sent.future();
+    }
+
+    /**
+     * @param failure null after the last piece
+     */
+    private void ended(Throwable failure) {
+        boolean first = failure == null ? sent.tryComplete() : sent.tryFail(failure);
+        if (first) stream.ended();
+    }
+
+    /** A piece counts from the moment it exists, also while it waits for the server's thread. */
+    private void next() {
+        stream.next()
+                .thenApply(part -> part.map(this::hold))
+                .whenComplete((part, failure) -> context.runOnContext(now -> on(part, failure)));
+    }
+
+    private ClientMemory.Hold<Payload> hold(Payload piece) {
+        return memory.hold(piece, piece.size(), () -> Connections.abort(connection));
+    }
+
+    private void on(Optional<ClientMemory.Hold<Payload>> part, Throwable failure) {
+        if (failure != null) fail(failure);
+        else if (part.isPresent()) write(part.get());
+        else if (!sent.future().isComplete()) out.end().onComplete(done -> ended(done.cause()));
+    }
+
+    private void fail(Throwable failure) {
+        if (sent.future().isComplete()) return;
+        LOG.error("a stream failed", failure);
+        ended(failure);
+        // Half an answer must not look like a whole one.
+        out.reset();
+    }
+
+    private void write(ClientMemory.Hold<Payload> hold) {
+        Optional<Payload> piece = hold.take();
+        if (piece.isEmpty() || sent.future().isComplete()) {
+            hold.release();
+            ended(new ClosedChannelException());
+            return;
+        }
+        out.write(ResponseWriter.buffer(piece.get()))
+                .onComplete(
+                        done -> {
+                            hold.release();
+                            if (done.succeeded()) next();
+                            else ended(done.cause());
+                        });
+    }
+}

@@ -1,0 +1,161 @@
+package io.ringfence.http.internal.status;
+
+import io.ringfence.ReplicaRole;
+import io.ringfence.ReplicaStatus;
+import io.ringfence.RulesStatus;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.NamedMembers;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.ServingState;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * How a group is, as one node sees it.
+ *
+ * @param summary a sentence for people
+ * @param missing the voters that do not answer, or do not count now. Learners are never among them
+ */
+record GroupHealth(State state, String summary, List<String> missing) {
+    /** From good to bad. */
+    enum State {
+        HEALTHY("healthy"),
+        DEGRADED("degraded"),
+        NOT_SERVING("not-serving"),
+        NO_QUORUM("no-quorum"),
+        POISONED("poisoned");
+
+        private final String text;
+
+        State(String text) {
+            this.text = text;
+        }
+
+        String text() {
+            return text;
+        }
+    }
+
+    /** A replica that said nothing new for so long hangs. */
+    private static final long SILENT_MILLIS = 5_000;
+
+    /** The others are without a group, or are being rebuilt. */
+    private static final Set<ReplicaRole> SOUND =
+            Set.of(ReplicaRole.LEADER, ReplicaRole.FOLLOWER, ReplicaRole.LEARNER);
+
+    /**
+     * @param replicas all, as this node knows them
+     * @param serving what this node knows of the leader
+     */
+    static GroupHealth of(List<ReplicaStatus> replicas, ServingState serving) {
+        if (serving instanceof ServingState.Poisoned s) {
+            return new GroupHealth(State.POISONED, "This node has failed: " + s.cause(), List.of());
+        }
+        Optional<Members> members = members(replicas).map(NamedMembers::members);
+        if (members.isPresent()) {
+            return of(members.get(), sound(replicas), serving)
+                    .degradedBy("Halted", halted(replicas))
+                    .degradedBy("Snapshots fail", failingSnapshots(replicas));
+        }
+        if (serving instanceof ServingState.NotServing s) return notServing(s, List.of());
+        String waits = "The group serves. The replica on this node is not a member yet";
+        return new GroupHealth(State.DEGRADED, waits, List.of());
+    }
+
+    private static GroupHealth of(Members members, Set<ReplicaId> sound, ServingState serving) {
+        List<Set<ReplicaId>> majorities = majorities(members);
+        Set<ReplicaId> voters = new TreeSet<>();
+        majorities.forEach(voters::addAll);
+        int spare = majorities.stream().mapToInt(of -> spare(of, sound)).min().orElse(0);
+        List<String> missing =
+                voters.stream().filter(r -> !sound.contains(r)).map(ReplicaId::name).toList();
+        if (spare < 0) {
+            return new GroupHealth(State.NO_QUORUM, "No quorum: " + absent(missing), missing);
+        }
+        if (serving instanceof ServingState.NotServing s) return notServing(s, missing);
+        State state = missing.isEmpty() ? State.HEALTHY : State.DEGRADED;
+        String summary =
+                "%s: %d of %d replicas, %s"
+                        .formatted(
+                                missing.isEmpty() ? "Healthy" : "Degraded",
+                                voters.size() - missing.size(),
+                                voters.size(),
+                                outlook(spare, missing.isEmpty()));
+        return new GroupHealth(state, summary, missing);
+    }
+
+    /** Replicas that store and vote, but cannot apply what they store. */
+    private static List<String> halted(List<ReplicaStatus> replicas) {
+        return replicas.stream()
+                .filter(each -> each.rules().flatMap(RulesStatus::halted).isPresent())
+                .map(ReplicaStatus::replica)
+                .toList();
+    }
+
+    private static List<String> failingSnapshots(List<ReplicaStatus> replicas) {
+        return replicas.stream()
+                .filter(each -> each.snapshotFailure().isPresent())
+                .map(ReplicaStatus::replica)
+                .toList();
+    }
+
+    private GroupHealth degradedBy(String trouble, List<String> replicas) {
+        if (replicas.isEmpty() || state.compareTo(State.DEGRADED) > 0) return this;
+        String longer = summary + ". " + trouble + ": " + String.join(", ", replicas);
+        return new GroupHealth(State.DEGRADED, longer.replace("Healthy:", "Degraded:"), missing);
+    }
+
+    private static GroupHealth notServing(ServingState.NotServing s, List<String> missing) {
+        return new GroupHealth(State.NOT_SERVING, "Not serving: " + s.reason(), missing);
+    }
+
+    /** The newest that any replica which answers knows of. */
+    static Optional<NamedMembers> members(List<ReplicaStatus> replicas) {
+        Comparator<ReplicaStatus> byAnswer = Comparator.comparing(ReplicaStatus::reachable);
+        return replicas.stream()
+                .filter(each -> each.members().isPresent())
+                .max(byAnswer.thenComparing(each -> each.members().orElseThrow().at()))
+                .flatMap(ReplicaStatus::members);
+    }
+
+    /** Of each of these sets a majority is needed: while the voters change there are two. */
+    private static List<Set<ReplicaId>> majorities(Members members) {
+        return members.areChanging()
+                ? List.of(members.voters().keySet(), members.before().keySet())
+                : List.of(members.voters().keySet());
+    }
+
+    private static Set<ReplicaId> sound(List<ReplicaStatus> replicas) {
+        return replicas.stream()
+                .filter(GroupHealth::isSound)
+                .map(each -> ReplicaId.of(each.replica()))
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isSound(ReplicaStatus each) {
+        boolean answers = each.reachable() && each.ageMillis() < SILENT_MILLIS;
+        return answers && SOUND.contains(each.replicaRole());
+    }
+
+    /** How many more may fail; negative without a majority. */
+    private static int spare(Set<ReplicaId> voters, Set<ReplicaId> sound) {
+        int there = (int) voters.stream().filter(sound::contains).count();
+        return there - (voters.size() / 2 + 1);
+    }
+
+    private static String outlook(int spare, boolean complete) {
+        if (spare > 0) return spare + (complete ? " may fail" : " more may fail");
+        return complete ? "one loss stops writes" : "one more loss stops writes";
+    }
+
+    private static String absent(List<String> missing) {
+        int last = missing.size() - 1;
+        if (last == 0) return missing.get(0) + " is missing";
+        String others = String.join(", ", missing.subList(0, last));
+        return others + " and " + missing.get(last) + " are missing";
+    }
+}

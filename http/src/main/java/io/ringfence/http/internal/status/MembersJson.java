@@ -1,0 +1,40 @@
+package io.ringfence.http.internal.status;
+
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.NamedMembers;
+import io.ringfence.protocol.ReplicaId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The members of a group as JSON. */
+public final class MembersJson {
+    private MembersJson() {}
+
+    public static Map<String, Object> of(NamedMembers named) {
+        Members members = named.members();
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("voters", names(members.voters().keySet()));
+        json.put("before", names(members.before().keySet()));
+        List<Map<String, Object>> learners = new ArrayList<>();
+        members.learners().forEach((replica, aim) -> learners.add(learner(replica, aim)));
+        json.put("learners", learners);
+        json.put("epoch", named.at().epoch().value());
+        json.put("index", named.at().index().value());
+        return json;
+    }
+
+    private static List<String> names(Collection<ReplicaId> replicas) {
+        return replicas.stream().map(ReplicaId::name).toList();
+    }
+
+    private static Map<String, Object> learner(ReplicaId replica, Members.Aim aim) {
+        Map<String, Object> learner = new LinkedHashMap<>();
+        learner.put("replica", replica.name());
+        learner.put("toVote", aim.votes());
+        learner.put("inPlaceOf", aim.inPlaceOf().map(ReplicaId::name).orElse(null));
+        return learner;
+    }
+}

@@ -1,0 +1,80 @@
+package io.ringfence.http.internal.status;
+
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.Access;
+import io.ringfence.http.internal.server.Routes;
+import io.ringfence.http.internal.server.Site;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The status page, at {@code /}. Its files are in this jar. It reads {@code /v1/cluster}, {@code
+ * /v1/status} and {@code /metrics} of the same node, and nothing else.
+ */
+public final class PageRoutes {
+    /** The page may load only its own scripts and styles, and connects to no other host. */
+    public static final Map<String, String> HEADERS =
+            Map.of(
+                    "Content-Security-Policy",
+                    "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
+                            + " img-src data:; base-uri 'none'; form-action 'none';"
+                            + " frame-ancestors 'none'",
+                    "X-Content-Type-Options",
+                    "nosniff",
+                    "Referrer-Policy",
+                    "no-referrer",
+                    "Cache-Control",
+                    "no-cache");
+
+    private static final String DIRECTORY = "/page/";
+    private static final String SCRIPT = "text/javascript; charset=UTF-8";
+    private static final Map<String, String> FILES =
+            Map.ofEntries(
+                    Map.entry("page.css", "text/css; charset=UTF-8"),
+                    Map.entry("page.js", SCRIPT),
+                    Map.entry("dom.js", SCRIPT),
+                    Map.entry("replicas.js", SCRIPT),
+                    Map.entry("details.js", SCRIPT),
+                    Map.entry("digests.js", SCRIPT),
+                    Map.entry("effects.js", SCRIPT),
+                    Map.entry("leader.js", SCRIPT),
+                    Map.entry("charts.js", SCRIPT),
+                    Map.entry("token.js", SCRIPT));
+
+    private PageRoutes() {}
+
+    public static void addTo(Routes routes) {
+        on(routes, "/", "/", file("index.html", "text/html; charset=UTF-8"));
+        FILES.forEach(
+                (name, type) ->
+                        on(routes, DIRECTORY + name, DIRECTORY + Routes.NAME, file(name, type)));
+    }
+
+    private static void on(Routes routes, String path, String counted, Response response) {
+        CompletionStage<Response> answer = CompletableFuture.completedFuture(response);
+        routes.on("GET", path, counted, new Site.Route(Access.OPEN, (request, none) -> answer));
+    }
+
+    private static Response file(String name, String type) {
+        Response response = Response.of(200, type, bytesOf(name));
+        for (Map.Entry<String, String> header : HEADERS.entrySet()) {
+            response = response.with(header.getKey(), header.getValue());
+        }
+        return response;
+    }
+
+    /** A file of the page, from this jar. */
+    public static byte[] bytesOf(String name) {
+        try (InputStream in =
+                PageRoutes.class.getResourceAsStream("/io/ringfence/http/page/" + name)) {
+            if (in == null) throw new IllegalStateException("the page lacks " + name);
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.ringfence.http.internal.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.ReplicaStatus;
+import io.ringfence.http.Replicas;
+import io.ringfence.http.internal.status.GroupHealth.State;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.Term;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The sentence at the top of the status page. */
+class GroupHealthTest {
+    private static final ServingState SERVING = new ServingState.Serving(Term.of(5));
+    private static final ReplicaStatus R1 = Replicas.leader("r1", Optional.empty());
+    private static final ReplicaStatus R2 = Replicas.follower("r2");
+    private static final ReplicaStatus R3 = Replicas.follower("r3");
+
+    private static void assertHealth(
+            List<ReplicaStatus> replicas, State state, String summary, String... missing) {
+        assertThat(GroupHealth.of(replicas, SERVING))
+                .isEqualTo(new GroupHealth(state, summary, List.of(missing)));
+    }
+
+    @Test
+    void eachLossCounts() {
+        assertHealth(List.of(R1, R2, R3), State.HEALTHY, "Healthy: 3 of 3 replicas, 1 may fail");
+        assertHealth(
+                List.of(R1, R2, Replicas.away("r3", 9_000)),
+                State.DEGRADED,
+                "Degraded: 2 of 3 replicas, one more loss stops writes",
+                "r3");
+    }
+
+    @Test
+    void aNodeThatSeesNoQuorumDoesNotClaimToServe() {
+        assertHealth(
+                List.of(R1, Replicas.away("r2", 9_000), Replicas.unknown("r3")),
+                State.NO_QUORUM,
+                "No quorum: r2 and r3 are missing",
+                "r2",
+                "r3");
+    }
+
+    @Test
+    void aReplicaThatIsRebuiltOrHangsDoesNotCount() {
+        ReplicaStatus hangs = Replicas.answering("r2", 6_000);
+        assertHealth(
+                List.of(R1, hangs, Replicas.patient("r3", "damage", 1, 2)),
+                State.NO_QUORUM,
+                "No quorum: r2 and r3 are missing",
+                "r2",
+                "r3");
+    }
+
+    @Test
+    void aLearnerCountsForNoQuorum() {
+        TreeMap<ReplicaId, Members.Aim> learners = new TreeMap<>();
+        learners.put(ReplicaId.of("r4"), Members.Aim.NONE);
+        learners.put(ReplicaId.of("r5"), Members.Aim.TO_VOTE);
+        Members members = new Members(Replicas.voters("r1", "r2", "r3"), none(), learners);
+        ReplicaStatus r4 = Replicas.learner("r4");
+        ReplicaStatus r5 = Replicas.learner("r5");
+        ReplicaStatus away = Replicas.away("r3", 9_000);
+        assertHealth(
+                Replicas.among(members, R1, R2, away, r4, r5),
+                State.DEGRADED,
+                "Degraded: 2 of 3 replicas, one more loss stops writes",
+                "r3");
+        assertHealth(
+                Replicas.among(members, R1, Replicas.away("r2", 9_000), away, r4, r5),
+                State.NO_QUORUM,
+                "No quorum: r2 and r3 are missing",
+                "r2",
+                "r3");
+    }
+
+    @Test
+    void whileTheVotersChangeBothMajoritiesAreNeeded() {
+        Members members =
+                new Members(Replicas.voters("r1", "r2", "r3"), Replicas.voters("r1"), none());
+        ReplicaStatus lost = Replicas.lostLeader("r1");
+        assertHealth(
+                Replicas.among(members, R2, R3, lost),
+                State.NO_QUORUM,
+                "No quorum: r1 is missing",
+                "r1");
+    }
+
+    @Test
+    void aLeaderThatDoesNotServeYetSaysWhy() {
+        GroupHealth health =
+                GroupHealth.of(List.of(R1, R2, R3), new ServingState.NotServing("fencing epoch 6"));
+        assertThat(health.state()).isEqualTo(State.NOT_SERVING);
+        assertThat(health.summary()).isEqualTo("Not serving: fencing epoch 6");
+    }
+
+    private static <V> SortedMap<ReplicaId, V> none() {
+        return new TreeMap<>();
+    }
+}

@@ -1,0 +1,86 @@
+package io.ringfence.multijvm.upgrades;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.BuildsAhead;
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.config.Options;
+import japicmp.filter.ClassFilter;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiClass;
+import japicmp.output.stdout.StdoutOutputGenerator;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javassist.CtClass;
+import org.junit.jupiter.api.Test;
+
+/** Programs that were written for the release still compile and link, as checked by japicmp. */
+class ReleasedApiIT {
+    private static final Path TODAY = Path.of("..");
+
+    private static final Pattern INTERNAL =
+            Pattern.compile(
+                    ".*\\.(internal|proto)(\\..*)?|io\\.ringfence\\.(protocol|persistence)\\..*");
+
+    /** It is in an internal package, but a released method of {@code SessionLock} takes it. */
+    private static final String EXPOSED = "io.ringfence.persistence.snapshot.ChunkConnections$Work";
+
+    @BuildsAhead.Build
+    static ReleasedBuild released() throws IOException {
+        return ReleasedBuild.get();
+    }
+
+    @Test
+    void theReleasedApiIsSourceAndBinaryCompatible() throws IOException {
+        assertThat(incompatibilities(released().root(), TODAY)).isEmpty();
+    }
+
+    @Test
+    void removedTypesAndMethodsAreReported() throws IOException {
+        assertThat(incompatibilities(TODAY, released().root()))
+                .contains("io.ringfence.ReplicaRole", "replicaRole()")
+                .contains("io.ringfence.client.", "io.ringfence.http.", "io.ringfence.testkit.");
+    }
+
+    /** The report of japicmp on the incompatible classes; empty if there are none. */
+    private static String incompatibilities(Path before, Path after) throws IOException {
+        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+        options.setAccessModifier(AccessModifier.PROTECTED);
+        options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
+        options.setOldClassPath(List.of(new ReleasedBuild(before).jar().toString()));
+        options.setNewClassPath(List.of(new ReleasedBuild(after).jar().toString()));
+        options.getFilters().getExcludes().add((ClassFilter) ReleasedApiIT::isInternal);
+        List<JApiClass> broken =
+                new JarArchiveComparator(options).compare(jars(before), jars(after));
+        broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
+        if (broken.isEmpty()) return "";
+        Options report = Options.newDefault();
+        report.setOutputOnlyModifications(true);
+        return new StdoutOutputGenerator(report, broken).generate();
+    }
+
+    private static boolean isInternal(CtClass type) {
+        return INTERNAL.matcher(type.getPackageName()).matches() && !type.getName().equals(EXPOSED);
+    }
+
+    /** The jars of the published modules of a checkout. */
+    private static List<JApiCmpArchive> jars(Path checkout) throws IOException {
+        String name = "ringfence-[a-z]+-[0-9.]+(-SNAPSHOT)?\\.jar";
+        try (Stream<Path> files =
+                Files.find(
+                        checkout,
+                        3,
+                        (file, attributes) ->
+                                file.getParent() != null
+                                        && file.getParent().endsWith("target")
+                                        && file.getFileName().toString().matches(name))) {
+            return files.map(jar -> new JApiCmpArchive(jar.toFile(), "n.a.")).toList();
+        }
+    }
+}

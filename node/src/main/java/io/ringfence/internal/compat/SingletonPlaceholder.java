@@ -1,0 +1,56 @@
+package io.ringfence.internal.compat;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.typed.ClusterSingleton;
+import akka.cluster.typed.ClusterSingletonSettings;
+import akka.cluster.typed.SingletonActor;
+import io.ringfence.RingfenceConfig;
+import io.ringfence.internal.message.LeaderMessage;
+import java.time.Duration;
+import scala.Option;
+
+/**
+ * Builds before {@code c9f8fa4d} run their leader in a cluster singleton. Such a node hands the
+ * singleton over when it leaves, and would wait for a long time if no node took it.
+ */
+public final class SingletonPlaceholder {
+    /** To Akka, none means the downing provider's. */
+    private static final Duration AT_ONCE = Duration.ofMillis(1);
+
+    private static final Duration HAND_OVER_AGAIN = Duration.ofMillis(200);
+
+    private SingletonPlaceholder() {}
+
+    public static void start(ActorSystem<?> system, String group) {
+        Behavior<LeaderMessage> idle =
+                Behaviors.receive(LeaderMessage.class)
+                        .onMessage(LeaderMessage.Stop.class, m -> Behaviors.stopped())
+                        .build();
+        ClusterSingleton.get(system)
+                .init(
+                        SingletonActor.of(idle, "ringfence-leader-" + group)
+                                .withSettings(leaderSettings(system))
+                                .withStopMessage(new LeaderMessage.Stop()));
+    }
+
+    /**
+     * Nobody waits for this singleton, and it takes no lease, whatever the application's wait for
+     * and take: two of them are harmless, and a node that leaves would be kept from it.
+     */
+    private static ClusterSingletonSettings leaderSettings(ActorSystem<?> system) {
+        ClusterSingletonSettings all = ClusterSingletonSettings.create(system);
+        return new ClusterSingletonSettings(
+                        all.role(),
+                        all.dataCenter(),
+                        all.singletonIdentificationInterval(),
+                        all.removalMargin(),
+                        all.handOverRetryInterval(),
+                        all.bufferSize(),
+                        Option.empty())
+                .withRemovalMargin(AT_ONCE)
+                .withHandoverRetryInterval(HAND_OVER_AGAIN)
+                .withRole(RingfenceConfig.ROLE);
+    }
+}

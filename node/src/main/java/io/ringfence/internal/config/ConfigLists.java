@@ -1,0 +1,28 @@
+package io.ringfence.internal.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigValueFactory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Sets lists in the configuration of an actor system. */
+public final class ConfigLists {
+    private ConfigLists() {}
+
+    /**
+     * A list that came as numbered system properties ({@code -Dakka.cluster.seed-nodes.0=...})
+     * stays numbered, and loses no number: Akka compares it with those properties, and refuses
+     * another form. The last value stands for the numbers that are over.
+     */
+    public static Config with(Config config, String path, List<String> values) {
+        if (values.isEmpty() || !(config.getValue(path) instanceof ConfigObject numbered)) {
+            return config.withValue(path, ConfigValueFactory.fromIterable(values));
+        }
+        Map<String, String> elements = new HashMap<>();
+        numbered.keySet().forEach(number -> elements.put(number, values.get(values.size() - 1)));
+        for (int i = 0; i < values.size(); i++) elements.put(String.valueOf(i), values.get(i));
+        return config.withValue(path, ConfigValueFactory.fromMap(elements));
+    }
+}

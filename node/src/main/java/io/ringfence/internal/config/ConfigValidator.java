@@ -1,0 +1,147 @@
+package io.ringfence.internal.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigObject;
+import io.ringfence.Settings;
+import io.ringfence.api.internal.MajorityLease;
+import io.ringfence.persistence.ChunkStores;
+import io.ringfence.persistence.StartupException;
+import io.ringfence.protocol.Follower;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Refuses settings at the start that look harmless and lose a guarantee, or keep a group from
+ * working. Each refusal says why.
+ */
+public final class ConfigValidator {
+    private static final String CHUNK = "ringfence.chunk-store.chunk-bytes";
+
+    /** A lease is renewed at ticks, a few times in its length. */
+    private static final int LEASE_TICKS = 10;
+
+    private final Config config;
+    private final List<String> found = new ArrayList<>();
+
+    private ConfigValidator(Config config) {
+        this.config = config;
+    }
+
+    /**
+     * A sentence for each, with what to do.
+     *
+     * @param config of the actor system that is to be made
+     */
+    public static List<String> in(Config config) {
+        ConfigValidator configValidator = new ConfigValidator(config);
+        configValidator.cluster();
+        MajorityLease.danger(config).ifPresent(configValidator.found::add);
+        configValidator.journals();
+        configValidator.leader();
+        configValidator.frame();
+        configValidator.chunkStore();
+        SkippedSnapshots.isOn(config); // Throws for an invalid value.
+        return List.copyOf(configValidator.found);
+    }
+
+    private void refuse(boolean danger, String sentence) {
+        if (danger) found.add(sentence);
+    }
+
+    private void cluster() {
+        String provider = config.getString("akka.actor.provider");
+        refuse(
+                !provider.equals("cluster"),
+                "akka.actor.provider is '"
+                        + provider
+                        + "', but must be 'cluster', because replicas communicate through Akka"
+                        + " Cluster");
+        boolean placed = config.getStringList("akka.cluster.roles").contains(Rosters.ROLE);
+        boolean reader = Rosters.isReader(config);
+        refuse(
+                placed && reader,
+                "akka.cluster.roles has '"
+                        + Rosters.ROLE
+                        + "', the role of voting nodes, but ringfence.reader is on: remove one of"
+                        + " the two settings");
+        refuse(
+                !placed && !reader,
+                "akka.cluster.roles lacks '"
+                        + Rosters.ROLE
+                        + "', so the other nodes would not notice at once when this node exits:"
+                        + " create the configuration with RingfenceConfig.load");
+        refuse(
+                !config.getBoolean("akka.cluster.run-coordinated-shutdown-when-down"),
+                "akka.cluster.run-coordinated-shutdown-when-down is off: a node that was downed"
+                        + " would neither stop nor rejoin");
+    }
+
+    /** Checks the template, and the section of each replica. */
+    private void journals() {
+        journal("ringfence.journal");
+        if (!config.hasPath("ringfence.journals")) return;
+        ConfigObject groups = config.getObject("ringfence.journals");
+        for (String group : groups.keySet()) {
+            for (String replica : groups.toConfig().getObject(group).keySet()) {
+                journal("ringfence.journals." + group + "." + replica);
+            }
+        }
+    }
+
+    private void journal(String path) {
+        String mode = path + ".replay-filter.mode";
+        if (!config.hasPath(mode)) return;
+        refuse(
+                !config.getString(mode).equals("fail"),
+                mode
+                        + " is '"
+                        + config.getString(mode)
+                        + "', but must be 'fail', so that two writers of one replica's journal are"
+                        + " reported");
+    }
+
+    private void leader() {
+        Settings settings = Settings.of(config);
+        long tick = settings.tick().toMillis();
+        long heartbeat = settings.leader().heartbeatMillis();
+        refuse(
+                heartbeat < tick,
+                "ringfence.leader.heartbeat, %d ms, is shorter than ringfence.tick, %d ms"
+                        .formatted(heartbeat, tick));
+        long lease = settings.readLease().toMillis();
+        refuse(
+                lease != 0
+                        && (lease < LEASE_TICKS * tick || lease > Follower.Times.LEASE_MILLIS_MAX),
+                "ringfence.read-lease is %d ms, and has to be 0, or from %d ms to %d ms"
+                        .formatted(lease, LEASE_TICKS * tick, Follower.Times.LEASE_MILLIS_MAX));
+    }
+
+    /** Artery says nothing when it drops a message that is too large. */
+    private void frame() {
+        Settings settings = Settings.of(config);
+        fits("ringfence.leader.batch-size", settings.leader().batchBytesMax());
+        fits("ringfence.leader.command-size", settings.leader().commandBytesMax());
+        fits("ringfence.reply-size", settings.replyBytesMax());
+    }
+
+    /** Found when a replica reads its snapshot, it would keep it from its state. */
+    private void chunkStore() {
+        try {
+            ChunkStores.of(config);
+            fits(CHUNK, config.getBytes(CHUNK));
+        } catch (ConfigException | IllegalArgumentException | StartupException e) {
+            found.add(e.getMessage());
+        }
+    }
+
+    private void fits(String path, long bytes) {
+        long frame = config.getBytes(GuestConfig.FRAME);
+        refuse(
+                bytes + GuestConfig.ENVELOPE_BYTES > frame,
+                ("%s (%d bytes) plus %d bytes of overhead exceeds %s (%d bytes);"
+                                + " Akka would drop such messages")
+                        .formatted(
+                                path, bytes, GuestConfig.ENVELOPE_BYTES, GuestConfig.FRAME, frame));
+    }
+}

@@ -1,0 +1,69 @@
+package io.ringfence.internal.config;
+
+import com.typesafe.config.Config;
+import io.ringfence.Group;
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.persistence.Journal;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
+
+/** Refuses a group that cannot work on this node. A line says why, and what to do. */
+public final class GroupValidator {
+    private final Group<?, ?, ?> group;
+    private final ReplicaId replica;
+
+    private GroupValidator(Group<?, ?, ?> group, ReplicaId replica) {
+        this.group = group;
+        this.replica = replica;
+    }
+
+    /**
+     * @param roster of the group, as that replica founds or joins it
+     * @param config of the actor system
+     * @throws IllegalArgumentException with the first reason
+     */
+    public static void check(
+            Group<?, ?, ?> group, Roster roster, ReplicaId replica, Config config) {
+        GroupValidator validator = new GroupValidator(group, replica);
+        validator.voter(roster);
+        validator.machine(group.machine());
+        validator.journal(config);
+    }
+
+    private void voter(Roster roster) {
+        if (roster.isJoining() || roster.voters().contains(replica)) return;
+        throw new IllegalArgumentException(replica + " is not a voter of the group " + roster);
+    }
+
+    private void machine(StateMachine<?, ?, ?> machine) {
+        given(machine, "state machine");
+        given(machine.empty(), "empty state");
+        given(machine.codec(), "codec for commands");
+        given(machine.snapshots(), "codec for snapshots");
+        if (machine instanceof EventSourcedMachine<?, ?, ?, ?> events) {
+            given(events.events(), "codec for events");
+        }
+        if (machine.version() >= 1) return;
+        throw new IllegalArgumentException(
+                "the version of a state machine is at least 1, and that of the group "
+                        + group.name()
+                        + " is "
+                        + machine.version());
+    }
+
+    private void given(Object part, String what) {
+        if (part != null) return;
+        throw new IllegalArgumentException("the group " + group.name() + " has no " + what);
+    }
+
+    /** Without it the replica's actor would fail again and again. */
+    private void journal(Config config) {
+        if (Journal.pluginIn(config, group.name(), replica).isPresent()) return;
+        throw new IllegalArgumentException(
+                replica
+                        + " has no journal for the group "
+                        + group.name()
+                        + ": pass the configuration through Journal.configure");
+    }
+}

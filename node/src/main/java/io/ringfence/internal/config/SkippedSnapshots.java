@@ -1,0 +1,64 @@
+package io.ringfence.internal.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.log.SnapshotSkipping;
+import java.util.function.LongSupplier;
+
+/** Which snapshots the replicas of this node skip, by its settings and its heap (ADR 0053). */
+public final class SkippedSnapshots {
+    private static final String SETTING = "ringfence.snapshots.skip";
+    private static final long BUSY_MILLIS = 10_000;
+
+    /** The entries between two snapshots take at most one such part of the heap. */
+    private static final int HEAP_PART = 4;
+
+    /** While the heap is short, only positions by entries are skipped. */
+    private static final SnapshotSkipping SHORT_OF_HEAP = new SnapshotSkipping(0, BUSY_MILLIS);
+
+    private final SnapshotSkipping atMost;
+    private final LongSupplier freeBytes;
+
+    SkippedSnapshots(Config config, long heapBytes, LongSupplier freeBytes) {
+        this.atMost =
+                isOn(config)
+                        ? new SnapshotSkipping(heapBytes / HEAP_PART, BUSY_MILLIS)
+                        : SnapshotSkipping.NONE;
+        this.freeBytes = freeBytes;
+    }
+
+    /**
+     * @param config of the actor system
+     */
+    public static SkippedSnapshots of(Config config) {
+        Heap heap = Heap.ofThisJvm();
+        return new SkippedSnapshots(config, heap.maxBytes(), heap::freeBytes);
+    }
+
+    /**
+     * @throws com.typesafe.config.ConfigException when the setting is invalid
+     */
+    public static boolean isOn(Config config) {
+        String value = config.getString(SETTING);
+        if (value.equals("on") || value.equals("true")) return true;
+        if (value.equals("off") || value.equals("false")) return false;
+        if (!value.equals("auto")) {
+            throw new ConfigException.BadValue(
+                    config.getValue(SETTING).origin(), SETTING, "must be auto, on or off");
+        }
+        SnapshotSettings standard = SnapshotSettings.standard();
+        return config.getLong("ringfence.snapshots.every-entries") >= standard.everyEntries()
+                && config.getBytes("ringfence.snapshots.every-size") >= standard.everyBytes();
+    }
+
+    /** What is skipped while the heap has room. */
+    public SnapshotSkipping atMost() {
+        return atMost;
+    }
+
+    /** What is skipped with the room that the last garbage collection left. */
+    public SnapshotSkipping now() {
+        return freeBytes.getAsLong() < atMost.spacingBytesMax() ? SHORT_OF_HEAP : atMost;
+    }
+}

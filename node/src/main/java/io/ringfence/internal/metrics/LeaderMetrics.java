@@ -1,0 +1,259 @@
+package io.ringfence.internal.metrics;
+
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import io.ringfence.Failover;
+import io.ringfence.machines.LeaseReply;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.LeaderPhase;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.leader.Membership;
+import io.ringfence.protocol.leader.Progress;
+import io.ringfence.protocol.leader.Replication;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+
+/** The metrics of the leader on one node; its actor updates them. */
+public final class LeaderMetrics {
+    private final MeterFactory meterFactory;
+    private final Tags tags;
+    private final Clock clock;
+    private final Timer commit;
+    private final Timer read;
+    private final Counter lateAnswers;
+    private final Counter retries;
+    private final Counter byLease;
+    private final Counter fencedTokens;
+    private final Counter failovers;
+    private final Map<LeaderPhase, Counter> entered = new EnumMap<>(LeaderPhase.class);
+
+    /** Meters of each replica. They exist only while there are streams. */
+    private final List<Meter> ofReplicas = new ArrayList<>();
+
+    /** The entry that had changed the members last when these meters were made. */
+    private EntryId shownMembersAt = EntryId.ZERO;
+
+    private final List<Meter> ofFailover = new ArrayList<>();
+    private volatile Optional<LeaderState> shown = Optional.empty();
+
+    LeaderMetrics(MeterFactory meterFactory, Tags tags) {
+        this.meterFactory = meterFactory;
+        this.tags = tags;
+        this.clock = meterFactory.clock();
+        this.commit =
+                meterFactory.latency(
+                        "ringfence.commit.latency",
+                        tags,
+                        "Time from when the leader received a command until it was committed "
+                                + "and applied.");
+        this.read =
+                meterFactory.latency(
+                        "ringfence.read.latency",
+                        tags,
+                        "Time from when the leader received a query until it was answered.");
+        this.lateAnswers =
+                meterFactory.counter(
+                        "ringfence.late.answers",
+                        tags,
+                        "Responses that were ignored, because they belong to an older campaign,"
+                                + " stream or epoch.");
+        this.retries =
+                meterFactory.counter(
+                        "ringfence.leader.retries",
+                        tags,
+                        "Steps that were retried after the leader's own replica had failed.");
+        this.byLease =
+                meterFactory.counter(
+                        "ringfence.reads.by.lease",
+                        tags,
+                        "Reads that the leader served under its read lease, without a quorum"
+                                + " round.");
+        this.fencedTokens =
+                meterFactory.counter(
+                        "ringfence.fenced.tokens",
+                        tags,
+                        "Requests that were rejected because their token does not hold the lease.");
+        this.failovers =
+                meterFactory.counter("ringfence.failovers", tags, "Failovers to this node.");
+        for (LeaderPhase phase : LeaderPhase.values()) {
+            entered.put(
+                    phase,
+                    meterFactory.counter(
+                            "ringfence.phases.entered",
+                            tags.and("phase", Labels.of(phase)),
+                            "How often the leader on this node entered the phase."));
+        }
+        gauge("ringfence.pending.entries", null, "Entries not yet committed.", this::pending);
+        gauge("ringfence.pending.size", "bytes", "Their size.", Replication::pendingBytes);
+    }
+
+    private void gauge(
+            String name, String unit, String description, ToDoubleFunction<Replication> value) {
+        meterFactory.gauge(
+                Gauge.builder(name, () -> replicated(value))
+                        .baseUnit(unit)
+                        .tags(tags)
+                        .description(description));
+    }
+
+    private double replicated(ToDoubleFunction<Replication> value) {
+        return shown.flatMap(LeaderState::replication).map(value::applyAsDouble).orElse(0.0);
+    }
+
+    private double pending(Replication replication) {
+        return replication.log().lastId().index().value() - replication.commitIndex().value();
+    }
+
+    /** The leader is in that state now. */
+    public void leads(LeaderState state) {
+        Optional<LeaderState> before = shown;
+        shown = Optional.of(state);
+        if (before.isEmpty() || before.get().phase() != state.phase()) {
+            entered.get(state.phase()).increment();
+        }
+        long again =
+                state.retryState().retries() - before.map(b -> b.retryState().retries()).orElse(0L);
+        if (again > 0) retries.increment((double) again);
+        long late = state.lateAnswers() - before.map(LeaderState::lateAnswers).orElse(0L);
+        if (late > 0) lateAnswers.increment((double) late);
+        long leased = state.readsByLease() - before.map(LeaderState::readsByLease).orElse(0L);
+        if (leased > 0) byLease.increment((double) leased);
+        if (state.replication().isPresent()) showReplicas(state.replication().get().membership());
+        else if (!ofReplicas.isEmpty()) hideReplicas();
+    }
+
+    /** No leader is on this node. */
+    public void leadsNoMore() {
+        shown = Optional.empty();
+        hideReplicas();
+    }
+
+    private void showReplicas(Membership membership) {
+        if (!ofReplicas.isEmpty() && membership.named().equals(shownMembersAt)) return;
+        hideReplicas();
+        shownMembersAt = membership.named();
+        for (ReplicaId peer : membership.members().all()) {
+            Tags of = tags.and("peer", peer.name());
+            ofReplicas.add(
+                    meterFactory.gauge(
+                            "ringfence.member",
+                            of.and(member(peer, membership.members())),
+                            "1 for each member, labelled with its current role and its target"
+                                    + " role.",
+                            () -> 1));
+            ofReplicas.add(
+                    meterFactory.gauge(
+                            "ringfence.lag.entries",
+                            of,
+                            "Entries of the leader's log that the replica has not acknowledged "
+                                    + "yet.",
+                            () -> ofPeer(peer, (r, p) -> lag(r, p))));
+            ofReplicas.add(
+                    meterFactory.gauge(
+                            "ringfence.inflight.appends",
+                            of,
+                            "Appends that the replica has not acknowledged yet.",
+                            () -> ofPeer(peer, (r, p) -> p.inFlight().size())));
+            ofReplicas.add(
+                    meterFactory.gauge(
+                            Gauge.builder("ringfence.peer.silence", () -> silence(peer))
+                                    .baseUnit("seconds")
+                                    .tags(of)
+                                    .description("Time since the replica last responded.")));
+        }
+    }
+
+    /** What it is, and what a learner becomes once it has the whole log. */
+    private static Tags member(ReplicaId peer, Members members) {
+        Members.Aim aim = members.learners().getOrDefault(peer, Members.Aim.NONE);
+        String becomes = aim.inPlaceOf().map(voter -> "replaces " + voter).orElse("votes");
+        return Tags.of("kind", kind(peer, members), "aim", aim.votes() ? becomes : "");
+    }
+
+    private static String kind(ReplicaId peer, Members members) {
+        if (members.learners().containsKey(peer)) return "learner";
+        if (!members.areChanging()) return "voter";
+        if (!members.voters().containsKey(peer)) return "leaving";
+        return members.before().containsKey(peer) ? "voter" : "joining";
+    }
+
+    private void hideReplicas() {
+        ofReplicas.forEach(meterFactory::remove);
+        ofReplicas.clear();
+    }
+
+    private interface OfPeer {
+        double value(Replication replication, Progress progress);
+    }
+
+    private double ofPeer(ReplicaId peer, OfPeer value) {
+        return shown.flatMap(LeaderState::replication)
+                .filter(r -> r.progress().containsKey(peer))
+                .map(r -> value.value(r, r.progress().get(peer)))
+                .orElse(Double.NaN);
+    }
+
+    private static double lag(Replication replication, Progress progress) {
+        return replication.log().lastId().index().value() - progress.match().value();
+    }
+
+    private double silence(ReplicaId peer) {
+        long now = shown.map(s -> s.clock().nowMillis()).orElse(0L);
+        return ofPeer(peer, (r, p) -> (now - p.heardAtMillis()) / 1_000.0);
+    }
+
+    /** The current time, for measuring a duration later. */
+    public long begin() {
+        return clock.monotonicTime();
+    }
+
+    public void committed(long begun) {
+        commit.record(clock.monotonicTime() - begun, TimeUnit.NANOSECONDS);
+    }
+
+    /** Whether a state machine's reply counts as a {@link #fencedToken}. */
+    public static boolean isFencedToken(Object reply) {
+        return reply instanceof LeaseReply.Fenced;
+    }
+
+    /** Once for each request that was refused so, however many replicas did. */
+    public void fencedToken() {
+        fencedTokens.increment();
+    }
+
+    public void read(long begun) {
+        read.record(clock.monotonicTime() - begun, TimeUnit.NANOSECONDS);
+    }
+
+    public void failedOver(Failover last) {
+        failovers.increment();
+        ofFailover.forEach(meterFactory::remove);
+        ofFailover.clear();
+        last.millis()
+                .forEach(
+                        (phase, millis) ->
+                                ofFailover.add(
+                                        meterFactory.gauge(
+                                                Gauge.builder(
+                                                                "ringfence.failover.phase",
+                                                                () -> millis / 1_000.0)
+                                                        .baseUnit("seconds")
+                                                        .tags(tags.and("phase", Labels.of(phase)))
+                                                        .description(
+                                                                "Time from when the loss was"
+                                                                    + " noticed to the end of each"
+                                                                    + " phase of the last"
+                                                                    + " failover."))));
+    }
+}

@@ -1,0 +1,120 @@
+package io.ringfence.internal.metrics;
+
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+
+/**
+ * Creates the metrics of one actor system in the registries that it was given, if any. Thread-safe.
+ *
+ * <p>What is counted stays in a registry when the actor system ends, for the next one in the same
+ * process to go on from; what shows the state of now goes.
+ */
+public final class MeterFactory {
+    private static final Duration[] LATENCIES = {
+        Duration.ofNanos(500_000),
+        Duration.ofMillis(1),
+        Duration.ofNanos(2_500_000),
+        Duration.ofMillis(5),
+        Duration.ofMillis(10),
+        Duration.ofMillis(25),
+        Duration.ofMillis(50),
+        Duration.ofMillis(100),
+        Duration.ofMillis(250),
+        Duration.ofMillis(500),
+        Duration.ofSeconds(1),
+        Duration.ofMillis(2_500),
+        Duration.ofSeconds(5)
+    };
+
+    private final CompositeMeterRegistry registry;
+    private final Queue<Meter> gauges = new ConcurrentLinkedQueue<>();
+
+    public MeterFactory() {
+        this(Clock.SYSTEM);
+    }
+
+    MeterFactory(Clock clock) {
+        this.registry = new CompositeMeterRegistry(clock);
+    }
+
+    /** Also records in that registry from now on. */
+    public void into(MeterRegistry other) {
+        registry.add(other);
+    }
+
+    public Clock clock() {
+        return registry.config().clock();
+    }
+
+    Counter counter(String name, Tags tags, String description) {
+        return Counter.builder(name).tags(tags).description(description).register(registry);
+    }
+
+    /** Counts bytes. */
+    Counter bytes(String name, Tags tags, String description) {
+        return Counter.builder(name)
+                .tags(tags)
+                .baseUnit("bytes")
+                .description(description)
+                .register(registry);
+    }
+
+    /** With a histogram. */
+    Timer latency(String name, Tags tags, String description) {
+        return Timer.builder(name)
+                .tags(tags)
+                .description(description)
+                .serviceLevelObjectives(LATENCIES)
+                .register(registry);
+    }
+
+    /** Without one. */
+    Timer timer(String name, Tags tags, String description) {
+        return Timer.builder(name).tags(tags).description(description).register(registry);
+    }
+
+    /**
+     * With a histogram.
+     *
+     * @param steps its upper bounds, rising
+     */
+    DistributionSummary sizes(DistributionSummary.Builder size, double... steps) {
+        return size.serviceLevelObjectives(steps).register(registry);
+    }
+
+    public Gauge gauge(String name, Tags tags, String description, Supplier<Number> value) {
+        return gauge(Gauge.builder(name, value).tags(tags).description(description));
+    }
+
+    public Gauge gauge(Gauge.Builder<?> shown) {
+        Gauge gauge = shown.register(registry);
+        gauges.add(gauge);
+        return gauge;
+    }
+
+    void remove(Meter gauge) {
+        gauges.remove(gauge);
+        registry.remove(gauge);
+    }
+
+    /** The actor system has ended. */
+    public void end() {
+        gauges.forEach(registry::remove);
+        gauges.clear();
+        List<MeterRegistry> others = new ArrayList<>(registry.getRegistries());
+        others.forEach(registry::remove);
+    }
+}

@@ -1,0 +1,203 @@
+package io.ringfence.internal.metrics;
+
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import io.ringfence.api.internal.client.CallMonitor;
+import io.ringfence.protocol.Boundary;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.message.Response;
+import io.ringfence.protocol.message.SnapshotChunkMessage;
+import io.ringfence.protocol.replica.Event;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The metrics of the replica on one node; its actor updates them, and {@link #sent} any thread. */
+public final class ReplicaMetrics {
+    private static final double[] ENTRIES = {1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024};
+    private static final double[] BYTES = {
+        256, 1 << 10, 4 << 10, 16 << 10, 64 << 10, 256 << 10, 1 << 20
+    };
+
+    private static final long SLOW_DECISION_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaMetrics.class);
+
+    private final Clock clock;
+    private final Timer persist;
+    private final DistributionSummary batchEntries;
+    private final DistributionSummary batchBytes;
+    private final Map<Boundary, Counter> fencedAt = new EnumMap<>(Boundary.class);
+    private final Counter discardedEntries;
+    private final Counter criticals;
+    private final Timer snapshotWrite;
+    private final Counter snapshotFailures;
+    private final Timer decide;
+    private final Counter written;
+    private final Counter received;
+    private final Counter sent;
+    private final CallMonitor leaderCalls;
+    private final CallMonitor replicaCalls;
+    private long fenced;
+    private long discarded;
+
+    ReplicaMetrics(MeterFactory meterFactory, String group, Tags tags) {
+        this.leaderCalls = CallMonitor.logging(group);
+        this.replicaCalls = CallMonitor.logging(group);
+        this.clock = meterFactory.clock();
+        this.persist =
+                meterFactory.latency(
+                        "ringfence.persist.latency", tags, "Time to write events to the journal.");
+        this.batchEntries =
+                meterFactory.sizes(
+                        DistributionSummary.builder("ringfence.batch.entries")
+                                .tags(tags)
+                                .description("Entries written by one append."),
+                        ENTRIES);
+        this.batchBytes =
+                meterFactory.sizes(
+                        DistributionSummary.builder("ringfence.batch.size")
+                                .baseUnit("bytes")
+                                .tags(tags)
+                                .description("The size of these entries."),
+                        BYTES);
+        for (Boundary boundary : Boundary.values()) {
+            fencedAt.put(
+                    boundary,
+                    meterFactory.counter(
+                            "ringfence.fenced",
+                            tags.and("boundary", Labels.of(boundary)),
+                            "Messages of an older term that were rejected."));
+        }
+        this.discardedEntries =
+                meterFactory.counter(
+                        "ringfence.discarded.entries",
+                        tags,
+                        "Entries that the leader's log replaced, and that were not known to "
+                                + "be committed.");
+        this.criticals =
+                meterFactory.counter(
+                        "ringfence.critical.reports", tags, "Damage that the replica reported.");
+        this.snapshotWrite =
+                meterFactory.timer(
+                        "ringfence.snapshot.write", tags, "Snapshots that were written.");
+        this.snapshotFailures =
+                meterFactory.counter(
+                        "ringfence.snapshot.failures",
+                        tags,
+                        "Snapshots that could not be written or read back.");
+        this.decide =
+                meterFactory.timer(
+                        "ringfence.decide",
+                        tags,
+                        "Decisions of an event-sourced state machine, on the leader's thread.");
+        this.written = chunks(meterFactory, tags, "written");
+        this.received = chunks(meterFactory, tags, "received");
+        this.sent = chunks(meterFactory, tags, "sent");
+    }
+
+    private static Counter chunks(MeterFactory meterFactory, Tags tags, String way) {
+        return meterFactory.bytes(
+                "ringfence.chunk.bytes",
+                tags.and("way", way),
+                "Bytes of snapshots that were written, received and sent.");
+    }
+
+    /** The current time, for measuring a duration later. */
+    public long begin() {
+        return clock.monotonicTime();
+    }
+
+    private long since(long begun) {
+        return clock.monotonicTime() - begun;
+    }
+
+    public void persisted(List<Event> events, long begun) {
+        if (events.isEmpty()) return;
+        persist.record(since(begun), TimeUnit.NANOSECONDS);
+        for (Event event : events) {
+            if (event instanceof Event.EntriesAppended e) appended(e.entries());
+        }
+    }
+
+    private void appended(List<Entry> entries) {
+        long bytes = 0;
+        for (Entry entry : entries) bytes += entry.sizeBytes();
+        batchEntries.record(entries.size());
+        batchBytes.record((double) bytes);
+    }
+
+    public void answered(Response answer) {
+        if (!(answer instanceof Response.Fenced m)) return;
+        fenced++;
+        fencedAt.get(m.boundary()).increment();
+    }
+
+    /** How many messages it refused since this actor system started. */
+    public long fenced() {
+        return fenced;
+    }
+
+    public void discarded(int entries) {
+        discarded += entries;
+        discardedEntries.increment(entries);
+    }
+
+    /** How many entries were discarded since this actor system started. */
+    public long discarded() {
+        return discarded;
+    }
+
+    public void critical() {
+        criticals.increment();
+    }
+
+    public void snapshotWritten(long bytes, long begun) {
+        snapshotWrite.record(since(begun), TimeUnit.NANOSECONDS);
+        written.increment((double) bytes);
+    }
+
+    public void snapshotFailed() {
+        snapshotFailures.increment();
+    }
+
+    /** Monitors the calls of the state machine on the replica's thread. */
+    public CallMonitor calls() {
+        return replicaCalls;
+    }
+
+    /** Before a decision. Returns the time that {@link #decided} has to get afterwards. */
+    public long deciding() {
+        leaderCalls.enter("decide");
+        return begin();
+    }
+
+    /** After a decision on that command: a slow one delays all others, and heartbeats. */
+    public void decided(EntryId command, long begun) {
+        leaderCalls.exit();
+        long took = since(begun);
+        decide.record(took, TimeUnit.NANOSECONDS);
+        if (took < SLOW_DECISION_NANOS) return;
+        LOG.warn(
+                "the state machine took {} ms to decide on the command of entry {}. The leader"
+                        + " handled no other requests meanwhile: decide must not block",
+                TimeUnit.NANOSECONDS.toMillis(took),
+                command);
+    }
+
+    public void received(int bytes) {
+        received.increment(bytes);
+    }
+
+    public void sent(SnapshotChunkMessage snapshotChunkMessage) {
+        if (snapshotChunkMessage instanceof SnapshotChunkMessage.ChunkFetched m) {
+            sent.increment(m.bytes().size());
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.ringfence.internal.metrics;
+
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Counts and times the requests of one node's clients, by outcome. */
+public final class RouterMetrics {
+    private final MeterFactory meterFactory;
+    private final Tags tags;
+    private final Clock clock;
+    private final AtomicLong pending = new AtomicLong();
+    private final Map<ClientRequest.Kind, Map<String, Timer>> latencies =
+            new EnumMap<>(ClientRequest.Kind.class);
+    private final Map<String, Counter> rejected = new ConcurrentHashMap<>();
+
+    RouterMetrics(MeterFactory meterFactory, Tags tags) {
+        this.meterFactory = meterFactory;
+        this.tags = tags;
+        this.clock = meterFactory.clock();
+        for (ClientRequest.Kind kind : ClientRequest.Kind.values()) {
+            latencies.put(kind, new ConcurrentHashMap<>());
+        }
+        meterFactory.gauge(
+                "ringfence.requests.pending",
+                tags,
+                "Requests of this node's clients without an outcome yet.",
+                pending::get);
+    }
+
+    /** The same request, measured until it has its outcome, on any thread. */
+    public ClientRequest measured(ClientRequest request) {
+        // Asked by this node itself, all the time.
+        if (request.kind() == ClientRequest.Kind.CONFIRM) return request;
+        long begun = clock.monotonicTime();
+        pending.incrementAndGet();
+        return request.to(
+                outcome -> {
+                    ended(request.kind(), outcome, clock.monotonicTime() - begun);
+                    request.outcome().accept(outcome);
+                });
+    }
+
+    private void ended(ClientRequest.Kind kind, Outcome<Payload> outcome, long nanos) {
+        pending.decrementAndGet();
+        latencies
+                .get(kind)
+                .computeIfAbsent(nameOf(outcome), name -> latency(kind, name))
+                .record(nanos, TimeUnit.NANOSECONDS);
+        if (outcome instanceof Outcome.Rejected<Payload> o) {
+            rejected.computeIfAbsent(nameOf(o.rejection()), this::counter).increment();
+        }
+    }
+
+    private Timer latency(ClientRequest.Kind kind, String outcome) {
+        return meterFactory.latency(
+                "ringfence.request.latency",
+                tags.and("kind", Labels.of(kind), "outcome", outcome),
+                "Time from when this node received a request until its outcome.");
+    }
+
+    private Counter counter(String reason) {
+        return meterFactory.counter(
+                "ringfence.rejected",
+                tags.and("reason", reason),
+                "Requests of this node's clients that were certainly not applied.");
+    }
+
+    private static String nameOf(Outcome<Payload> outcome) {
+        if (outcome instanceof Outcome.Done<Payload>) return "done";
+        if (outcome instanceof Outcome.Rejected<Payload>) return "rejected";
+        if (outcome instanceof Outcome.Unknown<Payload>) return "unknown";
+        throw new AssertionError("no name for " + outcome);
+    }
+
+    private static String nameOf(Rejection rejection) {
+        if (rejection instanceof Rejection.NotServing) return "not_serving";
+        if (rejection instanceof Rejection.Overloaded) return "overloaded";
+        if (rejection instanceof Rejection.TooLarge) return "too_large";
+        if (rejection instanceof Rejection.Failed) return "failed";
+        if (rejection instanceof Rejection.BadRequest) return "bad_request";
+        if (rejection instanceof Rejection.SessionExpired) return "session_expired";
+        if (rejection instanceof Rejection.SessionsFull) return "sessions_full";
+        // A reason that was added since: counted, if not by its own name.
+        return "other";
+    }
+}

@@ -1,0 +1,101 @@
+package io.ringfence.internal.replica;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.internal.config.GuestConfig;
+import io.ringfence.persistence.ChunkNames;
+import io.ringfence.persistence.Database;
+import io.ringfence.persistence.Journal;
+import io.ringfence.persistence.StartupException;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.SnapshotId;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.replica.ReplicaState;
+import java.util.concurrent.CompletionException;
+
+/** What a replica has in its journal, before it runs. */
+public final class StoredState {
+    /**
+     * No cluster, and nothing that the application starts in its own actor system, or at its end.
+     */
+    private static final Config ALONE =
+            ConfigFactory.parseString(
+                    """
+                    akka {
+                      actor { provider = local, typed.extensions = [] }
+                      extensions = []
+                      coordinated-shutdown { run-by-jvm-shutdown-hook = off, exit-jvm = off }
+                    }
+                    """);
+
+    private StoredState() {}
+
+    /**
+     * Reads the journal of the replica, which must not run. Blocks.
+     *
+     * @param settings of the node's actor system
+     * @throws CompletionException when that cannot be read
+     */
+    public static ReplicaState read(
+            String group, ReplicaId replica, Config settings, Database database) {
+        return read(group, replica, Journal.configure(settings, database, group, replica));
+    }
+
+    /**
+     * The same with settings that have the replica's journal.
+     *
+     * @throws CompletionException when that cannot be read
+     */
+    public static ReplicaState read(String group, ReplicaId replica, Config settings) {
+        Config config = ALONE.withFallback(settings);
+        try (StoppedReplica stopped = StoppedReplica.open(config, group, replica)) {
+            return stopped.state();
+        }
+    }
+
+    /**
+     * Refuses to start a replica whose log or snapshots have more in one piece than nodes can send
+     * with these settings. It would be dropped in silence, over and over.
+     *
+     * @throws StartupException which says what to set
+     */
+    public static void checkSizes(
+            String group, ReplicaId replica, Config settings, Database database) {
+        long needed;
+        try {
+            needed = largest(read(group, replica, settings, database)) + GuestConfig.ENVELOPE_BYTES;
+        } catch (CompletionException e) {
+            throw new StartupException("the journal cannot be read: " + e.getCause(), e);
+        }
+        long frame = settings.getBytes(GuestConfig.FRAME);
+        if (needed <= frame) return;
+        throw new StartupException(
+                ("%s is %d bytes, and %s of group %s has entries or snapshot chunks that need %d:"
+                                + " set it to at least that size on every member")
+                        .formatted(GuestConfig.FRAME, frame, replica, group, needed));
+    }
+
+    /** In bytes, without what surrounds it in a message. */
+    static long largest(ReplicaState state) {
+        Log log = state.log();
+        long largest = 0;
+        for (Entry entry : log.range(log.base().index().next(), log.lastId().index())) {
+            largest = Math.max(largest, size(entry.content()));
+        }
+        for (SnapshotId snapshot : state.snapshots().ids()) {
+            largest = Math.max(largest, ChunkNames.of(snapshot).sizeOf(0));
+        }
+        return largest;
+    }
+
+    private static long size(Content content) {
+        if (content instanceof Content.Command command) return command.payload().size();
+        if (!(content instanceof Content.Decided decided)) return 0;
+        return decided.reply().size()
+                + decided.effects().sizeBytes()
+                + decided.events().stream().mapToLong(Payload::size).sum();
+    }
+}

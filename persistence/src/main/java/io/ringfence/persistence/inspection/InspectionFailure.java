@@ -1,0 +1,10 @@
+package io.ringfence.persistence.inspection;
+
+/** An inspection cannot continue; the message is a sentence for people. */
+public final class InspectionFailure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    InspectionFailure(String sentence, Throwable cause) {
+        super(sentence, cause);
+    }
+}

@@ -1,0 +1,60 @@
+package io.ringfence.persistence.jdbc;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What a connection sets up before its first use.
+ *
+ * <p>The driver would send its property {@code options} as a startup parameter, which PgBouncer
+ * rejects and a URL with its own {@code options} replaces. So a statement makes these settings.
+ *
+ * @param properties for the driver
+ * @param statement to execute once on each new connection
+ */
+public record SessionSettings(Config properties, String statement) {
+    private static final String OPTIONS = "options";
+
+    /** {@code -c name=value} or {@code --name=value}. A backslash escapes the next character. */
+    private static final Pattern OPTION =
+            Pattern.compile("\\G\\s*(?:-c\\s*|--)([\\w.-]+)=((?:[^\\s\\\\]|\\\\.)*+)\\s*");
+
+    /**
+     * A session's own value outlasts a reload of the server's configuration. Every value but {@code
+     * off} waits for the local disk, and the operator's choice about standbys stays.
+     */
+    private static final String DURABLE =
+            "set_config('synchronous_commit',"
+                    + " replace(current_setting('synchronous_commit'), 'off', 'on'), false)";
+
+    /**
+     * Takes the settings out of the driver's properties. Options that are not settings of the
+     * server stay a startup parameter.
+     */
+    public static SessionSettings of(Config properties) {
+        String options = properties.hasPath(OPTIONS) ? properties.getString(OPTIONS).strip() : "";
+        List<String> statements = new ArrayList<>();
+        Matcher option = OPTION.matcher(options);
+        int end = 0;
+        while (option.find()) {
+            String value = option.group(2).replaceAll("\\\\(.)", "$1");
+            statements.add(
+                    "SELECT set_config(%s, %s, false)"
+                            .formatted(literal(option.group(1).replace('-', '_')), literal(value)));
+            end = option.end();
+        }
+        statements.add("SELECT " + DURABLE);
+        // A missing key would come back from reference.conf; a null hides it.
+        Config without = properties.withValue(OPTIONS, ConfigValueFactory.fromAnyRef(null));
+        Config rest = end == options.length() ? without : properties;
+        return new SessionSettings(rest, String.join("; ", statements));
+    }
+
+    private static String literal(String text) {
+        return "E'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
+    }
+}

@@ -1,0 +1,82 @@
+package io.ringfence.protocol.leader;
+
+import io.ringfence.protocol.LeaderPhase;
+import io.ringfence.protocol.LeaderSettings;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.message.Local.CloseSession;
+import io.ringfence.protocol.message.Local.MarkSnapshot;
+import io.ringfence.protocol.message.Local.OpenSession;
+import java.util.Optional;
+
+/** Decides whether the leader accepts a request, and appends those that need no state machine. */
+final class LeaderAdmission {
+    private final LeaderEntries entries;
+    private final LeaderMembers members;
+
+    LeaderAdmission(LeaderEntries entries, LeaderMembers members) {
+        this.entries = entries;
+        this.members = members;
+    }
+
+    void onOpenSession(LeaderStep step, OpenSession m) {
+        propose(step, m.request(), new Content.OpenSession(m.limits(), m.takesRoom()));
+    }
+
+    void onCloseSession(LeaderStep step, CloseSession m) {
+        propose(step, m.request(), new Content.CloseSession(m.session()));
+    }
+
+    /** All replicas have this entry at one index, so they take their snapshots at the same. */
+    void onMark(LeaderStep step, MarkSnapshot m) {
+        propose(step, m.request(), new Content.SnapshotMarker());
+    }
+
+    private void propose(LeaderStep step, long request, Content content) {
+        if (!admits(step, request, 0)) return;
+        step.act(new LeaderAction.Accept(request, entries.append(step, content)));
+        step.appended();
+    }
+
+    /** Rejects the request, and returns false, if nothing of that size can be appended now. */
+    boolean admits(LeaderStep step, long request, int bytes) {
+        Optional<Rejection> why = rejection(step, bytes);
+        why.ifPresent(rejection -> step.act(new LeaderAction.Reject(request, rejection)));
+        return why.isEmpty();
+    }
+
+    boolean isLeaving(LeaderStep step) {
+        return members.isLeaving(step);
+    }
+
+    /** Over a limit is an answer, and nothing is appended. */
+    private Optional<Rejection> rejection(LeaderStep step, int bytes) {
+        LeaderSettings settings = step.settings();
+        if (bytes > settings.commandBytesMax()) {
+            return Optional.of(new Rejection.TooLarge(bytes, settings.commandBytesMax()));
+        }
+        if (step.state().phase() != LeaderPhase.SERVING) {
+            return Optional.of(new Rejection.NotServing(notServing(step.state())));
+        }
+        if (members.isLeaving(step)) return Optional.of(leaving(step));
+        Replication r = step.replication();
+        long pending = r.log().lastId().index().minus(r.commitIndex());
+        boolean full =
+                pending >= settings.pendingEntriesMax()
+                        || r.pendingBytes() + bytes > settings.pendingBytesMax();
+        return full
+                ? Optional.of(new Rejection.Overloaded(settings.heartbeatMillis()))
+                : Optional.empty();
+    }
+
+    static Rejection leaving(LeaderStep step) {
+        return new Rejection.NotServing(
+                step.localReplica() + " was removed, and another replica leads next");
+    }
+
+    static String notServing(LeaderState s) {
+        ServingState said = s.serving().elsewhere();
+        return said instanceof ServingState.NotServing n ? n.reason() : s.phase().name();
+    }
+}

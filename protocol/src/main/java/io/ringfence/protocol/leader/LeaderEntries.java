@@ -1,0 +1,91 @@
+package io.ringfence.protocol.leader;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Founding;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.NamedMembers;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.replica.SafetyRules;
+import java.util.Optional;
+
+/** Appends the leader's own entries to its log, with their epoch and replicated time. */
+final class LeaderEntries {
+    private final SafetyRules rules;
+    private final LeaderSnapshots snapshots;
+
+    LeaderEntries(SafetyRules rules, LeaderSnapshots snapshots) {
+        this.rules = rules;
+        this.snapshots = snapshots;
+    }
+
+    /** Activates the version and the data format that all members know by now. */
+    void raiseVersion(LeaderStep step) {
+        raiseVersion(step, LeaderVersions.wantedFormat(step.replication()));
+    }
+
+    /** False while some member has not reported the data format of timers and outboxes. */
+    boolean activateEffects(LeaderStep step) {
+        if (!LeaderVersions.allKnow(step, EntryEffects.FORMAT)) return false;
+        raiseVersion(step, EntryEffects.FORMAT);
+        return step.replication().log().format() >= EntryEffects.FORMAT;
+    }
+
+    private void raiseVersion(LeaderStep step, int formatMax) {
+        Optional<Content.VersionRaised> raised = LeaderVersions.next(step, snapshots, formatMax);
+        if (raised.isEmpty()) return;
+        Log before = step.replication().log();
+        boolean first = before.version() == 0 && before.lastId().index().isAfter(Index.of(1));
+        append(step, raised.get());
+        // A command before the first version that nobody could read has failed. A later release may
+        // read it: its replicas begin behind it.
+        if (first) append(step, new Content.SnapshotMarker());
+        step.appended();
+    }
+
+    EntryId append(LeaderStep step, Content content) {
+        Entry entry = following(step, content);
+        step.become(step.replication().append(entry, step.now()));
+        boolean names = content instanceof Content.MembersChanged;
+        if (names || content instanceof Content.Readmitted) onNamed(step);
+        return entry.id();
+    }
+
+    /** The entry that would follow the last one. */
+    private static Entry following(LeaderStep step, Content content) {
+        Index index = step.replication().log().lastId().index().next();
+        return Entry.of(new EntryId(step.state().term(), index), timeMillis(step.state()), content);
+    }
+
+    /** An entry that says who votes counts from now on. */
+    void onNamed(LeaderStep step) {
+        Replication r = step.replication();
+        Members members = rules.members(r.log(), r.founding(), r.commitIndex());
+        EntryId named = named(r.log(), r.founding());
+        step.become(r.membership().now(members, named, step.now()));
+    }
+
+    static EntryId named(Log log, Founding founding) {
+        return log.memberHistory()
+                .namedMembers(founding)
+                .map(NamedMembers::at)
+                .orElse(EntryId.ZERO);
+    }
+
+    /**
+     * The replicated clock never falls. It goes at the speed of time, also where it is ahead of the
+     * leader's wall clock; where that is ahead, one entry moves it only so far.
+     */
+    static long timeMillis(LeaderState s) {
+        long wall = s.clock().wallMillis();
+        Replication r = s.replication().orElse(null);
+        if (r == null || r.log().stampMillis() == 0) return Math.max(0, wall);
+        long last = r.log().stampMillis();
+        long passed = Math.max(0, s.clock().nowMillis() - r.stampedAtMillis());
+        long jump = last + s.seat().settings().clockJumpMaxMillis();
+        return Math.max(last + passed, Math.min(wall, jump));
+    }
+}

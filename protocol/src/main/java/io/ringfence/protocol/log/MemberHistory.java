@@ -1,0 +1,119 @@
+package io.ringfence.protocol.log;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Founding;
+import io.ringfence.protocol.Incarnation;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.NamedMembers;
+import io.ringfence.protocol.Readmission;
+import io.ringfence.protocol.ReplicaId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The membership changes and readmissions in one {@link Log}, whether committed or not. */
+public final class MemberHistory {
+    private final NotedEntry noted;
+    private final Index end;
+
+    MemberHistory(NotedEntry noted, Index end) {
+        this.noted = noted;
+        this.end = end;
+    }
+
+    /** The newest readmission of a replica up to the log's end. */
+    public Optional<Readmission> readmissionOf(ReplicaId replica) {
+        for (NotedEntry n = noted; n != null; n = n.earlier()) {
+            if (n.content() instanceof Content.Readmitted c && c.replica().equals(replica)) {
+                return Optional.of(readmission(c, n.at()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Like {@link #readmissionOf(ReplicaId)}, but only for that group. Readmissions up to its
+     * origin belong to an earlier one.
+     */
+    public Optional<Readmission> readmissionOf(ReplicaId replica, Founding founding) {
+        return readmissionOf(replica)
+                .filter(r -> r.at().index().isAfter(founding.origin().index()));
+    }
+
+    /** The newest change of the group's members up to the log's end; empty without one. */
+    public Optional<NamedMembers> namedMembers(Founding founding) {
+        return namedMembers(founding, end);
+    }
+
+    /** The newest such change up to {@code last}. */
+    public Optional<NamedMembers> namedMembers(Founding founding, Index last) {
+        NotedEntry n = NotedEntry.upTo(noted, last);
+        while (n != null && !(n.content() instanceof Content.MembersChanged)) n = n.earlier();
+        // What stands up to its origin belongs to an earlier group.
+        if (n == null || !n.at().index().isAfter(founding.origin().index())) {
+            return Optional.empty();
+        }
+        Members members = ((Content.MembersChanged) n.content()).members();
+        return Optional.of(new NamedMembers(members, n.at()));
+    }
+
+    /**
+     * The newest entry that names a replica as a voter, and as which incarnation. Empty when only
+     * the founding does, or when the replica does not vote.
+     */
+    public Optional<Readmission> naming(ReplicaId replica, Founding founding) {
+        for (NotedEntry n = noted; n != null; n = n.earlier()) {
+            if (!n.at().index().isAfter(founding.origin().index())) break;
+            if (n.content() instanceof Content.Readmitted c && c.replica().equals(replica)) {
+                return Optional.of(readmission(c, n.at()));
+            }
+            if (n.content() instanceof Content.MembersChanged c) {
+                EntryId at = n.at();
+                return c.members().voter(replica).map(life -> new Readmission(replica, life, at));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * The members as all entries name them, whether these are committed or not: the founding, the
+     * newest change, and the readmissions after that.
+     */
+    public Members members(Founding founding) {
+        return members(founding, end);
+    }
+
+    /** The same as the entries up to {@code last} name them. */
+    public Members members(Founding founding, Index last) {
+        Optional<NamedMembers> named = namedMembers(founding, last);
+        Index from = named.map(NamedMembers::at).orElse(founding.origin()).index();
+        Map<ReplicaId, Incarnation> readmitted = new TreeMap<>();
+        for (NotedEntry n = NotedEntry.upTo(noted, last); n != null; n = n.earlier()) {
+            if (!n.at().index().isAfter(from)) break;
+            if (n.content() instanceof Content.Readmitted c) {
+                readmitted.putIfAbsent(c.replica(), c.incarnation());
+            }
+        }
+        Members members = named.map(NamedMembers::members).orElseGet(() -> Members.of(founding));
+        return members.readmitted(readmitted);
+    }
+
+    /** The incarnation of a replica that votes, as the founding and then this log name it. */
+    public Optional<Incarnation> voter(Founding founding, ReplicaId replica) {
+        Optional<NamedMembers> named = namedMembers(founding);
+        Index from = named.map(NamedMembers::at).orElse(founding.origin()).index();
+        Optional<Incarnation> first =
+                named.map(n -> n.members().voter(replica))
+                        .orElseGet(() -> Optional.ofNullable(founding.voters().get(replica)));
+        if (first.isEmpty()) return first;
+        return readmissionOf(replica)
+                .filter(r -> r.at().index().isAfter(from))
+                .map(Readmission::incarnation)
+                .or(() -> first);
+    }
+
+    static Readmission readmission(Content.Readmitted c, EntryId at) {
+        return new Readmission(c.replica(), c.incarnation(), at);
+    }
+}

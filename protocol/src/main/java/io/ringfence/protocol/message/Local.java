@@ -1,0 +1,104 @@
+package io.ringfence.protocol.message;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Failure;
+import io.ringfence.protocol.Fingerprint;
+import io.ringfence.protocol.Founding;
+import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.SessionLimits;
+import io.ringfence.protocol.SnapshotId;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Snapshot;
+import java.util.Optional;
+
+/** A message of an actor on the same node. */
+public sealed interface Local extends Message {
+
+    /** To a replica: its journal was empty. {@code nonce} is random. */
+    record Start(String nonce) implements Local {}
+
+    /** To a stopped replica, even a quarantined one: the group is recovered from it, then. */
+    record FoundAnew(String nonce, boolean quarantined, long wallMillis) implements Local {
+        public FoundAnew(String nonce) {
+            this(nonce, false, 0);
+        }
+    }
+
+    /** To an empty replica: a group begins with the state of a backup. {@code nonce} is random. */
+    record RestoreBackup(String nonce, Founding founding, Snapshot snapshot) implements Local {}
+
+    /**
+     * Time and chance, to replica and leader alike.
+     *
+     * @param nowMillis on this process's monotonic clock
+     * @param wallMillis since the Unix epoch; may jump
+     * @param chance fresh random bits
+     */
+    record Tick(long nowMillis, long wallMillis, long chance) implements Local {}
+
+    /** To a leader: append this command. */
+    record Propose(long request, Payload payload, Optional<InSession> session) implements Local {
+        public Propose(long request, Payload payload) {
+            this(request, payload, Optional.empty());
+        }
+    }
+
+    /**
+     * To a leader: append the opening of a session with those limits.
+     *
+     * @param takesRoom see {@link Content.OpenSession}. Only when every replica knows that
+     */
+    record OpenSession(long request, SessionLimits limits, boolean takesRoom) implements Local {
+        public OpenSession(long request, SessionLimits limits) {
+            this(request, limits, false);
+        }
+    }
+
+    /** To a leader: append the end of a session. Only when every replica knows such entries. */
+    record CloseSession(long request, EntryId session) implements Local {}
+
+    /** To a leader: append a snapshot marker, at which every replica takes a snapshot. */
+    record MarkSnapshot(long request) implements Local {}
+
+    /** To a leader: an operator wants a new epoch. */
+    record Promote() implements Local {}
+
+    /** The replica on the leader's node could not write or read. */
+    record LocalReplicaFailed(Failure failure) implements Local {}
+
+    /** To a leader: confirm the epoch, and then allow this read. */
+    record Read(long request) implements Local {}
+
+    /**
+     * To a leader: allow this read by the lease, or confirm the epoch if there is none.
+     *
+     * @param nowMillis on this process's monotonic clock, read after the read arrived
+     * @param wallMillis since the Unix epoch, at the same time
+     */
+    record LeaseRead(long request, long nowMillis, long wallMillis) implements Local {}
+
+    /** To a leader: it moves to another node. The next leader should not wait for its lease. */
+    record EndLease() implements Local {}
+
+    /** To a replica: its journal was read, and its state machine is empty. */
+    record Recovered() implements Local {}
+
+    /** To a replica: the digest that it was told to take. */
+    record FingerprintTaken(Fingerprint fingerprint) implements Local {}
+
+    /** To a replica: the snapshot that it was told to take is complete and durable. */
+    record SnapshotWritten(Snapshot snapshot) implements Local {}
+
+    /** To a replica: the store has this many chunks, from the first on without a gap. */
+    record ChunksFound(SnapshotId snapshot, int stored) implements Local {}
+
+    /** To a replica: that chunk is durable in its store. */
+    record ChunkStored(SnapshotId snapshot, int chunk) implements Local {}
+
+    /** To a replica: whether the chunks match the snapshot's digests. */
+    record SnapshotChecked(SnapshotId snapshot, Optional<String> flaw) implements Local {}
+
+    /** To a replica: its own snapshot cannot be read. */
+    record SnapshotLost(SnapshotId snapshot, String reason) implements Local {}
+}
