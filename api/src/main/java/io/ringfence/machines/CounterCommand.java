@@ -8,9 +8,6 @@ public sealed interface CounterCommand {
     /** A query. The reply is {@code Value}. */
     record Get() implements CounterCommand {}
 
-    /**
-     * Sets the counter if it has the expected value. The reply is {@code Value}, or {@code
-     * Mismatch}.
-     */
+    /** Sets the counter if it has the expected value. Replies {@code Value} or {@code Mismatch}. */
     record CompareAndSet(long expected, long value) implements CounterCommand {}
 }

@@ -14,7 +14,7 @@ import io.ringfence.machines.CounterReply.Value;
 import java.util.Iterator;
 import java.util.List;
 
-/** The rules of {@link AtomicCounter}. */
+/** The state machine of {@link AtomicCounter}. */
 final class CounterMachine implements StateMachine<Long, CounterCommand, CounterReply> {
 
     @Override

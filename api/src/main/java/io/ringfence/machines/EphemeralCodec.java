@@ -6,7 +6,7 @@ import io.ringfence.machines.EphemeralReply.ExpiresAt;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Commands and replies about keys that live by a lease: {@code ephemeral.proto}. */
+/** Commands and replies for keys that are attached to a lease: {@code ephemeral.proto}. */
 final class EphemeralCodec {
     private EphemeralCodec() {}
 

@@ -2,7 +2,6 @@ package io.ringfence.machines;
 
 import io.ringfence.machines.RegistryCommand.Put;
 import io.ringfence.protocol.EntryId;
-import java.util.Objects;
 
 /** A command about keys that are attached to a lease. */
 public sealed interface EphemeralCommand extends SuiteCommand {
@@ -15,16 +14,13 @@ public sealed interface EphemeralCommand extends SuiteCommand {
      */
     record PutEphemeral(Put put, String lease, EntryId token) implements EphemeralCommand {
         public PutEphemeral {
-            Names.check("lease's name", lease, LeaseCommand.NAME_BYTES_MAX);
-            if (Objects.equals(token, EntryId.ZERO)) {
-                throw new IllegalArgumentException("no lease has the token 0/0");
-            }
+            Names.checkLease(lease, token);
         }
     }
 
     /**
-     * Asks when the next keys expire. The answer is {@code ExpiresAt}. As a query it changes
-     * nothing. When submitted, it is an entry, so time moves, and expired keys are removed.
+     * Returns {@code ExpiresAt}, the time of the next key expiry. As a query it changes nothing. As
+     * a command it appends an entry, which advances the replicated clock and removes expired keys.
      */
     record NextExpiry() implements EphemeralCommand {}
 }

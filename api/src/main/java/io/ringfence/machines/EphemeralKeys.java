@@ -21,7 +21,7 @@ public final class EphemeralKeys {
     private final TreePMap<String, String> leaseOf;
     private final TreePMap<String, TreePSet<String>> keysOf;
 
-    /** Before that time nothing expires, as far as was looked: most commands look no further. */
+    /** No key expires before this time, so most commands can skip the expiry check. */
     private final long quietUntilMillis;
 
     private EphemeralKeys(
@@ -33,7 +33,7 @@ public final class EphemeralKeys {
         this.quietUntilMillis = quietUntilMillis;
     }
 
-    /** From a snapshot. */
+    /** Restores the keys from a snapshot. */
     static EphemeralKeys of(Map<String, String> leaseOf) {
         EphemeralKeys keys = NONE;
         for (Map.Entry<String, String> e : leaseOf.entrySet()) {
@@ -42,14 +42,12 @@ public final class EphemeralKeys {
         return keys;
     }
 
-    /** Every such key, with its lease's name. */
+    /** Maps each attached key to the name of its lease. */
     public Map<String, String> all() {
         return leaseOf;
     }
 
-    /**
-     * @throws IllegalArgumentException when the lease has as many keys as can be
-     */
+    /** Attaches the key. Throws {@link IllegalArgumentException} at the lease's key limit. */
     EphemeralKeys with(String key, String lease, long expiresAtMillis) {
         EphemeralKeys others = without(key);
         TreePSet<String> keys = others.keysOf.getOrDefault(lease, TreePSet.empty());
@@ -63,7 +61,7 @@ public final class EphemeralKeys {
                 Math.min(quietUntilMillis, expiresAtMillis));
     }
 
-    /** Makes the key an ordinary one. */
+    /** Detaches the key from its lease. */
     EphemeralKeys without(String key) {
         String lease = leaseOf.get(key);
         if (lease == null) return this;
@@ -74,7 +72,7 @@ public final class EphemeralKeys {
                 quietUntilMillis);
     }
 
-    /** The state without the keys of leases that have expired by then. */
+    /** Removes the keys of all leases that have expired at that time. */
     static Suite.State expire(Suite.State state, long nowMillis) {
         if (state.ephemeral().isQuiet(nowMillis)) return state;
         Suite.State left = state;
@@ -104,19 +102,19 @@ public final class EphemeralKeys {
                 .toList();
     }
 
-    /** The state after the command, without the keys of the lease if its holding has ended. */
+    /** Removes the lease's keys if a lease command has released it or changed its token. */
     static Suite.State follow(Suite.State before, Suite.State after, String lease) {
         EphemeralKeys keys = after.ephemeral();
         if (!keys.keysOf.containsKey(lease)) return after;
         EntryId token = before.leases().get(lease).token();
         Lease now = after.leases().get(lease);
         if (now == null || !now.token().equals(token)) return end(after, lease);
-        // A renewal may be for a shorter time.
+        // A renewal may shorten the TTL.
         long quiet = Math.min(keys.quietUntilMillis, now.expiresAtMillis());
         return after.with(new EphemeralKeys(keys.leaseOf, keys.keysOf, quiet));
     }
 
-    /** The keys that were removed with the lease, in order: all that it had, or none. */
+    /** The keys that were removed with the lease, in order: either all of its keys or none. */
     static SortedSet<String> ended(Suite.State before, Suite.State after, String lease) {
         TreePSet<String> keys = before.ephemeral().keysOf.get(lease);
         boolean ended = keys != null && !after.ephemeral().keysOf.containsKey(lease);
@@ -135,20 +133,17 @@ public final class EphemeralKeys {
                 .with(new EphemeralKeys(leaseOf, keys.keysOf.minus(lease), keys.quietUntilMillis));
     }
 
-    /** When an entry should look for expired keys; the end of time without any. */
+    /** When to check for expired keys next; {@code Long.MAX_VALUE} if no key is attached. */
     public long lookAtMillis() {
         return keysOf.isEmpty() ? Long.MAX_VALUE : quietUntilMillis;
     }
 
-    /** The end of the lease that expires first; empty without such keys. */
+    /** The earliest expiry of a lease with attached keys; empty if no key is attached. */
     OptionalLong nextExpiry(TreePMap<String, Lease> leases) {
         return keysOf.keySet().stream().mapToLong(l -> leases.get(l).expiresAtMillis()).min();
     }
 
-    /**
-     * The time of the last check is not part of the state, because restarted replicas check at
-     * other times.
-     */
+    /** Ignores the time of the next check, which differs on a replica that has restarted. */
     @Override
     public boolean equals(Object other) {
         return other instanceof EphemeralKeys keys && leaseOf.equals(keys.leaseOf);

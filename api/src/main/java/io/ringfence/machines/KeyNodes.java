@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The nodes of a {@link KeyTree}. A node is one array, which is never changed: its {@link
- * PackedKeys}, and then as many values in a leaf, or one child more in an inner node. Leaves are on
- * level 1. A child has the keys from the key on its left on.
+ * The nodes of a {@link KeyTree}. A node is one immutable array: its {@link PackedKeys}, followed
+ * by one value per key in a leaf, or by one more child than keys in an inner node. Leaves are on
+ * level 1. A separator key is the inclusive lower bound of the child to its right.
  */
 final class KeyNodes {
     static final int KEYS_MAX = 24;
@@ -36,7 +36,7 @@ final class KeyNodes {
         return Arrays.asList(node).subList(1, node.length);
     }
 
-    /** The slot of the child that can have the key. */
+    /** The slot of the child whose range contains the key. */
     static int child(Object[] node, String key) {
         int found = PackedKeys.find(keys(node), key);
         return found >= 0 ? found + 2 : -found;
@@ -63,11 +63,7 @@ final class KeyNodes {
         return fewer;
     }
 
-    /**
-     * The parent with that child in the slot. A child with too many keys is split.
-     *
-     * @param level of the child
-     */
+    /** Puts the child, which is on that level, into the slot. An overfull child is split. */
     static Object[] withChild(Object[] parent, int slot, Object[] child, int level) {
         // The length is known without reading the keys.
         if (child.length <= KEYS_MAX + (level == 1 ? 1 : 2)) return replaced(parent, slot, child);
@@ -82,11 +78,7 @@ final class KeyNodes {
         return more;
     }
 
-    /**
-     * The parent in which the child in that slot and a sibling are merged, or evened out.
-     *
-     * @param level of the child
-     */
+    /** Merges or rebalances the child in the slot, which is on that level, with a sibling. */
     static Object[] merged(Object[] parent, int slot, int level) {
         int left = slot == 1 ? 1 : slot - 1;
         Object[] lower = (Object[]) parent[left];

@@ -67,7 +67,7 @@ final class KeyRoot implements KeyTree.Content {
                 : parent;
     }
 
-    /** The tree gets another level when its root is too full, and loses one with an only child. */
+    /** Adds a level if the root is overfull, and removes one if the root has a single child. */
     private static KeyRoot balanced(Object[] root, int height, int size) {
         if (KeyNodes.count(root) > KeyNodes.KEYS_MAX) {
             Object[] above = {PackedKeys.NONE, root};

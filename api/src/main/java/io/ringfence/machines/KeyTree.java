@@ -29,10 +29,10 @@ public final class KeyTree extends AbstractMap<String, Value> {
 
     static final KeyTree EMPTY = new KeyTree(KeyRoot.EMPTY);
 
-    /** A value up to this size is one array, together with its version. */
+    /** A value up to this size is stored in one array together with its version. */
     private static final int INLINE_BYTES_MAX = 1_024;
 
-    /** Only replaced by an equal tree, so threads need no lock to do so. */
+    /** Only ever replaced by an equal tree, so no lock is needed. */
     private volatile Content content;
 
     private KeyTree(Content content) {
@@ -112,7 +112,7 @@ public final class KeyTree extends AbstractMap<String, Value> {
         };
     }
 
-    /** The entries from that key on, in order. */
+    /** The entries starting at the key, in order. */
     Iterable<Map.Entry<String, Value>> from(String key, boolean inclusive) {
         return () -> new Cursor(root(), key, inclusive);
     }
@@ -163,7 +163,7 @@ public final class KeyTree extends AbstractMap<String, Value> {
         }
     }
 
-    /** Builds a tree of full nodes from keys in ascending order, as a snapshot has them. */
+    /** Bulk-loads a tree of full nodes from keys in ascending order, as in a snapshot. */
     static final class Builder {
         private final List<String> firstKeys = new ArrayList<>();
         private final List<Object[]> leaves = new ArrayList<>();

@@ -1,7 +1,4 @@
 package io.ringfence.machines;
 
-/**
- * A transaction in a log, appended by a leader that saw every replica on a version that knows
- * transactions.
- */
+/** A transaction whose leader has seen that every replica supports transactions. */
 record KnownTransaction(Transaction transaction) implements SuiteCommand {}

@@ -7,7 +7,7 @@ import io.ringfence.protocol.EntryId;
  *
  * @param token the id of the entry that acquired it
  * @param ttlMillis the TTL that was requested last
- * @param expiresAtMillis on the replicated clock: at that time it has expired
+ * @param expiresAtMillis the first instant on the replicated clock at which it is expired
  */
 public record Lease(String holder, EntryId token, long ttlMillis, long expiresAtMillis) {
     static Lease granted(String holder, EntryId token, long ttlMillis, long nowMillis) {

@@ -119,7 +119,7 @@ final class LeaseCodec implements Codec<LeaseCommand, LeaseReply> {
         };
     }
 
-    /** A group of another machine may have taken the command for one of its own. */
+    /** A group with a different state machine may have decoded the command as one of its own. */
     private static Granted granted(LeasesProto.Granted in) {
         if (in.hasToken()) return new Granted(token(in.getToken()), in.getExpiresInMillis());
         throw new IllegalArgumentException(

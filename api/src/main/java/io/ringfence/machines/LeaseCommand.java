@@ -1,22 +1,21 @@
 package io.ringfence.machines;
 
 import io.ringfence.protocol.EntryId;
-import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * A command of writer leases. Times are on the replicated clock, which only entries move. So all of
- * these are commands, {@code Check} too. The constructors throw {@link IllegalArgumentException},
- * if an argument is invalid.
+ * A command of writer leases. Times are on the replicated clock, which only log entries advance, so
+ * none of these is a query, not even {@code Check}. The constructors throw {@link
+ * IllegalArgumentException} if an argument is invalid.
  */
 public sealed interface LeaseCommand extends SuiteCommand {
-    /** The longest name of a lease, in bytes of UTF-8; the shortest has one. */
+    /** The maximum length of a lease name, in UTF-8 bytes. The minimum is 1. */
     int NAME_BYTES_MAX = 256;
 
-    /** The longest name of a holder, in bytes of UTF-8; the shortest has one. */
+    /** The maximum length of a holder name, in UTF-8 bytes. The minimum is 1. */
     int HOLDER_BYTES_MAX = 256;
 
-    /** The longest time to live, a day; the shortest is a millisecond. */
+    /** The maximum TTL, one day. The minimum is 1 ms. */
     long TTL_MILLIS_MAX = 24 * 60 * 60 * 1_000L;
 
     /** The name of the lease. */
@@ -34,12 +33,11 @@ public sealed interface LeaseCommand extends SuiteCommand {
     /**
      * Extends the lease under the same token. The reply is {@code Granted} or {@code Fenced}.
      *
-     * @param ttlMillis from now on; empty for the previous TTL
+     * @param ttlMillis the new TTL, measured from this renewal; empty for the previous TTL
      */
     record Renew(String name, EntryId token, OptionalLong ttlMillis) implements LeaseCommand {
         public Renew {
-            Names.check("lease's name", name, NAME_BYTES_MAX);
-            checkToken(token);
+            Names.checkLease(name, token);
             ttlMillis.ifPresent(LeaseCommand::checkTtl);
         }
     }
@@ -47,24 +45,14 @@ public sealed interface LeaseCommand extends SuiteCommand {
     /** Releases the lease. The reply is {@code Released} or {@code Fenced}. */
     record Release(String name, EntryId token) implements LeaseCommand {
         public Release {
-            Names.check("lease's name", name, NAME_BYTES_MAX);
-            checkToken(token);
+            Names.checkLease(name, token);
         }
     }
 
-    /**
-     * Checks whether the token holds the lease now. The reply is {@code Granted} or {@code Fenced}.
-     */
+    /** Checks whether the token holds the lease. The reply is {@code Granted} or {@code Fenced}. */
     record Check(String name, EntryId token) implements LeaseCommand {
         public Check {
-            Names.check("lease's name", name, NAME_BYTES_MAX);
-            checkToken(token);
-        }
-    }
-
-    private static void checkToken(EntryId token) {
-        if (Objects.equals(token, EntryId.ZERO)) {
-            throw new IllegalArgumentException("no lease has the token 0/0");
+            Names.checkLease(name, token);
         }
     }
 

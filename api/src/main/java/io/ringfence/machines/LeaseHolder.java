@@ -41,10 +41,10 @@ public final class LeaseHolder<R> {
     private Optional<LeaseKeeping> keeping = Optional.empty();
     private Optional<LeaseTerm> term = Optional.empty();
 
-    /** Up to this one tokens are given up here, whatever is still answered. */
+    /** Tokens up to this one are abandoned, even if a late response grants them. */
     private EntryId givenUp = EntryId.ZERO;
 
-    private LeaseHolder(
+    LeaseHolder(
             BiFunction<LeaseCommand, Duration, CompletionStage<Outcome<R>>> submit,
             Acquire wanted,
             LongSupplier nanoClock,
@@ -56,8 +56,10 @@ public final class LeaseHolder<R> {
     }
 
     /**
-     * @param submit sends commands to the group that has the leases
-     * @param wanted the lease, its holder, and how long it lasts
+     * Creates a holder. It does not acquire the lease yet.
+     *
+     * @param submit sends commands to the group that hosts the leases
+     * @param wanted the lease, its holder and its TTL
      */
     public static <R> LeaseHolder<R> of(
             BiFunction<LeaseCommand, Duration, CompletionStage<Outcome<R>>> submit,
@@ -68,21 +70,14 @@ public final class LeaseHolder<R> {
     /**
      * Creates a holder that uses another clock.
      *
-     * @param nanoClock never goes back, and is read by any thread
+     * @param nanoClock must be monotonic and thread-safe
      */
     public static <R> LeaseHolder<R> of(
             BiFunction<LeaseCommand, Duration, CompletionStage<Outcome<R>>> submit,
             Acquire wanted,
             LongSupplier nanoClock) {
-        return of(submit, wanted, nanoClock, LeaseKeeping.threads("lease-" + wanted.name()));
-    }
-
-    static <R> LeaseHolder<R> of(
-            BiFunction<LeaseCommand, Duration, CompletionStage<Outcome<R>>> submit,
-            Acquire wanted,
-            LongSupplier nanoClock,
-            LeaseKeeping.Timer timer) {
-        return new LeaseHolder<>(submit, wanted, nanoClock, timer);
+        return new LeaseHolder<>(
+                submit, wanted, nanoClock, LeaseKeeping.threads("lease-" + wanted.name()));
     }
 
     /** Returns the fencing token, or empty if this process must not act now. Does not block. */
@@ -90,7 +85,7 @@ public final class LeaseHolder<R> {
         return term.filter(t -> !t.isOver(nanoClock.getAsLong())).map(LeaseTerm::token);
     }
 
-    /** How long there is a {@link #token} without a renewal; zero without one. */
+    /** How long the {@link #token} stays valid without a renewal; zero if there is no token. */
     public synchronized Duration remaining() {
         long now = nanoClock.getAsLong();
         return term.filter(t -> !t.isOver(now))
@@ -148,7 +143,7 @@ public final class LeaseHolder<R> {
      * Releases the lease. There is no token from this call on. Call it again if the outcome is
      * unknown.
      *
-     * @throws IllegalStateException when the lease was never requested
+     * @throws IllegalStateException if the lease has never been acquired
      */
     public CompletionStage<Outcome<R>> release(Duration within) {
         EntryId token = lastKnown();

@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Renews a lease in time, and notices when it is lost all the same. */
+/** Renews a lease periodically, and detects when it is lost. */
 final class LeaseKeeping {
     private static final int RENEWALS = 3;
     private static final int RETRIES = 20;
@@ -15,9 +16,9 @@ final class LeaseKeeping {
     private final Duration lasting;
     private final Timer timer;
     private final Runnable onLost;
-    private boolean over;
+    private final AtomicBoolean stopped = new AtomicBoolean();
 
-    /** Has work done once so much time has passed. */
+    /** Runs a task after a delay. */
     interface Timer {
         void after(Duration delay, Runnable work);
     }
@@ -29,10 +30,7 @@ final class LeaseKeeping {
         this.onLost = onLost;
     }
 
-    /**
-     * Each piece of work has a thread to itself: it may block, and nobody else's work makes it
-     * wait.
-     */
+    /** Runs each task on its own thread, so that a task that blocks delays no other. */
     static Timer threads(String name) {
         Executor threads =
                 work -> {
@@ -46,24 +44,20 @@ final class LeaseKeeping {
     }
 
     void begin() {
-        // The time until the lease was granted is already gone.
+        // Part of the TTL has already elapsed since the request was sent.
         Duration age = lasting.minus(holder.remaining());
         Duration due = lasting.dividedBy(RENEWALS).minus(age);
         timer.after(due.isNegative() ? Duration.ZERO : due, this::renew);
         watch();
     }
 
-    /** Nobody is told of a loss from now on. */
-    synchronized void end() {
-        over = true;
-    }
-
-    private synchronized boolean isOver() {
-        return over;
+    /** Stops the renewals, and disables the loss callback. */
+    void end() {
+        stopped.set(true);
     }
 
     private void renew() {
-        if (isOver()) return;
+        if (stopped.get()) return;
         Duration part = lasting.dividedBy(RENEWALS);
         holder.renewIfHeld(part)
                 .ifPresent(
@@ -83,18 +77,13 @@ final class LeaseKeeping {
                 && done.result() instanceof LeaseReply.Granted;
     }
 
-    /** Time runs out also while a renewal has no answer. */
+    /** Detects expiry, even while a renewal is still in flight. */
     private void watch() {
         look();
-        if (!isOver()) timer.after(holder.remaining(), this::watch);
+        if (!stopped.get()) timer.after(holder.remaining(), this::watch);
     }
 
     private void look() {
-        if (holder.token().isPresent()) return;
-        synchronized (this) {
-            if (over) return;
-            over = true;
-        }
-        onLost.run();
+        if (holder.token().isEmpty() && stopped.compareAndSet(false, true)) onLost.run();
     }
 }

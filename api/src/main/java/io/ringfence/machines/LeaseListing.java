@@ -9,21 +9,17 @@ import org.pcollections.TreePMap;
 /**
  * The leases that are held, in the order of their names. It is the reply to {@link ListLeases}.
  *
- * @param more whether there are further ones
+ * @param more whether more leases follow
  */
 public record LeaseListing(List<Item> items, boolean more) implements SuiteReply {
-    /** The total size of names and holders, so that the answer fits into one message. */
+    /** Limits the total size of names and holders, so that the reply fits into one message. */
     private static final int CHARS_MAX = 32 * 1024;
 
     public LeaseListing {
         items = List.copyOf(items);
     }
 
-    /**
-     * A lease that is held.
-     *
-     * @param expiresInMillis unless it is renewed
-     */
+    /** A held lease. It expires in {@code expiresInMillis} unless it is renewed. */
     public record Item(String name, String holder, EntryId token, long expiresInMillis) {}
 
     static LeaseListing of(TreePMap<String, Lease> leases, long nowMillis, ListLeases q) {

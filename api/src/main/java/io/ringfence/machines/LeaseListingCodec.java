@@ -2,7 +2,7 @@ package io.ringfence.machines;
 
 import io.ringfence.machines.LeaseListing.Item;
 
-/** {@link ListLeases} and its answer as Protocol Buffers: {@code leases.proto}. */
+/** {@link ListLeases} and its reply as Protocol Buffers: {@code leases.proto}. */
 final class LeaseListingCodec {
     private LeaseListingCodec() {}
 

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
 
-/** The rules of {@link WriterLease}. */
+/** The state machine of {@link WriterLease}. */
 final class LeaseMachine
         implements StateMachine<TreePMap<String, Lease>, LeaseCommand, LeaseReply> {
     private static final SnapshotCodec<TreePMap<String, Lease>> SNAPSHOTS = new LeaseSnapshots();
@@ -51,7 +51,7 @@ final class LeaseMachine
         throw new AssertionError("no rule for " + command);
     }
 
-    /** Without an entry there is no time, and who held a lease last may hold it no more. */
+    /** A query has no timestamp, so it cannot determine whether a lease has expired. */
     @Override
     public LeaseReply query(TreePMap<String, Lease> state, LeaseCommand query) {
         throw new IllegalArgumentException("lease commands are writes: use submit(), not query()");
@@ -72,7 +72,7 @@ final class LeaseMachine
         return new Applied<>(room.plus(c.name(), lease), granted(lease, now));
     }
 
-    /** Expired leases are forgotten when their room is needed. Their tokens stay invalid. */
+    /** Evicts expired leases once the limit is reached. Their tokens stay invalid. */
     private static TreePMap<String, Lease> withRoom(TreePMap<String, Lease> state, long now) {
         if (state.size() < WriterLease.LEASES_MAX) return state;
         TreeMap<String, Lease> held = new TreeMap<>();
@@ -90,7 +90,7 @@ final class LeaseMachine
         return new Applied<>(state.plus(c.name(), after), granted(after, now));
     }
 
-    /** One that has expired is given back as well: it was the last one's. */
+    /** The last holder can release a lease even after it has expired. */
     private static Applied<TreePMap<String, Lease>, LeaseReply> release(
             TreePMap<String, Lease> state, Release c) {
         Lease before = state.get(c.name());

@@ -8,8 +8,8 @@ public sealed interface LeaseReply extends SuiteReply {
     /**
      * The lease is held under this token.
      *
-     * @param expiresInMillis measured from the command's entry, which is later than the sending of
-     *     the request: see {@link LeaseTerm}
+     * @param expiresInMillis measured from the command's entry, which is appended after the request
+     *     was sent: see {@link LeaseTerm}
      */
     record Granted(EntryId token, long expiresInMillis) implements LeaseReply {}
 
@@ -20,7 +20,7 @@ public sealed interface LeaseReply extends SuiteReply {
      * The token does not hold the lease now, and its holder must not use what the lease protects.
      *
      * @param current the token of the last holder, also when its lease has expired; empty when the
-     *     lease was released or forgotten
+     *     lease was released or evicted
      */
     record Fenced(Optional<EntryId> current) implements LeaseReply {
         /**

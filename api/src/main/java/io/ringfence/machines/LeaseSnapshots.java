@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
 
-/** The state of writer leases as records: one for each lease, in the order of their names. */
+/** Snapshots of writer leases: one record for each lease, ordered by name. */
 final class LeaseSnapshots implements SnapshotCodec<TreePMap<String, Lease>> {
     @Override
     public Iterator<byte[]> encode(TreePMap<String, Lease> state) {

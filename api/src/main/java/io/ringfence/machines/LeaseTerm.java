@@ -15,9 +15,7 @@ import java.util.concurrent.TimeUnit;
  * @param untilNanos on the scale of {@link System#nanoTime}
  */
 public record LeaseTerm(EntryId token, long untilNanos) {
-    /**
-     * @param sentNanos a time before the request was sent
-     */
+    /** Computes the term of a grant whose request was sent after {@code sentNanos}. */
     public static LeaseTerm of(long sentNanos, LeaseReply.Granted granted) {
         long nanos = TimeUnit.MILLISECONDS.toNanos(granted.expiresInMillis());
         return new LeaseTerm(granted.token(), sentNanos + nanos);
@@ -27,7 +25,7 @@ public record LeaseTerm(EntryId token, long untilNanos) {
         return nowNanos - untilNanos >= 0;
     }
 
-    /** Of two terms with one token, the one that ends later. A renewal never shortens a lease. */
+    /** The later of two terms with one token. Renewing with the same TTL never shortens a lease. */
     LeaseTerm longer(LeaseTerm other) {
         return untilNanos - other.untilNanos >= 0 ? this : other;
     }

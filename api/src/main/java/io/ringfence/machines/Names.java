@@ -1,16 +1,15 @@
 package io.ringfence.machines;
 
+import io.ringfence.protocol.EntryId;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Texts that name something: Unicode, not empty, and not too long. */
+/** Validates the arguments of commands. Throws {@link IllegalArgumentException} if invalid. */
 final class Names {
     private Names() {}
 
-    /**
-     * @throws IllegalArgumentException with a sentence for people when the name is not valid
-     */
+    /** A name is valid Unicode, not empty, and not too long. */
     static void check(String what, String name, int bytesMax) {
         int bytes = utf8Bytes(what, name);
         if (bytes < 1 || bytes > bytesMax) {
@@ -19,10 +18,21 @@ final class Names {
         }
     }
 
-    /** Rejects a lone surrogate in the bounds of a listing, which would arrive as a "?". */
-    static void checkBounds(String prefix, String after) {
+    static void checkLease(String name, EntryId token) {
+        check("lease's name", name, LeaseCommand.NAME_BYTES_MAX);
+        if (EntryId.ZERO.equals(token)) {
+            throw new IllegalArgumentException("no lease has the token 0/0");
+        }
+    }
+
+    /** Also rejects a lone surrogate in a bound, which would be encoded as "?". */
+    static void checkListing(String prefix, String after, int limit, int limitMax) {
         utf8Bytes("prefix", prefix);
         utf8Bytes("name to list after", after);
+        if (limit < 1 || limit > limitMax) {
+            throw new IllegalArgumentException(
+                    "a listing has a limit of 1 to " + limitMax + ", but was " + limit);
+        }
     }
 
     static boolean isAscii(String text) {

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Sorted keys in one array of chars, for a node of a {@link KeyTree}. The array has the number of
+ * Sorted keys in one array of chars, for a node of a {@link KeyTree}. The array holds the number of
  * keys, the end of a prefix that all keys share, the end of each key's suffix, and then the prefix
  * and the suffixes. A search reads few cache lines, and the garbage collector visits one object.
  * Arrays are never changed.
@@ -83,7 +83,7 @@ final class PackedKeys {
         return all;
     }
 
-    /** As {@link Arrays#binarySearch(int[], int)}, in the order of {@link String#compareTo}. */
+    /** Like {@link Arrays#binarySearch(int[], int)}, in the order of {@link String#compareTo}. */
     static int find(char[] keys, String key) {
         int low = 0;
         int high = count(keys) - 1;
@@ -105,7 +105,7 @@ final class PackedKeys {
         return -low - 1;
     }
 
-    /** Zero if the key has the prefix; positive if the key is before all that have it. */
+    /** Zero if the key starts with the prefix; positive if it sorts before all keys that do. */
     private static int comparePrefix(char[] keys, String key) {
         int start = prefixStart(keys);
         int prefix = prefixLength(keys);

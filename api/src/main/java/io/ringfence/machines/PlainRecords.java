@@ -74,7 +74,7 @@ final class PlainRecords {
         return in.matched() ? new Stored(Index.of(version)) : null;
     }
 
-    /** A record of a snapshot. */
+    /** Encodes a snapshot record. */
     static byte[] encodeKept(String name, Value v) {
         if (!isPlain(name, v)) return null;
         Payload key = Payload.utf8(name);

@@ -7,10 +7,10 @@ package io.ringfence.machines;
 final class Prefetch {
     private static final int LINE_BYTES = 64;
 
-    /** How much of the keys is loaded after their first line. More costs more than it saves. */
+    /** How much of the keys to load after their first cache line. More costs more than it saves. */
     private static final int BYTES_MAX = 2 * LINE_BYTES;
 
-    /** Receives what was read, or the compiler would remove the reads. It is never used. */
+    /** Consumes the values, so that the compiler does not eliminate the reads. */
     private static final int[] SINK = new int[1];
 
     private Prefetch() {}

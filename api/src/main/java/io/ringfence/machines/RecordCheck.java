@@ -12,7 +12,7 @@ final class RecordCheck {
         this.records = records;
     }
 
-    /** The next records decode to the entries of that map, in its order. */
+    /** Requires the next records to decode to the entries of the map, in order. */
     <V> void entries(
             String kind, Map<String, V> written, Function<byte[], Map.Entry<String, V>> decoding) {
         for (Map.Entry<String, V> entry : written.entrySet()) {
@@ -22,14 +22,14 @@ final class RecordCheck {
         }
     }
 
-    /** The next record decodes to that value. */
+    /** Requires the next record to decode to the value. */
     <T> void value(String name, T written, Function<byte[], T> decoding) {
         if (!records.hasNext() || !decoding.apply(records.next()).equals(written)) {
             throw differs(name);
         }
     }
 
-    /** No record is left. */
+    /** Requires that no record is left. */
     void end() {
         if (records.hasNext()) {
             throw new IllegalArgumentException("the snapshot has more records than the state");

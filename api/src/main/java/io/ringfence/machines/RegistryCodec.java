@@ -96,10 +96,7 @@ final class RegistryCodec implements Codec<RegistryCommand, RegistryReply> {
         return new Delete(in.getKey(), condition(in.hasCondition(), in.getCondition()));
     }
 
-    /**
-     * An unknown condition of a later version is an error. Ignoring it would allow a write that
-     * should not happen.
-     */
+    /** Rejects an unknown condition: ignoring it would allow a write that must not happen. */
     private static Condition condition(boolean given, RegistryProto.Condition in) {
         if (!given) return Condition.NONE;
         return switch (in.getKindCase()) {
@@ -216,7 +213,7 @@ final class RegistryCodec implements Codec<RegistryCommand, RegistryReply> {
                 in.getMore());
     }
 
-    /** Not copied: a payload never changes, and the message lives for one encoding only. */
+    /** No copy is needed: a payload is immutable, and the message is discarded after encoding. */
     static ByteString bytes(Payload payload) {
         return UnsafeByteOperations.unsafeWrap(payload.buffer());
     }

@@ -4,14 +4,14 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 
 /**
- * A command or query of a registry. The constructors throw {@link IllegalArgumentException}, if a
+ * A command or query of a registry. The constructors throw {@link IllegalArgumentException} if a
  * key or value is invalid.
  */
 public sealed interface RegistryCommand extends SuiteCommand {
-    /** The longest key, in bytes of UTF-8; the shortest has one. */
+    /** The maximum length of a key, in UTF-8 bytes. The minimum is 1. */
     int KEY_BYTES_MAX = 512;
 
-    /** The most keys in one listing. */
+    /** The maximum number of keys in one listing. */
     int LISTING_MAX = 1_000;
 
     /** Stores a value. The reply is {@code Stored} or {@code ConditionFailed}. */
@@ -42,17 +42,13 @@ public sealed interface RegistryCommand extends SuiteCommand {
     /**
      * A query for keys in order. The reply is {@code Listing}.
      *
-     * @param prefix of the keys; empty for all
+     * @param prefix only keys with this prefix; empty for all
      * @param after only keys after this one; empty for the first page
      * @param limit the maximum number of keys in the reply, 1 to {@link #LISTING_MAX}
      */
     record ListKeys(String prefix, String after, int limit) implements RegistryCommand {
         public ListKeys {
-            Names.checkBounds(prefix, after);
-            if (limit < 1 || limit > LISTING_MAX) {
-                throw new IllegalArgumentException(
-                        "a listing has a limit of 1 to " + LISTING_MAX + ", but was " + limit);
-            }
+            Names.checkListing(prefix, after, limit, LISTING_MAX);
         }
     }
 
@@ -69,9 +65,7 @@ public sealed interface RegistryCommand extends SuiteCommand {
         record IfAbsent() implements Condition {}
     }
 
-    /**
-     * @throws IllegalArgumentException if the key is invalid
-     */
+    /** Throws {@link IllegalArgumentException} if the key is invalid. */
     static void checkKey(String key) {
         Names.check("key", key, KEY_BYTES_MAX);
     }

@@ -5,11 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
 
-/**
- * What the registry's rules need of an immutable sorted map.
- *
- * @param <S> the map
- */
+/** The operations that the registry needs on an immutable sorted map of type {@code S}. */
 interface RegistryKeys<S extends Map<String, Value>> {
     /** For {@link Suite}. */
     RegistryKeys<KeyTree> IN_KEY_TREE =
@@ -66,9 +62,9 @@ interface RegistryKeys<S extends Map<String, Value>> {
 
     S minus(S keys, String key);
 
-    /** The entries from that key on, in order. */
+    /** The entries starting at the key, in order. */
     Iterable<Map.Entry<String, Value>> from(S keys, String key, boolean inclusive);
 
-    /** A map with the same entries. */
+    /** Converts the tree to this map type. */
     S of(KeyTree keys);
 }

@@ -26,14 +26,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/**
- * The rules of {@link Registry}.
- *
- * @param <S> the map that has the keys
- */
+/** The state machine of {@link Registry}, which stores its keys in a map of type {@code S}. */
 final class RegistryMachine<S extends Map<String, Value>>
         implements StateMachine<S, RegistryCommand, RegistryReply> {
-    /** The total size of the keys in one listing, so that the answer fits into one message. */
+    /** Limits the total size of the keys in a listing, so that the reply fits into one message. */
     private static final int LISTING_CHARS_MAX = 32 * 1024;
 
     private final RegistryKeys<S> keys;
@@ -89,7 +85,7 @@ final class RegistryMachine<S extends Map<String, Value>>
         return Optional.empty();
     }
 
-    /** A key by its {@code Get}, and by {@code ListKeys} all that it would list without a limit. */
+    /** {@code Get} watches one key. {@code ListKeys} watches its key range, ignoring the limit. */
     @Override
     public Function<RegistryReply, Optional<RegistryReply>> watched(RegistryCommand query) {
         Predicate<String> wanted = wanted(query);
@@ -125,7 +121,7 @@ final class RegistryMachine<S extends Map<String, Value>>
         return new Applied<>(keys.plus(state, c.key(), value), new Stored(version));
     }
 
-    /** The condition comes first: deleting what must have a version, and is absent, failed it. */
+    /** Checks the condition first: a versioned delete of an absent key fails its condition. */
     private Applied<S, RegistryReply> delete(S state, Delete c) {
         Optional<Index> current = version(state, c.key());
         if (!holds(c.condition(), current)) {

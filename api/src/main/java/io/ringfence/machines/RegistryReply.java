@@ -10,10 +10,10 @@ public sealed interface RegistryReply extends SuiteReply {
     /** The value is stored, and this is its version. */
     record Stored(Index version) implements RegistryReply {}
 
-    /** Nothing changed; the version that the key has now, empty when there is no such key. */
+    /** Nothing changed. Contains the key's current version, or empty if there is no such key. */
     record ConditionFailed(Optional<Index> current) implements RegistryReply {}
 
-    /** The key is gone; it had this version. */
+    /** The key was deleted. Contains its last version. */
     record Deleted(Index version) implements RegistryReply {}
 
     /** There is no such key. */
@@ -55,7 +55,7 @@ public sealed interface RegistryReply extends SuiteReply {
         }
     }
 
-    /** All that an entry changed, as one value; empty when that is nothing. */
+    /** Combines the changes of one entry into one reply; empty if there are none. */
     static Optional<RegistryReply> together(List<Changed> changes) {
         if (changes.isEmpty()) return Optional.empty();
         return Optional.of(changes.size() == 1 ? changes.get(0) : new ChangedTogether(changes));
@@ -64,7 +64,7 @@ public sealed interface RegistryReply extends SuiteReply {
     /**
      * The keys in a change that a watch received.
      *
-     * @throws IllegalArgumentException when it is not a change
+     * @throws IllegalArgumentException if the reply is not a change
      */
     static List<Changed> changes(SuiteReply told) {
         if (told instanceof Changed change) return List.of(change);

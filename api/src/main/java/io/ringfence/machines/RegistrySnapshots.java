@@ -9,7 +9,7 @@ import io.ringfence.protocol.Payload;
 import java.util.Iterator;
 import java.util.Map;
 
-/** A registry's state as records: one for each key, in the order of the keys. */
+/** Snapshots of a registry: one record for each key, in key order. */
 final class RegistrySnapshots<S extends Map<String, Value>> implements SnapshotCodec<S> {
     private final RegistryKeys<S> keys;
 

@@ -14,7 +14,7 @@ import org.pcollections.TreePMap;
  * Registry}, so it can continue a registry's log, and serves clients that use the registry's codec.
  */
 public final class Suite {
-    /** Why a group rejects a command that not all of its replicas know. */
+    /** The rejection reason for a command that not all replicas support. */
     public static final String UNKNOWN_COMMAND =
             "a command of a machine that this version does not know";
 
@@ -31,9 +31,10 @@ public final class Suite {
     /**
      * The state of each machine.
      *
-     * @param keys of the registry
-     * @param ephemeral which keys of the registry belong to which lease
-     * @param transacts whether there ever was a transaction: then every replica knows them
+     * @param keys the keys of the registry
+     * @param ephemeral which keys are attached to which lease
+     * @param transacts whether a transaction was ever applied, in which case every replica supports
+     *     them
      */
     public record State(
             KeyTree keys,
@@ -51,7 +52,7 @@ public final class Suite {
             this(KeyTree.of(registry), leases, nextTimestamp, ephemeral, transacts);
         }
 
-        /** One without a transaction. */
+        /** Creates a state in which no transaction was ever applied. */
         public State(
                 TreePMap<String, Value> registry,
                 TreePMap<String, Lease> leases,
@@ -112,12 +113,12 @@ public final class Suite {
         return new SuiteMachine(seen);
     }
 
-    /** Whether that is this state machine, with or without an observer. */
+    /** Whether the argument is this state machine, with or without an observer. */
     public static boolean isMachine(StateMachine<?, ?, ?> machine) {
         return machine instanceof SuiteMachine;
     }
 
-    /** Whether the codec made these bytes from a {@link Transaction}. */
+    /** Whether the bytes are an encoded {@link Transaction}. */
     public static boolean isTransaction(Payload command) {
         return SuiteCodec.isTransaction(command);
     }
@@ -126,7 +127,7 @@ public final class Suite {
      * Marks a transaction as supported by every replica. A leader appends it in this form once it
      * has checked the replicas' versions.
      *
-     * @param transaction as the codec encoded it
+     * @param transaction the encoded transaction
      */
     public static Payload knownToAll(Payload transaction) {
         return TransactionCodec.known(transaction);

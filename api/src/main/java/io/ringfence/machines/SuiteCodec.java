@@ -8,22 +8,21 @@ import io.ringfence.protocol.Payload;
 import java.io.IOException;
 
 /**
- * The registry's bytes as they are, the others' as {@code suite.proto} has them. The number of the
- * first field tells which: a value of the registry is not read twice for it.
+ * Encodes registry messages unwrapped, and all others as defined in {@code suite.proto}. The first
+ * field number distinguishes the two, so a registry value is not parsed twice.
  */
 final class SuiteCodec implements Codec<SuiteCommand, SuiteReply> {
     private static final int FIRST_NUMBER = 100;
 
-    /** The tag of a transaction: number 104, with a length. */
+    /** The two-byte tag of a transaction: field 104, length-delimited. */
     private static final byte TRANSACTION_FIRST = (byte) 0xc2;
 
     private static final byte TRANSACTION_SECOND = 0x06;
 
     private final Codec<RegistryCommand, RegistryReply> registry = Registry.codec();
 
-    /** Whether what these bytes are is the registry's. */
     static boolean isOfRegistry(byte[] bytes) {
-        // A tag of one byte has a number from 1 to 15.
+        // A one-byte tag has a field number from 1 to 15.
         if (bytes.length > 0 && bytes[0] >= 8) return true;
         try {
             int tag = CodedInputStream.newInstance(bytes).readTag();
@@ -33,7 +32,7 @@ final class SuiteCodec implements Codec<SuiteCommand, SuiteReply> {
         }
     }
 
-    /** Asked of every command: it looks at two bytes. */
+    /** Called for every command, so it reads only two bytes. */
     static boolean isTransaction(Payload command) {
         return command.size() > 1
                 && command.byteAt(0) == TRANSACTION_FIRST

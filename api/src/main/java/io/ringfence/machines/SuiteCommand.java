@@ -1,6 +1,6 @@
 package io.ringfence.machines;
 
-/** A command or query of one of the application's state machines, which share a group. */
+/** A command or query of one of the state machines that share a {@link Suite} group. */
 public sealed interface SuiteCommand
         permits RegistryCommand,
                 LeaseCommand,

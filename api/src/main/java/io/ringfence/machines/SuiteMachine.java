@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 
-/** The rules of {@link Suite}. */
+/** The state machine of {@link Suite}. */
 final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply> {
     static final RegistryMachine<KeyTree> REGISTRY =
             new RegistryMachine<>(RegistryKeys.IN_KEY_TREE);
@@ -42,9 +42,7 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
     private final ObjLongConsumer<State> seen;
     private final SnapshotCodec<State> snapshots;
 
-    /**
-     * @param seen receives each state on the replica's threads. Must not block
-     */
+    /** The observer receives each state on the replica's threads, and must not block. */
     SuiteMachine(ObjLongConsumer<State> seen) {
         this.seen = seen;
         this.snapshots = new SuiteSnapshots(state -> seen.accept(state, 0));
@@ -65,7 +63,7 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
         return snapshots;
     }
 
-    /** Time comes first: no command finds a key whose lease has expired. */
+    /** Expires keys first, so that no command sees a key whose lease has expired. */
     @Override
     public Applied<State, SuiteReply> apply(State state, Context context, SuiteCommand command) {
         State now = EphemeralKeys.expire(state, context.timeMillis());
@@ -143,16 +141,13 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
         throw new IllegalArgumentException("a write is not a query: submit it");
     }
 
-    /** Only timestamps can be reserved. It also answers what takes the leader's clock. */
+    /** Reserves timestamps, and also serves the queries that need the leader's clock. */
     @Override
     public Optional<Reservation<State, SuiteCommand, SuiteReply>> reservation(Duration ahead) {
         return TimestampOracle.machine().reservation(ahead).map(SuiteReservation::new);
     }
 
-    /**
-     * Only the registry can be watched. Keys of ended leases come first, and then what the command
-     * did.
-     */
+    /** Only the registry can be watched. Keys removed with a lease precede the command's writes. */
     @Override
     public Optional<SuiteReply> change(
             State before,

@@ -2,7 +2,7 @@ package io.ringfence.machines;
 
 import io.ringfence.api.Codec;
 
-/** The bytes of {@link Suite}, for the commands and replies of one of its machines. */
+/** The codec of {@link Suite}, narrowed to the commands and replies of one state machine. */
 record SuitePartCodec<C extends SuiteCommand, R extends SuiteReply>(
         Class<C> commands, Class<R> replies) implements Codec<C, R> {
     @Override

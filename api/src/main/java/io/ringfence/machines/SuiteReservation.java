@@ -4,8 +4,8 @@ import io.ringfence.api.Reservation;
 import java.util.Optional;
 
 /**
- * The timestamps that a leader of {@link Suite} has reserved. The leader's clock comes here only,
- * so {@link ListLeases} is answered here too, and uses nothing.
+ * The timestamps that a leader of {@link Suite} has reserved. Only a reservation receives the
+ * leader's clock, so it also serves {@link ListLeases}, which consumes no timestamps.
  */
 record SuiteReservation(Reservation<Long, TimestampCommand, TimestampReply> timestamps)
         implements Reservation<Suite.State, SuiteCommand, SuiteReply> {

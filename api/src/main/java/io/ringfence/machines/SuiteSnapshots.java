@@ -11,19 +11,17 @@ import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /**
- * The registry's records as they are, then one for each lease, then one for the timestamps if any
- * were taken, then one for each key that lives by a lease, then one if there was a transaction: so
- * a state that only the registry has been used in has the registry's own records.
+ * Snapshots of {@link Suite}. The registry's records come first, unwrapped. They are followed by
+ * one record per lease, one for the timestamps if any were taken, one per attached key, and one if
+ * a transaction was ever applied. If only the registry was used, the snapshot equals a registry's.
  */
 final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
     private static final byte[] TRANSACTS =
             SuiteProto.Kept.newBuilder().setTransacts(true).build().toByteArray();
 
+    /** Receives each restored state. */
     private final Consumer<Suite.State> seen;
 
-    /**
-     * @param seen receives each restored state
-     */
     SuiteSnapshots(Consumer<Suite.State> seen) {
         this.seen = seen;
     }

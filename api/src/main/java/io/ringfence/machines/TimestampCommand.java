@@ -1,11 +1,11 @@
 package io.ringfence.machines;
 
 /**
- * A request to the timestamp oracle. The constructors throw {@link IllegalArgumentException}, if an
+ * A request to the timestamp oracle. The constructors throw {@link IllegalArgumentException} if an
  * argument is invalid.
  */
 public sealed interface TimestampCommand extends SuiteCommand {
-    /** The most timestamps for one command. */
+    /** The maximum number of timestamps in one command. */
     int COUNT_MAX = 1_000_000;
 
     /** Takes consecutive timestamps, as a command or a query. The reply is {@code Taken}. */

@@ -13,7 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** The rules of {@link TimestampOracle}. */
+/** The state machine of {@link TimestampOracle}. */
 final class TimestampMachine implements StateMachine<Long, TimestampCommand, TimestampReply> {
     @Override
     public Long empty() {

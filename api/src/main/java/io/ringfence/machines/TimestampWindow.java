@@ -7,17 +7,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The timestamps that a leader took for itself, by a command of its epoch, and has not given yet.
- * They are those from {@code next} up to {@code end}, if the oracle's state still is {@code end}:
- * else somebody was given greater ones since, and nobody may be given these any more.
+ * The timestamps that a leader has reserved with a command of its epoch, and not issued yet: from
+ * {@code next} up to {@code end}, exclusive. They are valid only while the oracle's state equals
+ * {@code end}. Otherwise higher timestamps have been issued, and these must be discarded.
  *
- * @param aheadMicros how far ahead of the clock it ends when it was filled
+ * @param aheadMicros how far ahead of the clock a full window ends
  */
 record TimestampWindow(long next, long end, long aheadMicros)
         implements Reservation<Long, TimestampCommand, TimestampReply> {
     /**
-     * What is reserved beyond the need when timestamps run ahead of the clock. It is so little that
-     * the clock catches up, however often half a window is given up.
+     * The surplus to reserve when timestamps run ahead of the clock. It is small enough for the
+     * clock to catch up, however often half a window is discarded.
      */
     static final int SPARE = 1_000;
 
@@ -37,7 +37,7 @@ record TimestampWindow(long next, long end, long aheadMicros)
             long missing = filled(Math.addExact(from, take.count()), now) - from;
             return Optional.of(new Use<>(Optional.empty(), this, Optional.of(reserve(missing))));
         }
-        // Before half of it is left, for who comes meanwhile is not to wait.
+        // Refill once less than half is left, so that later requests need not wait.
         long missing = filled(after, now) - end;
         boolean due = missing > end - after;
         return Optional.of(
@@ -47,7 +47,7 @@ record TimestampWindow(long next, long end, long aheadMicros)
                         due ? Optional.of(reserve(missing)) : Optional.empty()));
     }
 
-    /** The end of a full window that starts there. */
+    /** The end of a full window that starts at {@code after}. */
     private long filled(long after, long now) {
         return Math.max(Math.addExact(now, aheadMicros), Math.addExact(after, SPARE));
     }
@@ -56,10 +56,7 @@ record TimestampWindow(long next, long end, long aheadMicros)
         return new Take((int) Math.min(count, TimestampCommand.COUNT_MAX));
     }
 
-    /**
-     * A window that continues the rest of the last one is joined with it. Otherwise the rest is
-     * given up.
-     */
+    /** Extends this window if the reserved range is adjacent, and otherwise replaces it. */
     @Override
     public TimestampWindow plus(TimestampReply reserved) {
         if (!(reserved instanceof Taken taken)) {

@@ -10,7 +10,6 @@ import io.ringfence.protocol.Payload;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -25,15 +24,15 @@ import java.util.stream.Stream;
  *         .otherwise(new Get("stock"));
  * }</pre>
  *
- * @param checks none for operations that are always executed
+ * @param checks empty to execute {@code then} unconditionally
  * @param then {@code Put}, {@code Delete} and {@code Get}, without conditions of their own; each
  *     key is changed once at most
- * @param otherwise likewise
+ * @param otherwise with the same restrictions as {@code then}
  */
 public record Transaction(
         List<Check> checks, List<RegistryCommand> then, List<RegistryCommand> otherwise)
         implements SuiteCommand {
-    /** The most checks, and the most operations of either kind. */
+    /** The maximum number of checks, and of operations in each branch. */
     public static final int SIZE_MAX = 128;
 
     /** A condition of a transaction. */
@@ -62,10 +61,7 @@ public record Transaction(
         /** The token holds the lease. */
         record Held(String lease, EntryId token) implements Check {
             public Held {
-                Names.check("lease's name", lease, LeaseCommand.NAME_BYTES_MAX);
-                if (Objects.equals(token, EntryId.ZERO)) {
-                    throw new IllegalArgumentException("no lease has the token 0/0");
-                }
+                Names.checkLease(lease, token);
             }
         }
     }
@@ -87,7 +83,7 @@ public record Transaction(
         return new Unfinished(List.of(checks));
     }
 
-    /** A transaction without operations. */
+    /** A transaction that has no operations yet. */
     public record Unfinished(List<Check> checks) {
         public Transaction then(RegistryCommand... operations) {
             return new Transaction(checks, List.of(operations), List.of());

@@ -103,13 +103,13 @@ final class TransactionCodec {
                 in.getSucceeded(), in.getRepliesList().stream().map(RegistryCodec::reply).toList());
     }
 
-    /** The bytes of a transaction, with the leader's word that every replica knows them. */
+    /** Sets the flag by which the leader confirms that every replica supports transactions. */
     static Payload known(Payload command) {
         SuiteProto.Command.Builder out;
         try {
             out = SuiteProto.Command.newBuilder().mergeFrom(command.toByteArray());
         } catch (InvalidProtocolBufferException e) {
-            // Every replica refuses it with the reason.
+            // Every replica will reject the malformed command, and give the reason.
             return command;
         }
         out.getTransactionBuilder().setKnown(true);

@@ -6,9 +6,9 @@ import java.util.List;
  * The result of a {@link Transaction}.
  *
  * @param succeeded whether all checks held
- * @param replies to the operations that were executed, in their order: to {@code Put} its {@code
- *     Stored}, to {@code Delete} its {@code Deleted} or {@code NotFound}, to {@code Get} its {@code
- *     Value} or {@code NotFound}
+ * @param replies one for each executed operation, in order: {@code Stored} for a {@code Put},
+ *     {@code Deleted} or {@code NotFound} for a {@code Delete}, and {@code Value} or {@code
+ *     NotFound} for a {@code Get}
  */
 public record TransactionReply(boolean succeeded, List<RegistryReply> replies)
         implements SuiteReply {

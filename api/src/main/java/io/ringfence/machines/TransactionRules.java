@@ -15,13 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The rules of {@link Transaction}. */
+/** Executes a {@link Transaction}. */
 final class TransactionRules {
     private TransactionRules() {}
 
     /**
-     * The transaction that the command is; empty for others. A group that may have replicas of an
-     * earlier version refuses it in their very words, so that all replicas stay equal.
+     * Returns the command as a transaction, or empty if it is another command. While the group may
+     * have replicas of an earlier version, a transaction is rejected with exactly their error
+     * message, so that the replicas do not diverge.
      */
     static Optional<Transaction> of(State state, SuiteCommand command) {
         if (command instanceof KnownTransaction c) return Optional.of(c.transaction());
@@ -62,7 +63,7 @@ final class TransactionRules {
         return Optional.ofNullable(state.keys().get(key));
     }
 
-    /** What it wrote, for watches, as one value. */
+    /** The transaction's writes as one change, for watches. */
     static Optional<RegistryReply> change(State after, Transaction c, TransactionReply reply) {
         List<Changed> changes = new ArrayList<>();
         for (Transaction.Carried each : c.carried(reply)) {

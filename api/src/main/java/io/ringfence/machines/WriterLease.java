@@ -18,7 +18,7 @@ import org.pcollections.TreePMap;
  * has acquired it.
  */
 public final class WriterLease {
-    /** The most leases. Expired ones are remembered while there is room. */
+    /** The maximum number of leases. Expired leases are evicted when this limit is reached. */
     public static final int LEASES_MAX = 10_000;
 
     private static final StateMachine<TreePMap<String, Lease>, LeaseCommand, LeaseReply> MACHINE =

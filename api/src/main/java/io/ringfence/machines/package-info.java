@@ -1,5 +1,5 @@
 /**
- * State machines that come with Ringfence, each with {@code machine()} for who hosts a replica and
- * {@code codec()} for who talks to its group.
+ * The built-in state machines. Each has {@code machine()} for nodes that host a replica, and {@code
+ * codec()} for clients of its group.
  */
 package io.ringfence.machines;

@@ -37,7 +37,7 @@ class AtomicCounterTest {
     }
 
     @Test
-    void itBeginsAtZeroAndAdds() {
+    void theCounterStartsAtZeroAndAdds() {
         assertThat(MACHINE.query(state, new Get())).isEqualTo(new Value(0));
         assertThat(apply(new Add(5))).isEqualTo(new Value(5));
         assertThat(apply(new Add(-7))).isEqualTo(new Value(-2));
@@ -45,7 +45,7 @@ class AtomicCounterTest {
     }
 
     @Test
-    void itIsSetOnlyIfAsExpected() {
+    void compareAndSetRequiresTheExpectedValue() {
         apply(new Add(5));
         assertThat(apply(new CompareAndSet(4, 9))).isEqualTo(new Mismatch(5));
         assertThat(state).isEqualTo(5);
@@ -58,7 +58,7 @@ class AtomicCounterTest {
 
     @ParameterizedTest
     @CsvSource({Long.MAX_VALUE + ",1", Long.MIN_VALUE + ",-1"})
-    void aSumThatDoesNotFitIsRefused(long before, long delta) {
+    void anOverflowIsRejected(long before, long delta) {
         apply(new CompareAndSet(0, before));
         assertThatThrownBy(() -> apply(new Add(delta)))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -67,13 +67,13 @@ class AtomicCounterTest {
     }
 
     @Test
-    void aChangeIsNoQuery() {
+    void aWriteIsRejectedAsAQuery() {
         assertThatThrownBy(() -> MACHINE.query(state, new Add(1)))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void everyGoldenCommandIsWrittenAndReadTheSame() {
+    void commandsMatchTheirGoldenBytes() {
         Map<String, CounterCommand> golden =
                 Map.of(
                         "0a020801", new Add(-1),
@@ -90,7 +90,7 @@ class AtomicCounterTest {
     }
 
     @Test
-    void everyGoldenReplyIsWrittenAndReadTheSame() {
+    void repliesMatchTheirGoldenBytes() {
         Map<String, CounterReply> golden =
                 Map.of("0a020854", new Value(42), "12020853", new Mismatch(-42));
         golden.forEach(
@@ -101,7 +101,7 @@ class AtomicCounterTest {
     }
 
     @Test
-    void whatIsUnknownIsRefused() {
+    void unknownMessagesAreRejected() {
         assertThatThrownBy(() -> CODEC.decodeCommand(bytes("7a00"))).hasMessageContaining("know");
         assertThatThrownBy(() -> CODEC.decodeReply(bytes("7a00"))).hasMessageContaining("know");
         assertThatThrownBy(() -> CODEC.decodeCommand(bytes("0aff")))
@@ -110,7 +110,7 @@ class AtomicCounterTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1, -1, Long.MAX_VALUE, Long.MIN_VALUE})
-    void theStateGoesIntoASnapshotAndBack(long value) {
+    void theStateSurvivesASnapshot(long value) {
         List<byte[]> records = new ArrayList<>();
         MACHINE.snapshots().encode(value).forEachRemaining(records::add);
         assertThat(MACHINE.snapshots().decode(records.iterator())).isEqualTo(value);

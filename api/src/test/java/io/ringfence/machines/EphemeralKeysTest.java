@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keys of the registry that live by a lease. */
+/** Registry keys that are attached to a lease. */
 class EphemeralKeysTest {
     private static final StateMachine<Suite.State, SuiteCommand, SuiteReply> MACHINE =
             Suite.machine();
@@ -69,7 +69,7 @@ class EphemeralKeysTest {
     }
 
     @Test
-    void aKeyGoesWithTheFirstEntryAfterItsLeaseHasExpired() {
+    void theFirstEntryAfterExpiryRemovesTheKey() {
         EntryId a = acquire("a", 100);
         EntryId b = acquire("b", 200);
         stored("a/1", "a", a);
@@ -90,7 +90,7 @@ class EphemeralKeysTest {
     }
 
     @Test
-    void noCommandFindsAKeyWhoseLeaseHasExpired() {
+    void noCommandSeesAKeyWhoseLeaseHasExpired() {
         stored("k", "a", acquire("a", 100));
         now += 100;
         Put anew = new Put("k", Payload.EMPTY, new Condition.IfAbsent());
@@ -115,7 +115,7 @@ class EphemeralKeysTest {
     }
 
     @Test
-    void aShorterRenewalEndsThemSooner() {
+    void aRenewalWithAShorterTtlExpiresTheKeysSooner() {
         EntryId token = acquire("a", 1_000);
         stored("k", "a", token);
         now += 1;
@@ -127,7 +127,7 @@ class EphemeralKeysTest {
     }
 
     @Test
-    void whatIsReleasedOrAcquiredAnewTakesItsKeysAlong() {
+    void releasingOrReacquiringALeaseRemovesItsKeys() {
         EntryId token = acquire("a", 100);
         stored("k", "a", token);
         apply(new Release("a", TOKEN));
@@ -141,7 +141,7 @@ class EphemeralKeysTest {
     }
 
     @Test
-    void onlyWhoHoldsTheLeaseMayUseIt() {
+    void onlyTheHolderCanAttachKeys() {
         EntryId older = acquire("a", 100);
         EntryId token = acquire("a", 100);
         assertThat(apply(put("k", "a", older))).isEqualTo(new Fenced(Optional.of(token)));
@@ -152,7 +152,7 @@ class EphemeralKeysTest {
     }
 
     @Test
-    void anOrdinaryWriteMakesItAnOrdinaryKey() {
+    void aPlainWriteDetachesTheKey() {
         EntryId token = acquire("a", 100);
         stored("put", "a", token);
         stored("deleted", "a", token);
@@ -191,7 +191,7 @@ class EphemeralKeysTest {
     }
 
     @Test
-    void aLeaseHasARoomForKeys() {
+    void theKeysOfALeaseAreLimited() {
         EntryId token = acquire("a", 100);
         for (int i = 0; i < EphemeralCommand.KEYS_MAX; i++) stored("k" + i, "a", token);
         stored("k0", "a", token);
@@ -204,7 +204,7 @@ class EphemeralKeysTest {
     }
 
     @Test
-    void theNextExpiryIsTheFirstLeasesThatHasKeys() {
+    void theNextExpiryIgnoresLeasesWithoutKeys() {
         assertThat(MACHINE.query(state, new NextExpiry()))
                 .isEqualTo(new ExpiresAt(OptionalLong.empty()));
         acquire("none", 10);
@@ -218,7 +218,7 @@ class EphemeralKeysTest {
     }
 
     @Test
-    void aSnapshotKeepsWhatLivesByWhat() {
+    void aSnapshotKeepsKeysAttachedToTheirLeases() {
         stored("k", "a", acquire("a", 100));
         apply(new Put("plain", new byte[0]));
         List<byte[]> records = new ArrayList<>();
@@ -234,16 +234,16 @@ class EphemeralKeysTest {
     }
 
     @Test
-    void aSnapshotWithoutTheLeaseOfAKeyIsRefused() {
+    void aSnapshotWithoutTheLeaseOfAKeyIsRejected() {
         List<byte[]> records = List.of(HexFormat.of().parseHex("b206060a016b120161"));
         assertThatThrownBy(() -> MACHINE.snapshots().decode(records.iterator()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("missing");
     }
 
-    /** Logs hold it: it must stay readable for ever. */
+    /** These bytes are stored in logs, and must stay readable forever. */
     @Test
-    void goldenBytesAreWrittenAndReadTheSame() {
+    void messagesMatchTheirGoldenBytes() {
         PutEphemeral put = new PutEphemeral(new Put("k", new byte[] {0, -1}), "n", TOKEN);
         assertCommand("b206150a130a070a016b120200ff12016e1a05080310ac02", put);
         assertCommand("b206021200", new NextExpiry());
@@ -263,7 +263,7 @@ class EphemeralKeysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"b20600", "b206020a00", "b2060a0a0812016e1a03080310", "b206021a00"})
-    void whatIsUnknownOrDamagedIsRefused(String hex) {
+    void unknownOrCorruptBytesAreRejected(String hex) {
         assertThatThrownBy(() -> CODEC.decodeCommand(HexFormat.of().parseHex(hex)))
                 .isInstanceOf(IllegalArgumentException.class);
     }

@@ -47,7 +47,7 @@ class KeyTreeTest {
     }
 
     @Test
-    void itBehavesLikeATreeMapAndKeepsItsEarlierVersions() {
+    void theTreeBehavesLikeATreeMapAndKeepsItsEarlierVersions() {
         KeyTree tree = KeyTree.EMPTY;
         TreeMap<String, Value> model = new TreeMap<>();
         List<Map.Entry<KeyTree, TreeMap<String, Value>>> versions = new ArrayList<>();

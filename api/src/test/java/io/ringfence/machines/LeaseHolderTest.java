@@ -32,14 +32,14 @@ class LeaseHolderTest {
 
     private final Deque<CompletableFuture<Outcome<LeaseReply>>> asked = new ArrayDeque<>();
 
-    /** About to turn negative, as nanoseconds of this clock may be. */
+    /** About to overflow, as {@code System.nanoTime} may. */
     private long nanos = Long.MAX_VALUE - 1_000_000_000L;
 
     private final List<Timed> timed = new ArrayList<>();
     private int lost;
 
     private final LeaseHolder<LeaseReply> holder =
-            LeaseHolder.of(
+            new LeaseHolder<>(
                     this::ask,
                     new Acquire("jobs", "a", 10_000),
                     () -> nanos,
@@ -75,15 +75,15 @@ class LeaseHolderTest {
     }
 
     @Test
-    void beforeTheFirstAnswerThereIsNoToken() {
+    void thereIsNoTokenBeforeTheFirstResponse() {
         assertThat(holder.token()).isEmpty();
         holder.acquire(WITHIN);
         assertThat(holder.token()).isEmpty();
     }
 
     @Test
-    @DisplayName("F5 a holder's time is counted from before it asked, and then there is no token")
-    void timeIsCountedFromBeforeTheRequest() {
+    @DisplayName("F5 the TTL is measured from before the request, and the token expires with it")
+    void theTtlIsMeasuredFromBeforeTheRequest() {
         holder.acquire(WITHIN);
         pass(4_000);
         answer(new Granted(TOKEN, 10_000));
@@ -94,8 +94,8 @@ class LeaseHolderTest {
     }
 
     @Test
-    @DisplayName("F5 an answer that comes after the lease's time gives no token")
-    void anAnswerThatComesTooLateIsWorthNothing() {
+    @DisplayName("F5 a grant that arrives after the TTL gives no token")
+    void aLateGrantGivesNoToken() {
         holder.acquire(WITHIN);
         pass(10_000);
         answer(new Granted(TOKEN, 10_000));
@@ -104,7 +104,7 @@ class LeaseHolderTest {
 
     @Test
     @DisplayName("F5 after an unknown outcome, or when another holds the lease, there is no token")
-    void whatIsNotProvedIsNotHeld() {
+    void thereIsNoTokenWithoutAGrant() {
         holder.acquire(WITHIN);
         asked.remove().complete(new Outcome.Unknown<>("leadership lost"));
         assertThat(holder.token()).isEmpty();
@@ -114,7 +114,7 @@ class LeaseHolderTest {
     }
 
     @Test
-    void aRenewalLastsFromBeforeItWasAskedFor() {
+    void aRenewalIsMeasuredFromBeforeItsRequest() {
         acquired();
         pass(8_000);
         holder.renew(WITHIN);
@@ -127,7 +127,7 @@ class LeaseHolderTest {
     }
 
     @Test
-    void aRenewalThatIsUnknownTakesNothingAway() {
+    void aRenewalWithAnUnknownOutcomeKeepsTheToken() {
         acquired();
         holder.renew(WITHIN);
         asked.remove().complete(new Outcome.Unknown<>("leadership lost"));
@@ -136,7 +136,7 @@ class LeaseHolderTest {
     }
 
     @Test
-    void answersOutOfOrderDoNotShortenIt() {
+    void reorderedResponsesDoNotShortenTheLease() {
         acquired();
         holder.renew(WITHIN);
         pass(1_000);
@@ -149,7 +149,7 @@ class LeaseHolderTest {
 
     @Test
     @DisplayName("F5 a renewal that is fenced takes the token away, whatever time was left")
-    void whoIsFencedHasNoToken() {
+    void aFencedHolderHasNoToken() {
         acquired();
         holder.renew(WITHIN);
         answer(new Fenced(Optional.of(LATER)));
@@ -160,7 +160,7 @@ class LeaseHolderTest {
     }
 
     @Test
-    void acquiredAgainItHasTheLaterToken() {
+    void reacquiringGivesTheNewerToken() {
         acquired();
         holder.renew(WITHIN);
         holder.acquire(WITHIN);
@@ -171,7 +171,7 @@ class LeaseHolderTest {
     }
 
     @Test
-    void whatIsGivenBackIsGoneBeforeTheAnswer() {
+    void releaseDropsTheTokenBeforeTheResponse() {
         acquired();
         holder.renew(WITHIN);
         holder.release(WITHIN);
@@ -188,7 +188,7 @@ class LeaseHolderTest {
     }
 
     @Test
-    void keptItIsRenewedUntilItIsReleased() {
+    void aKeptLeaseIsRenewedUntilItIsReleased() {
         kept();
         for (int third = 0; third < 9; third++) {
             assertThat(asked).isEmpty();
@@ -204,7 +204,7 @@ class LeaseHolderTest {
     }
 
     @Test
-    void notKeptItIsNotRenewed() {
+    void aLeaseIsNotRenewedWithoutKeep() {
         acquired();
         pass(9_999);
         assertThat(asked).isEmpty();
@@ -214,7 +214,7 @@ class LeaseHolderTest {
     }
 
     @Test
-    void keptItTellsOnceThatItIsFenced() {
+    void aKeptLeaseReportsOnceThatItIsFenced() {
         kept();
         pass(3_334);
         answer(new Fenced(Optional.of(LATER)));
@@ -226,7 +226,7 @@ class LeaseHolderTest {
     }
 
     @Test
-    void keptItTriesAgainUntilItsTimeIsOver() {
+    void aKeptLeaseRetriesRenewalsUntilItExpires() {
         kept();
         pass(3_334);
         asked.remove().complete(new Outcome.Unknown<>("leadership lost"));
@@ -239,15 +239,15 @@ class LeaseHolderTest {
     }
 
     @Test
-    void whatIsNotHeldIsNotKept() {
+    void keepRequiresAnAcquiredLease() {
         assertThatThrownBy(() -> holder.keep(() -> lost++))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage("a does not hold jobs");
     }
 
-    /** By the clock and the threads that it has in a program. */
+    /** Uses the real clock and real threads. */
     @Test
-    void keptItIsRenewedAndTellsThatItIsFenced() throws InterruptedException {
+    void aKeptLeaseIsRenewedAndReportsFencingInRealTime() throws InterruptedException {
 
         CountDownLatch gone = new CountDownLatch(1);
         AtomicBoolean renewed = new AtomicBoolean();

@@ -25,7 +25,7 @@ class LeaseListingTest {
         state = MACHINE.apply(state, context, new Acquire(name, holder, ttlMillis)).state();
     }
 
-    /** As the leader answers it when its clock shows that time. */
+    /** The leader's reply at that time on its clock. */
     private LeaseListing listed(long timeMillis, String prefix, String after, int limit) {
         ListLeases query = new ListLeases(prefix, after, limit);
         var answered =
@@ -38,7 +38,7 @@ class LeaseListingTest {
     }
 
     @Test
-    void whatIsHeldIsListedWithTheTimeThatIsLeft() {
+    void heldLeasesAreListedWithTheirRemainingTime() {
         acquire("b", "h", 50);
         acquire("a", "g", 9);
         Item a = new Item("a", "g", EntryId.of(1, 2), 1);
@@ -49,7 +49,7 @@ class LeaseListingTest {
     }
 
     @Test
-    void aPageBeginsAfterTheLastOne() {
+    void aPageStartsAfterThePreviousOne() {
         for (String name : List.of("x", "jobs/1", "jobs/2", "jobs/3")) acquire(name, "h", 50);
         LeaseListing first = listed(100, "jobs/", "", 2);
         assertThat(first.items()).extracting(Item::name).containsExactly("jobs/1", "jobs/2");
@@ -68,7 +68,7 @@ class LeaseListingTest {
     }
 
     @Test
-    void onlyALeaderAnswersIt() {
+    void onlyALeaderListsLeases() {
         ListLeases query = new ListLeases("", "", 1);
         assertThatThrownBy(() -> MACHINE.query(state, query))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
-/** Records that are encoded directly, against the generated classes. */
+/** Compares the hand-written encoding with that of the generated classes. */
 class PlainRecordsTest {
     private static final int RECORDS = 3_000;
 

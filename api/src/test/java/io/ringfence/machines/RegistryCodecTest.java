@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RegistryCodecTest {
     private static final Codec<RegistryCommand, RegistryReply> CODEC = Registry.codec();
 
-    /** What version 0.1.0 wrote. Logs hold it: it must stay readable for ever. */
+    /** Written by version 0.1.0. These bytes are stored in logs, and must stay readable forever. */
     private static Map<String, RegistryCommand> goldenCommands() {
         Payload value = Payload.wrap(new byte[] {0, -1});
         Map<String, RegistryCommand> golden = new LinkedHashMap<>();
@@ -139,7 +139,7 @@ class RegistryCodecTest {
                     a key that is no UTF-8 | 1a030a01ff           | no command of a registry
                     no limit               | 2200                 | limit of 1 to 1000
                     """)
-    void bytesThatAreNoCommandAreRefusedWithASentence(String what, String hex, String sentence) {
+    void anInvalidCommandIsRejectedWithAReason(String what, String hex, String sentence) {
         assertThatThrownBy(() -> CODEC.decodeCommand(hex == null ? new byte[0] : bytes(hex)))
                 .as(what)
                 .isInstanceOf(IllegalArgumentException.class)
@@ -155,7 +155,7 @@ class RegistryCodecTest {
                     0a0308 | no reply of a registry
                     42050a030a016b | two at least, but were 1
                     """)
-    void bytesThatAreNoReplyAreRefusedWithASentence(String hex, String sentence) {
+    void anInvalidReplyIsRejectedWithAReason(String hex, String sentence) {
         assertThatThrownBy(() -> CODEC.decodeReply(bytes(hex)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(sentence);

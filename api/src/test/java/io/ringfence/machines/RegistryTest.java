@@ -89,7 +89,7 @@ class RegistryTest {
     }
 
     @Test
-    void aPutIfAbsentMakesAKeyOnce() {
+    void aPutIfAbsentCreatesAKeyOnce() {
         assertThat(apply(put("x", "a", new Condition.IfAbsent()))).isEqualTo(stored(1));
         assertThat(apply(put("x", "b", new Condition.IfAbsent()))).isEqualTo(failedAt(1));
         apply(new Delete("x", Condition.NONE));
@@ -97,7 +97,7 @@ class RegistryTest {
     }
 
     @Test
-    void aVersionNeverComesBackAfterADelete() {
+    void aVersionIsNotReusedAfterADelete() {
         apply(put("x", "a", Condition.NONE));
         assertThat(apply(new Delete("x", ifVersion(1)))).isEqualTo(new Deleted(Index.of(1)));
         apply(put("x", "b", Condition.NONE));
@@ -135,7 +135,7 @@ class RegistryTest {
     }
 
     @Test
-    void aListingHasTheKeysOfAPrefixInOrder() {
+    void aListingReturnsTheKeysWithAPrefixInOrder() {
         for (String key : List.of("b", "a/2", "a/1", "a", "a0", "a/10")) {
             apply(put(key, key, Condition.NONE));
         }
@@ -148,7 +148,7 @@ class RegistryTest {
     }
 
     @Test
-    void aListingGoesOnAfterAKey() {
+    void aListingResumesAfterAKey() {
         for (String key : List.of("a/1", "a/2", "a/3", "b")) {
             apply(put(key, key, Condition.NONE));
         }
@@ -170,7 +170,7 @@ class RegistryTest {
     }
 
     @Test
-    void aWriteIsNoQuery() {
+    void aWriteIsRejectedAsAQuery() {
         assertThatThrownBy(() -> MACHINE.query(state, put("x", "a", Condition.NONE)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("a write is not a query: submit it");
@@ -212,7 +212,7 @@ class RegistryTest {
     }
 
     @Test
-    void whatAWriteMadeOfAKeyIsAChange() {
+    void aWriteProducesAChangeForWatches() {
         assertThat(change(put("x", "a", Condition.NONE)))
                 .contains(new Changed("x", Optional.of(value(1, "a"))));
         assertThat(change(put("x", "b", ifVersion(7)))).isEmpty();
@@ -239,7 +239,7 @@ class RegistryTest {
     }
 
     @Test
-    void aGetWatchesItsKeyAndAWriteNothing() {
+    void aGetWatchesItsKeyAndAWriteCannotBeWatched() {
         Changed a = new Changed("a", Optional.empty());
         Changed ab = new Changed("ab", Optional.empty());
         assertThat(MACHINE.watched(new Get("a")).apply(a)).contains(a);

@@ -48,7 +48,7 @@ class SnapshotVerificationTest {
     }
 
     @Test
-    void everyRecordCounts() {
+    void everyRecordIsVerified() {
         assertVerifies(new RegistrySnapshots<>(RegistryKeys.IN_TREE_MAP), KEYS);
         assertVerifies(new LeaseSnapshots(), LEASES);
         assertVerifies(Suite.machine().snapshots(), SUITE);
@@ -65,7 +65,7 @@ class SnapshotVerificationTest {
                 .isThrownBy(() -> codec.verify(state, codec.encode(state)));
     }
 
-    /** Key expiry would take an older state for the replica's current one. */
+    /** Key expiry would mistake an older state for the replica's current one. */
     @Test
     void verifyingDoesNotReportTheStateAsRestored() {
         List<Suite.State> seen = new ArrayList<>();

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What those who watch the registry are told of an entry, when keys live by leases. */
+/** The changes that watchers of the registry receive when keys are attached to leases. */
 class SuiteChangesTest {
     private static final StateMachine<Suite.State, SuiteCommand, SuiteReply> MACHINE =
             Suite.machine();
@@ -72,7 +72,7 @@ class SuiteChangesTest {
                 .collect(Collectors.joining(" "));
     }
 
-    /** The lease a has the keys 1 and 3, and ends after 100 ms; b has 2 and ends after 200. */
+    /** Lease a has keys 1 and 3, and a TTL of 100 ms. Lease b has key 2, and a TTL of 200 ms. */
     private void begin() {
         change(new Acquire("a", "h", 100));
         change(new Acquire("b", "h", 200));
@@ -118,8 +118,9 @@ class SuiteChangesTest {
 
     @ParameterizedTest
     @MethodSource("entries")
-    @DisplayName("C7 all that one entry changed is told as one: what had expired, then what it did")
-    void allOfAnEntryIsToldAsOne(long laterMillis, SuiteCommand command, String told) {
+    @DisplayName("C7 an entry's changes are reported together: expired keys first, then its writes")
+    void theChangesOfAnEntryAreReportedTogether(
+            long laterMillis, SuiteCommand command, String told) {
         begin();
         now += laterMillis;
         assertThat(text(change(command))).isEqualTo(told);
@@ -127,7 +128,7 @@ class SuiteChangesTest {
 
     @ParameterizedTest
     @CsvSource({"'', -1 -3 +10", "1, -1 +10", "10, +10", "3, -3", "2, ''"})
-    void aWatchIsToldOfItsOwnKeysOnly(String prefix, String told) {
+    void aWatchReceivesOnlyItsOwnKeys(String prefix, String told) {
         begin();
         now += 100;
         Optional<SuiteReply> change = change(put("10"));
@@ -136,7 +137,7 @@ class SuiteChangesTest {
     }
 
     @Test
-    void aSingleChangeIsToldAsItAlwaysWas() {
+    void aSingleChangeIsNotWrapped() {
         begin();
         Changed gone = new Changed("2", Optional.empty());
         assertThat(change(new Release("b", B))).contains(gone);
@@ -146,7 +147,7 @@ class SuiteChangesTest {
                 .contains(new Changed("1", Optional.empty()));
     }
 
-    /** Some command about some of a few keys and leases, which may hold by then or not. */
+    /** A random command on a few keys and leases. Its token may be stale. */
     private SuiteCommand any(Random random, EntryId token) {
         String key = Integer.toString(random.nextInt(12));
         String lease = Integer.toString(random.nextInt(3));
@@ -168,8 +169,9 @@ class SuiteChangesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "1"})
-    @DisplayName("C7 who follows the changes has the very keys that there are, after each entry")
-    void whoFollowsTheChangesHasWhatThereIs(String prefix) {
+    @DisplayName(
+            "C7 a watcher that applies the changes has exactly the current keys after each entry")
+    void applyingTheChangesReproducesTheKeys(String prefix) {
         Function<SuiteReply, Optional<SuiteReply>> watched =
                 MACHINE.watched(new ListKeys(prefix, "", 1));
         Random random = new Random(7);

@@ -57,7 +57,7 @@ class SuiteTest {
         return applied.reply();
     }
 
-    /** What the first version with leases wrote. Logs hold it: it must stay readable for ever. */
+    /** Written by the first version with leases. Stored in logs, so it must stay readable. */
     private static Map<String, SuiteCommand> goldenCommands() {
         Map<String, SuiteCommand> golden = new LinkedHashMap<>();
         golden.put("0a070a016b120200ff", new Put("k", new byte[] {0, -1}));
@@ -119,7 +119,7 @@ class SuiteTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "9a0c00", "a20600", "aa0600", "a20604220a0a01", "ff"})
-    void whatIsUnknownOrDamagedIsRefused(String hex) {
+    void unknownOrCorruptBytesAreRejected(String hex) {
         assertThatThrownBy(() -> CODEC.decodeCommand(bytes(hex)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> CODEC.decodeReply(bytes(hex)))
@@ -127,7 +127,7 @@ class SuiteTest {
     }
 
     @Test
-    void aTokenThatIsMalformedIsRefused() {
+    void aMalformedTokenIsRejected() {
         String negative = "a20615220e0a016e120908ffffffffffffffffff01";
         assertThatThrownBy(() -> CODEC.decodeCommand(bytes(negative)))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -149,7 +149,7 @@ class SuiteTest {
     }
 
     @Test
-    void aSnapshotIsTheRegistrysThenTheLeasesThenTheTimestamps() {
+    void aSnapshotListsKeysThenLeasesThenTimestamps() {
         apply(new Put("k", HI));
         apply(new Acquire("n", "h", 5_000));
         apply(new Take(7));
@@ -162,7 +162,7 @@ class SuiteTest {
     }
 
     @Test
-    void aStateOfTheRegistryAloneHasTheRegistrysOwnRecords() {
+    void aSnapshotWithOnlyKeysEqualsARegistrySnapshot() {
         apply(new Put("k", HI));
         List<String> alone = new ArrayList<>();
         Registry.machine()
@@ -175,7 +175,7 @@ class SuiteTest {
     }
 
     @Test
-    void aRecordOfALaterVersionIsRefused() {
+    void aRecordOfALaterVersionIsRejected() {
         assertThatThrownBy(() -> decoded(List.of("ba0600")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("does not know");

@@ -36,21 +36,21 @@ class TimestampOracleTest {
     }
 
     @Test
-    void inOneMillisecondTheyFollowOneAnother() {
+    void timestampsWithinAMillisecondAreConsecutive() {
         assertThat(take(3, 5)).isEqualTo(new Taken(5_000, 3));
         assertThat(take(1, 5)).isEqualTo(new Taken(5_003, 1));
     }
 
     @Test
-    void whoeverTakesManyRunsAheadOfTheClock() {
+    void takingManyTimestampsRunsAheadOfTheClock() {
         assertThat(take(1_000_000, 5)).isEqualTo(new Taken(5_000, 1_000_000));
         assertThat(take(1, 6)).isEqualTo(new Taken(1_005_000, 1));
         assertThat(take(1, 1_006)).isEqualTo(new Taken(1_006_000, 1));
     }
 
     @Test
-    @DisplayName("C8 a clock that stands still, as behind a leader's that is late, repeats none")
-    void aClockThatStandsStillRepeatsNone() {
+    @DisplayName("C8 no timestamp repeats while the clock stalls, as under a leader that is behind")
+    void aStalledClockRepeatsNoTimestamp() {
         take(1, 1_000);
         for (int i = 1; i < 100; i++) assertThat(take(1, 1_000)).isEqualTo(new Taken(taken(i), 1));
     }
@@ -67,7 +67,7 @@ class TimestampOracleTest {
     }
 
     @Test
-    void aClockWithoutTimestampsLeftIsRefused() {
+    void aTimestampOverflowIsRejected() {
         take(1, 1);
         assertThatThrownBy(() -> take(1, Long.MAX_VALUE / 1_000 + 1))
                 .isInstanceOf(ArithmeticException.class);
@@ -81,7 +81,7 @@ class TimestampOracleTest {
     }
 
     @Test
-    void theStateGoesIntoASnapshotAndBack() {
+    void theStateSurvivesASnapshot() {
         take(7, 1_234);
         List<byte[]> records = new ArrayList<>();
         MACHINE.snapshots().encode(state).forEachRemaining(records::add);

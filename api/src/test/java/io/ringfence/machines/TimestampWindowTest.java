@@ -37,7 +37,7 @@ class TimestampWindowTest {
         return (Taken) applied.reply();
     }
 
-    /** A leader of the oracle: it holds a window, and whatever is to be reserved is committed. */
+    /** A leader of the oracle. It holds a window, and commits each reservation at once. */
     private final class Holder {
         private Reservation<Long, TimestampCommand, TimestampReply> held = none();
 
@@ -54,7 +54,7 @@ class TimestampWindowTest {
     }
 
     @Test
-    void nothingIsGivenBeforeItIsReserved() {
+    void noTimestampIsIssuedBeforeItIsReserved() {
         var use = none().use(0L, 5_000, new Take(1)).orElseThrow();
         assertThat(use.reply()).isEmpty();
         assertThat(use.reserve()).contains(new Take(100_000));
@@ -80,13 +80,13 @@ class TimestampWindowTest {
         clockMillis = 5_050;
         assertThat(leader.take(1)).isEqualTo(new Taken(5_050_000, 1));
         assertThat(writes).isEqualTo(2);
-        // What was left is good still, and what was added follows on it.
+        // The rest of the window stays valid, and the new range extends it.
         assertThat(leader.take(1)).isEqualTo(new Taken(5_050_001, 1));
         assertThat(state).isEqualTo(5_150_000);
     }
 
     @Test
-    void afterALongPauseTheyTellTheTimeAgain() {
+    void afterALongPauseTimestampsFollowTheClockAgain() {
         Holder leader = new Holder();
         leader.take(1);
         clockMillis = 60_000;
@@ -94,7 +94,7 @@ class TimestampWindowTest {
     }
 
     @Test
-    void whoWantsMoreThanTheWindowHasItReserved() {
+    void aRequestLargerThanTheWindowTriggersAReservation() {
         Holder leader = new Holder();
         leader.take(1);
         int most = TimestampCommand.COUNT_MAX;
@@ -104,8 +104,8 @@ class TimestampWindowTest {
     }
 
     @Test
-    @DisplayName("C8 once others took any by a command, what is left of a window is not given")
-    void whatIsBelowSomebodyElsesIsNotGiven() {
+    @DisplayName("C8 the rest of a window is discarded once a command has taken timestamps")
+    void aWindowIsDiscardedOnceHigherTimestampsWereIssued() {
         Holder leader = new Holder();
         leader.take(1);
         Taken ofSession = commit(new Take(7));
@@ -114,19 +114,19 @@ class TimestampWindowTest {
     }
 
     @Test
-    @DisplayName("C8 a new leader begins above all that an older one may have given")
-    void aNewLeaderBeginsAbove() {
+    @DisplayName("C8 a new leader starts above all timestamps that an older one may have issued")
+    void aNewLeaderStartsAboveTheOldWindow() {
         Holder first = new Holder();
         first.take(1);
         clockMillis -= 3_000;
         Holder second = new Holder();
         assertThat(second.take(1)).isEqualTo(new Taken(5_100_000, 1));
-        // And where the old one leads again it does not go on with what it had.
+        // If the old leader is elected again, it does not reuse its window.
         assertThat(first.take(1).first()).isGreaterThan(5_100_000);
     }
 
     @Test
-    void behindTheTimestampsAWindowIsSmallSoThatTheClockCatchesUp() {
+    void theWindowStaysSmallWhileTheClockIsBehind() {
         state = 9_000_000;
         Holder leader = new Holder();
         for (int i = 0; i < 100; i++) {
@@ -140,7 +140,7 @@ class TimestampWindowTest {
     }
 
     @Test
-    void aClockThatNoWindowReachesCostsAWriteAndNoMore() {
+    void aClockFarBeyondTheWindowCostsOneWritePerRequest() {
         Holder leader = new Holder();
         long far = clockMillis + 10_000_000;
         long last = 0;
@@ -153,15 +153,14 @@ class TimestampWindowTest {
     }
 
     @Test
-    void whereNumbersEndItIsRefused() {
+    void anOverflowIsRejected() {
         assertThatThrownBy(() -> none().use(Long.MAX_VALUE, 1, new Take(1)))
                 .isInstanceOf(ArithmeticException.class);
     }
 
     @Test
-    @DisplayName(
-            "C8 leaders, clients with sessions and clocks in any order: each gets greater ones")
-    void inAnyOrderTheyIncrease() {
+    @DisplayName("C8 timestamps increase across random leader changes, commands and clock jumps")
+    void timestampsIncreaseInAnyInterleaving() {
         SplittableRandom chance = new SplittableRandom(8);
         List<Holder> nodes = new ArrayList<>(List.of(new Holder(), new Holder(), new Holder()));
         Taken last = new Taken(0, 1);
@@ -170,7 +169,7 @@ class TimestampWindowTest {
             int count = 1 + chance.nextInt(chance.nextInt(50) == 0 ? 200_000 : 50);
             int dice = chance.nextInt(40);
             if (dice == 0) nodes.set(chance.nextInt(3), new Holder());
-            // Who leads changes now and then: any of them, as long as one at a time does.
+            // Leadership rotates among the nodes, with one leader at a time.
             Taken taken = dice == 1 ? commit(new Take(count)) : nodes.get(i / 100 % 3).take(count);
             assertThat(taken.count()).isEqualTo(count);
             assertThat(taken.first()).isGreaterThanOrEqualTo(last.first() + last.count());
@@ -179,7 +178,7 @@ class TimestampWindowTest {
     }
 
     @Test
-    void theOtherMachinesOfTheApplicationHaveNothingToReserve() {
+    void theSuiteReservesOnlyTimestamps() {
         var held = Suite.machine().reservation(AHEAD).orElseThrow();
         Suite.State empty = Suite.machine().empty();
         assertThat(held.use(empty, 5_000, new RegistryCommand.Get("k"))).isEmpty();

@@ -55,7 +55,7 @@ class TransactionTest {
         return new Context(EntryId.of(1, ++index), 5);
     }
 
-    /** As a leader appends it once all replicas know transactions. */
+    /** The form that a leader appends once all replicas support transactions. */
     private static SuiteCommand known(Transaction transaction) {
         byte[] bytes = Suite.codec().encodeCommand(transaction);
         return Suite.codec().decodeCommand(Suite.knownToAll(Payload.wrap(bytes)).toByteArray());
@@ -81,7 +81,7 @@ class TransactionTest {
     }
 
     @Test
-    void whenAllHoldsAllIsDoneAsOneEntry() {
+    void ifAllChecksHoldAllOperationsRunInOneEntry() {
         Transaction transaction =
                 Transaction.when(thatHold().toArray(Check[]::new))
                         .then(
@@ -105,7 +105,7 @@ class TransactionTest {
 
     @ParameterizedTest
     @MethodSource("thatDoNotHold")
-    void whenOneDoesNotHoldTheOtherOperationsAreDone(Check check) {
+    void ifACheckFailsTheOtherwiseBranchRuns(Check check) {
         Transaction transaction =
                 Transaction.when(new Check.Absent("c"), check)
                         .then(new Put("a", new byte[] {'9'}))
@@ -116,7 +116,7 @@ class TransactionTest {
     }
 
     @Test
-    void watchesGetItAsOneChange() {
+    void watchesReceiveATransactionAsOneChange() {
         Suite.State before = state;
         Context context = next();
         SuiteCommand command =
@@ -135,7 +135,7 @@ class TransactionTest {
     }
 
     @Test
-    void aKeyThatLivedByALeaseIsAnOrdinaryOneThen() {
+    void aPutInATransactionDetachesTheKeyFromItsLease() {
         apply(new PutEphemeral(new Put("mine", new byte[] {'1'}), "lease", TOKEN));
         assertThat(state.ephemeral().all()).containsOnlyKeys("mine");
         apply(known(Transaction.when().then(new Put("mine", new byte[] {'2'}))));
@@ -143,7 +143,7 @@ class TransactionTest {
     }
 
     @Test
-    void aGroupThatMayHaveEarlierVersionsRefusesItAsTheyDo() {
+    void aMixedVersionGroupRejectsTransactionsLikeOlderVersions() {
         Transaction transaction = Transaction.when().then(new Put("c", new byte[] {'3'}));
         Suite.State before = state;
         assertThatThrownBy(() -> apply(transaction))
@@ -157,9 +157,9 @@ class TransactionTest {
         assertThat(again.transacts()).isTrue();
     }
 
-    /** Logs hold it: it must stay readable for ever. */
+    /** These bytes are stored in logs, and must stay readable forever. */
     @Test
-    void theBytesStay() {
+    void aTransactionMatchesItsGoldenBytes() {
         Transaction transaction =
                 Transaction.when(new Check.Version("a", Index.of(1)), new Check.Held("n", TOKEN))
                         .then(new Put("a", new byte[] {'2'}))
@@ -176,7 +176,7 @@ class TransactionTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefused() {
+    void anInvalidTransactionIsRejected() {
         Put put = new Put("a", new byte[] {'1'});
         assertRefused(() -> Transaction.when().then(), "at least one operation");
         assertRefused(

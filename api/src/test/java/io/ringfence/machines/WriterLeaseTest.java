@@ -82,7 +82,7 @@ class WriterLeaseTest {
     }
 
     @Test
-    void whoElseAsksIsToldWhoHoldsItAndForHowLong() {
+    void anotherClientLearnsTheHolderAndTheRemainingTime() {
         EntryId token = acquired("a", 10_000);
         now += 1_000;
         assertThat(acquire("b", 50)).isEqualTo(new Held("a", 9_000));
@@ -91,7 +91,7 @@ class WriterLeaseTest {
 
     @ParameterizedTest
     @CsvSource({"9999,false", "10000,true", "10001,true"})
-    void atItsEndALeaseHasExpired(long later, boolean expired) {
+    void aLeaseExpiresExactlyAtItsTtl(long later, boolean expired) {
         acquired("a", 10_000);
         now += later;
         LeaseReply reply = acquire("b", 50);
@@ -100,7 +100,7 @@ class WriterLeaseTest {
     }
 
     @Test
-    void theSameHolderAgainFencesItsFormerSelf() {
+    void reacquiringFencesTheHoldersOldToken() {
         EntryId former = acquired("a", 10_000);
         EntryId latter = acquired("a", 10_000);
         assertThat(latter).isGreaterThan(former);
@@ -109,7 +109,7 @@ class WriterLeaseTest {
     }
 
     @Test
-    void aRenewalKeepsTheTokenAndLastsFromThenOn() {
+    void aRenewalKeepsTheTokenAndRestartsTheTtl() {
         EntryId token = acquired("a", 10_000);
         now += 9_999;
         assertThat(renew(token)).isEqualTo(new Granted(token, 10_000));
@@ -136,8 +136,8 @@ class WriterLeaseTest {
     }
 
     @Test
-    @DisplayName("F5 What has expired is over for its own holder, though nobody took it since")
-    void whatHasExpiredIsOver() {
+    @DisplayName("F5 An expired lease fences its holder, even if no other client has acquired it")
+    void anExpiredLeaseFencesItsHolder() {
         EntryId token = acquired("a", 1_000);
         now += 1_000;
         assertThat(check(token)).isEqualTo(fencedBy(token));
@@ -148,7 +148,7 @@ class WriterLeaseTest {
 
     @Test
     @DisplayName("F5 A token that no lease ever had is fenced")
-    void aTokenOfNoLeaseIsFenced() {
+    void anUnknownTokenIsFenced() {
         EntryId unknown = EntryId.of(9, 9);
         assertThat(check(unknown)).isEqualTo(new Fenced(Optional.empty()));
         EntryId token = acquired("a", 1_000);
@@ -157,7 +157,7 @@ class WriterLeaseTest {
     }
 
     @Test
-    void whatIsReleasedIsFreeAtOnceAndItsTokenIsFenced() {
+    void aReleasedLeaseIsFreeAtOnceAndItsTokenIsFenced() {
         EntryId token = acquired("a", 10_000);
         assertThat(release(token)).isEqualTo(new Released(token));
         assertThat(check(token)).isEqualTo(new Fenced(Optional.empty()));
@@ -174,7 +174,7 @@ class WriterLeaseTest {
     }
 
     @Test
-    void leasesKnowNothingOfOneAnother() {
+    void leasesAreIndependent() {
         acquired("a", 10_000);
         assertThat(apply(new Acquire("other", "b", 5))).isEqualTo(new Granted(last(), 5));
         assertThat(apply(new Check("other", EntryId.of(1, 1)))).isEqualTo(fencedBy(last2()));
@@ -186,7 +186,7 @@ class WriterLeaseTest {
     }
 
     @Test
-    void onlySoManyAreHeldAndExpiredOnesMakeRoom() {
+    void leasesAreLimitedAndExpiredOnesAreEvicted() {
         EntryId first = acquired("a", 10);
         for (int i = 1; i < WriterLease.LEASES_MAX; i++) {
             apply(new Acquire("lease-" + i, "a", 10_000));
@@ -201,7 +201,7 @@ class WriterLeaseTest {
 
     @ParameterizedTest
     @CsvSource({"'',a,1", "n,'',1", "n,a,0", "n,a,-1", "n,a,86400001"})
-    void whatIsOutOfBoundsIsNoCommand(String name, String holder, long ttlMillis) {
+    void argumentsOutOfBoundsAreRejected(String name, String holder, long ttlMillis) {
         assertThatThrownBy(() -> new Acquire(name, holder, ttlMillis))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageMatching(".*(bytes of UTF-8|ms), but was .*");
@@ -220,7 +220,7 @@ class WriterLeaseTest {
     }
 
     @Test
-    void nothingIsAQuery() {
+    void leaseCommandsAreRejectedAsQueries() {
         assertThatThrownBy(() -> MACHINE.query(state, new Check("x", EntryId.of(1, 1))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("use submit()");

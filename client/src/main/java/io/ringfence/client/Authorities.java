@@ -11,7 +11,7 @@ import java.security.cert.CertificateFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Reads certificates of authorities. */
+/** Loads CA certificates. */
 final class Authorities {
     private Authorities() {}
 

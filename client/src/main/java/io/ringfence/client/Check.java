@@ -3,7 +3,7 @@ package io.ringfence.client;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.function.Consumer;
 
-/** What a {@link Transaction} depends on. */
+/** A condition of a {@link Transaction}. */
 public final class Check {
     private final Consumer<ObjectNode> fields;
 

@@ -67,11 +67,7 @@ public final class ClientSettings {
         return new ClientSettings(nodes, token, Optional.of(context), timeout, discovery);
     }
 
-    /**
-     * Sets how long a request may take.
-     *
-     * @param within at least a millisecond
-     */
+    /** Sets how long a request may take: at least a millisecond. */
     public ClientSettings withTimeout(Duration within) {
         return new ClientSettings(nodes, token, tls, checked(within), discovery);
     }

@@ -3,7 +3,7 @@ package io.ringfence.client;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** When a wait is over, on the monotonic clock. */
+/** A deadline on the monotonic clock. */
 record Deadline(long nanos) {
     static Deadline in(Duration within) {
         return new Deadline(System.nanoTime() + within.toNanos());
@@ -14,9 +14,7 @@ record Deadline(long nanos) {
         return Duration.ofNanos(Math.max(0, nanos - System.nanoTime()));
     }
 
-    /**
-     * Sleeps for so long, or until the deadline. False when interrupted, which the thread stays.
-     */
+    /** Sleeps at most until the deadline. Returns false, and keeps the status, if interrupted. */
     boolean sleep(Duration pause) {
         try {
             Duration left = left();

@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Asks a node from time to time which others there are; nobody waits for that. */
+/** Periodically fetches the addresses of the group's nodes, in the background. */
 final class Discovery {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
     private static final Duration ANSWER = Duration.ofSeconds(10);
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
 
-    /** Behind the address of a node that has several groups. */
+    /** The suffix that selects a group in the address of a node that hosts several. */
     private static final Pattern GROUP = Pattern.compile("/groups/[^/]+$");
 
     private final Transport transport;
@@ -26,16 +26,13 @@ final class Discovery {
     private final boolean wanted;
     private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
 
-    /**
-     * @param wanted false to know only the nodes that were given
-     */
     Discovery(Transport transport, Nodes nodes, boolean wanted) {
         this.transport = transport;
         this.nodes = nodes;
         this.wanted = wanted;
     }
 
-    /** Asks that node, which just answered, if it is time to. */
+    /** Queries the node, which has just responded, if a refresh is due. */
     void look(URI node) {
         long now = System.nanoTime();
         long due = dueNanos.get();
@@ -46,7 +43,7 @@ final class Discovery {
         thread.start();
     }
 
-    /** Without an answer the client goes on with the nodes that it knows. */
+    /** If the request fails, the client keeps its known nodes. */
     private void ask(URI node) {
         Outcome<HttpResponse> answer = transport.ask(node, Request.read("/v1/cluster"), ANSWER);
         if (answer instanceof Outcome.Done<HttpResponse> done) {
@@ -55,7 +52,7 @@ final class Discovery {
     }
 
     private void learn(URI node, JsonNode json) {
-        // A node tells where it is, and not which of its groups this client is for.
+        // The response contains node addresses without this client's group suffix.
         Matcher named = GROUP.matcher(node.getRawPath());
         String group = named.find() ? named.group() : "";
         List<URI> told = new ArrayList<>();
@@ -67,8 +64,8 @@ final class Discovery {
     }
 
     /**
-     * A token is never sent without TLS because a node said so, and the loopback address of another
-     * machine is not ours.
+     * Rejects a different scheme, so that a node cannot make the client send its token without TLS,
+     * and a loopback address that a remote node reports.
      */
     private static boolean isUsable(String page, URI node) {
         if (!page.startsWith(node.getScheme() + "://")) return false;

@@ -5,7 +5,7 @@ import java.util.Comparator;
 /**
  * The id of a log entry. Ids strictly increase, so they serve as fencing tokens.
  *
- * @param epoch of the leader that appended the entry
+ * @param epoch the epoch of the leader that appended the entry
  * @param index the entry's position in the log, and the version of each key that it wrote
  */
 public record EntryId(long epoch, long index) implements Comparable<EntryId> {

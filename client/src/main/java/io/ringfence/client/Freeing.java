@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Requests that free something. Who is interrupted is about to end, and has to free it all the
- * same: so these are waited for, at most as long as otherwise, and the thread stays interrupted.
+ * Sends requests that release a resource. An interrupted thread is about to exit, but must still
+ * release it. So the caller waits uninterruptibly, up to the usual timeout, and keeps its interrupt
+ * status.
  */
 final class Freeing {
     private Freeing() {}
@@ -16,7 +17,7 @@ final class Freeing {
                 .join();
     }
 
-    /** Nobody else has it to interrupt. */
+    /** No other code has a reference to this thread, so it cannot be interrupted. */
     private static void runInAThreadOfItsOwn(Runnable work) {
         Thread thread = new Thread(work, "ringfence-free");
         thread.setDaemon(true);

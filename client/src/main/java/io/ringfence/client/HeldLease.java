@@ -38,12 +38,10 @@ public final class HeldLease implements AutoCloseable {
         this.onClose = onClose;
     }
 
-    /** What the group granted last, and until when, counted from before it was asked. */
+    /** The latest grant and its expiry, measured from before the request was sent. */
     private record Term(Lease lease, Deadline end) {}
 
-    /**
-     * @param held was acquired by a request that began at that time
-     */
+    /** Starts renewing a lease that was acquired by a request sent at the given time. */
     static HeldLease of(
             Registry registry,
             Lease held,
@@ -100,14 +98,14 @@ public final class HeldLease implements AutoCloseable {
         if (closing.getCount() > 0) onLost.run();
     }
 
-    /** Waits, at most until the lease is over. */
+    /** Waits for the pause, but no longer than until the lease expires. */
     private boolean isClosedWithin(Duration pause) {
         Duration left = term.end().left();
         long nanos = (pause.compareTo(left) < 0 ? pause : left).toNanos();
         try {
             return closing.await(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
-            // Nobody has this thread to interrupt; whoever does it ends the lease.
+            // This thread is private, so an interrupt is unexpected: abandon the lease.
             givenUp = true;
             return false;
         }
@@ -138,7 +136,7 @@ public final class HeldLease implements AutoCloseable {
     public void close() {
         boolean held = closing.getCount() > 0 && !isLost(term);
         closing.countDown();
-        // Without an outcome the lease ends by its time.
+        // If the release fails, the lease expires after its TTL.
         if (held) registry.release(term.lease());
         onClose.accept(this);
     }

@@ -6,13 +6,9 @@ import java.util.List;
  * Keys in order, without their values.
  *
  * @param more whether more keys follow
- * @param at the newest entry whose effects it shows; a watch from the next index on continues it
+ * @param at the newest entry that the listing reflects; start a watch at the next index
  */
 public record Listing(List<Item> items, boolean more, EntryId at) {
-    /**
-     * One of the keys.
-     *
-     * @param bytes the size of its value
-     */
+    /** A key in a listing; {@code bytes} is the size of its value. */
     public record Item(String key, long version, int bytes) {}
 }

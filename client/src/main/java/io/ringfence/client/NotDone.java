@@ -1,6 +1,6 @@
 package io.ringfence.client;
 
-/** A request was rejected, or its outcome is unknown: {@link #outcome} tells these two apart. */
+/** A request was rejected, or its outcome is unknown: {@link #outcome} says which. */
 public final class NotDone extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -3,7 +3,7 @@ package io.ringfence.client;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.function.Consumer;
 
-/** What a {@link Transaction} does with one key. */
+/** An operation on one key in a {@link Transaction}. */
 public final class Operation {
     private final Consumer<ObjectNode> fields;
 
@@ -25,7 +25,7 @@ public final class Operation {
         return new Operation(json -> json.put("delete", key));
     }
 
-    /** Reads the key; {@link TransactionResult#value} has what it found. */
+    /** Reads the key; {@link TransactionResult#value} returns the result. */
     public static Operation get(String key) {
         return new Operation(json -> json.put("get", key));
     }

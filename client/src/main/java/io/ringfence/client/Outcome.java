@@ -17,9 +17,7 @@ public sealed interface Outcome<R> {
     /** May or may not be applied, now or later: the response was lost, or the request timed out. */
     record Unknown<R>(String reason) implements Outcome<R> {}
 
-    /**
-     * Maps the result of {@code Done}, and leaves {@code Rejected} and {@code Unknown} unchanged.
-     */
+    /** Maps the result of {@code Done}, and leaves any other outcome unchanged. */
     default <T> Outcome<T> map(Function<? super R, ? extends T> mapping) {
         if (this instanceof Rejected<R> o) return new Rejected<>(o.rejection());
         if (this instanceof Unknown<R> o) return new Unknown<>(o.reason());

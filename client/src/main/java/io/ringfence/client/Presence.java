@@ -5,21 +5,21 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Tells whether a node is there: it answered lately, or answers a question that does no harm. One
- * may take connections, and never answer. Thread-safe.
+ * Checks whether a node is alive: it has responded recently, or responds to a health check.
+ * Connecting is not enough, because a node may accept connections and never respond. Thread-safe.
  */
 final class Presence {
-    /** Whatever a node, or a proxy before it, says to that. */
+    /** Any response counts, from the node or from a proxy in front of it. */
     private static final Request ANYBODY = Request.read("/health/alive");
 
-    /** A node that is there says so at once, unless its machine is busy, or far away. */
+    /** A live node responds at once, unless its machine is busy or far away. */
     private static final Duration SIGN_MIN = Duration.ofMillis(500);
 
     private static final Duration LATELY = Duration.ofSeconds(10);
 
     private final Transport transport;
 
-    /** For how long the node that answered last is taken to be there. */
+    /** The node that responded last, and until when it is assumed to be alive. */
     private volatile Optional<Trusted> trusted = Optional.empty();
 
     private record Trusted(URI node, Deadline until) {}
@@ -28,15 +28,15 @@ final class Presence {
         this.transport = transport;
     }
 
-    /** It answered, or it did not. */
+    /** Records whether the node responded to a request. */
     void note(URI node, boolean answered) {
         trusted = answered ? Optional.of(new Trusted(node, Deadline.in(LATELY))) : Optional.empty();
     }
 
     /**
-     * Rejected when it is not; unknown when the thread is interrupted, which it stays.
-     *
-     * @param patience how long to wait for a sign; half a second at least
+     * Returns {@code Rejected} if the node does not respond within the timeout, which is raised to
+     * at least 500 ms, and {@code Unknown} if the thread is interrupted. Keeps the interrupt
+     * status.
      */
     Outcome<URI> of(URI node, Duration patience) {
         Optional<Trusted> last = trusted;

@@ -59,7 +59,7 @@ public class Registry {
      * Writes a key.
      *
      * @return the entry that wrote it; its index is the key's version. {@code
-     *     Rejected(ConditionFailed)} when an option does not hold
+     *     Rejected(ConditionFailed)} if a condition does not hold
      */
     public Outcome<EntryId> put(String key, byte[] value, PutOption... options) {
         Request request = Request.write("PUT", KEYS + Request.escaped(key), value.clone());
@@ -72,7 +72,7 @@ public class Registry {
         return put(key, Utf8.bytes(value), options);
     }
 
-    /** Deletes a key. False when there was none. */
+    /** Deletes a key. The result is false if it did not exist. */
     public Outcome<Boolean> delete(String key) {
         return delete(Request.write("DELETE", KEYS + Request.escaped(key), new byte[0]));
     }
@@ -128,9 +128,7 @@ public class Registry {
                 json.path("succeeded").asBoolean(), Response.entryId(json), List.copyOf(values));
     }
 
-    /**
-     * @param json with the version, and the value as text or as Base64
-     */
+    /** Parses JSON that contains the version, and the value as text or Base64. */
     static KeyValue keyValue(String key, JsonNode json) {
         try {
             byte[] value =
@@ -149,8 +147,8 @@ public class Registry {
      * Acquires a lease. If another client holds it, the outcome is {@code Rejected(Held)}. A holder
      * that acquires its lease again gets a new token, which fences the earlier one.
      *
-     * @param holder a name that no other process has
-     * @param lasting a millisecond to a day
+     * @param holder a name that is unique to this process
+     * @param lasting the TTL: a millisecond to a day
      */
     public Outcome<Lease> acquire(String name, String holder, Duration lasting) {
         ObjectNode body = Response.JSON.createObjectNode();
@@ -217,11 +215,7 @@ public class Registry {
         return timestamps(1).map(Timestamps::first);
     }
 
-    /**
-     * Returns several consecutive timestamps.
-     *
-     * @param count 1 to 1,000,000
-     */
+    /** Returns {@code count} consecutive timestamps, from 1 to 1,000,000. */
     public Outcome<Timestamps> timestamps(int count) {
         return send(Request.write("POST", "/v1/timestamps?count=" + count, new byte[0])
                         .asRepeatable())

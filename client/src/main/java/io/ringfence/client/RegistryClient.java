@@ -28,7 +28,7 @@ public final class RegistryClient extends Registry implements AutoCloseable {
     private final Nodes nodes;
     private final Requester requester;
 
-    /** What ends with the client, and how to close it. */
+    /** The resources that are closed with the client, each with its close action. */
     private final Map<Object, Runnable> open = new ConcurrentHashMap<>();
 
     private RegistryClient(
@@ -72,7 +72,7 @@ public final class RegistryClient extends Registry implements AutoCloseable {
         return session;
     }
 
-    /** Watches the keys that begin with a prefix: every change that is made after this call. */
+    /** Watches the keys that start with a prefix, for every change made after this call. */
     public Outcome<Watch> watch(String prefix) {
         return lastEntry(prefix).map(last -> watch(prefix, last.index() + 1));
     }
@@ -97,7 +97,7 @@ public final class RegistryClient extends Registry implements AutoCloseable {
      * Acquires a lease, and renews it until it is closed. If another client holds it, the outcome
      * is {@code Rejected(Held)}.
      *
-     * @param holder a name that no other process has
+     * @param holder a name that is unique to this process
      * @param lasting the TTL, which is how long other clients wait after this process fails: 100 ms
      *     to a day
      * @param onLost called once, on the lease's own thread, if the lease is lost before it is

@@ -37,13 +37,10 @@ public sealed interface Rejection {
     /** The session has expired or was closed. Open a new one. */
     record SessionExpired(String reason) implements Rejection {}
 
-    /**
-     * The changes are no longer kept. They start at {@code first}: list again, and start a new
-     * watch.
-     */
+    /** The changes before {@code first} are no longer kept. List again, and start a new watch. */
     record ChangesGone(String reason, long first) implements Rejection {}
 
-    /** The token is missing or unknown, or lacks a right, which the reason names. */
+    /** The token is missing or unknown, or lacks a permission, which the reason names. */
     record NotLetIn(String reason) implements Rejection {}
 
     /** The value, or the command, is too large. */

@@ -4,13 +4,13 @@ import io.ringfence.internal.client.HttpRequest;
 import java.time.Duration;
 
 /**
- * A request, for whichever node.
+ * A request that can be sent to any node.
  *
- * @param repeatable whether it does no harm to send it again when its outcome is unknown
- * @param write whether a session has to number it
+ * @param repeatable whether it is safe to retry after an unknown outcome
+ * @param write whether a session must give it a sequence number
  */
 record Request(HttpRequest http, boolean repeatable, boolean write) {
-    /** The nodes refuse to wait for longer. */
+    /** The longest timeout that a node accepts. */
     private static final long NODE_TIMEOUT_MILLIS_MAX = 30_000;
 
     static Request read(String path) {
@@ -39,11 +39,7 @@ record Request(HttpRequest http, boolean repeatable, boolean write) {
         return withQuery("timeout=" + millis + "ms");
     }
 
-    /**
-     * As a part of a path or a query.
-     *
-     * @throws IllegalArgumentException when the text has half a character
-     */
+    /** Percent-encodes the text. Throws {@link IllegalArgumentException} for a lone surrogate. */
     static String escaped(String text) {
         return HttpRequest.escaped(Utf8.bytes(text));
     }

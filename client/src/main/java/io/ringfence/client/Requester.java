@@ -5,8 +5,8 @@ import java.net.URI;
 import java.time.Duration;
 
 /**
- * Sends a request until it has its outcome: to another node when one is away or cannot answer, and
- * again after an unknown outcome only when that does no harm.
+ * Retries a request until its outcome is final, and fails over when a node is down or not serving.
+ * After an unknown outcome, a request is retried only if that is safe.
  */
 final class Requester implements Sender {
     private static final Duration FIRST_TRY = Duration.ofSeconds(2);
@@ -47,11 +47,11 @@ final class Requester implements Sender {
         }
     }
 
-    /** What cannot be sent again is sent only to a node that is there. */
+    /** A request that cannot be retried is sent only to a node that is known to be alive. */
     private Outcome<Response> send(URI node, Request request, int tries, Deadline deadline) {
         Duration patience = patience(tries, deadline);
         if (!request.repeatable()) {
-            // Just a sign takes no time, so others are left the most of it.
+            // A health check is fast, so leave most of the time for trying other nodes.
             Outcome<URI> there = presence.of(node, patience.dividedBy(4));
             if (!(there instanceof Outcome.Done<URI>)) return there.map(none -> null);
             patience = deadline.left();
@@ -62,14 +62,14 @@ final class Requester implements Sender {
         return outcome;
     }
 
-    /** A node that is paused answers nobody: others are asked too, and each time for longer. */
+    /** A paused node never responds, so each attempt has its own timeout, which doubles. */
     private static Duration patience(int tries, Deadline deadline) {
         Duration left = deadline.left();
         Duration longer = FIRST_TRY.multipliedBy(1L << Math.min(tries, DOUBLINGS_MAX));
         return longer.compareTo(left) < 0 ? longer : left;
     }
 
-    /** Whether another node, or a later try, may answer otherwise. */
+    /** Whether another node, or a later attempt, may give a different outcome. */
     static boolean isPassing(Outcome<?> outcome) {
         return outcome instanceof Outcome.Unknown<?>
                 || isOverloaded(outcome)
@@ -92,7 +92,7 @@ final class Requester implements Sender {
         return decided ? outcome : last(outcome, doubtful);
     }
 
-    /** A session remembers these answers, and gives them to every attempt. */
+    /** A session caches these replies, and returns them to every retry. */
     private static boolean isOfStateMachine(Rejection rejection) {
         return rejection instanceof Rejection.Failed
                 || rejection instanceof Rejection.ConditionFailed
@@ -100,14 +100,14 @@ final class Requester implements Sender {
                 || rejection instanceof Rejection.Fenced;
     }
 
-    /** What was sent once without an answer may be applied, whatever was said of later tries. */
+    /** An attempt with an unknown outcome may still be applied, even if later ones are rejected. */
     private static Outcome<Response> last(Outcome<Response> outcome, boolean doubtful) {
         return doubtful && outcome instanceof Outcome.Rejected<Response> o
                 ? new Outcome.Unknown<>(o.rejection().reason())
                 : outcome;
     }
 
-    /** Each node is asked once before the first pause. False when there is no time left. */
+    /** Backs off after each node has been tried once. Returns false if no time is left. */
     private boolean pause(Outcome<Response> outcome, int tries, Deadline deadline) {
         int rounds = (tries + 1) / nodes.all().size();
         boolean newRound = (tries + 1) % nodes.all().size() == 0;
@@ -119,7 +119,6 @@ final class Requester implements Sender {
         return deadline.sleep(Duration.ofMillis(millis)) && !deadline.isOver();
     }
 
-    /** Nothing more is sent. */
     void close() {
         closed = true;
     }

@@ -9,13 +9,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What a node answered. */
+/** A node's response. */
 record Response(HttpResponse http) {
     static final ObjectMapper JSON = new ObjectMapper();
 
     private static final int NOT_FOUND = 404;
 
-    /** The body as JSON; a missing node when it is none. */
+    /** The body as JSON; a {@code MissingNode} if it is not valid JSON. */
     JsonNode json() {
         try {
             return JSON.readTree(body());
@@ -28,7 +28,7 @@ record Response(HttpResponse http) {
         return http.body();
     }
 
-    /** Whether the group has no such key, which is an answer. */
+    /** Whether the key does not exist, which is a result and not an error. */
     boolean isMissing() {
         return http.status() == NOT_FOUND;
     }
@@ -38,7 +38,7 @@ record Response(HttpResponse http) {
         return Long.parseLong(http.header("ETag").orElseThrow().replace("\"", ""));
     }
 
-    /** The entry that the body names. */
+    /** The entry id in the body. */
     EntryId at() {
         return entryId(json());
     }
@@ -47,7 +47,7 @@ record Response(HttpResponse http) {
         return new EntryId(json.path("epoch").asLong(), json.path("index").asLong());
     }
 
-    /** The outcome that the node states. */
+    /** The outcome that the node reports. */
     Outcome<Response> outcome() {
         if (http.status() / 100 == 2) return new Outcome.Done<>(this);
         JsonNode problem = json();
@@ -58,7 +58,7 @@ record Response(HttpResponse http) {
         return new Outcome.Rejected<>(rejection(outcome, reason, problem));
     }
 
-    /** Whether the answer tells of the group's state, and not of a route that there is not. */
+    /** Distinguishes a 404 for a missing key from a 404 for an unknown route. */
     private boolean isRead() {
         return http.header("Ringfence-Index").isPresent();
     }

@@ -2,8 +2,8 @@ package io.ringfence.client;
 
 import java.time.Duration;
 
-/** Has requests answered by the group. */
+/** Sends requests to the group. */
 interface Sender {
-    /** Waits for the outcome, at most about so long. */
+    /** Waits for the outcome, roughly up to the timeout. */
     Outcome<Response> send(Request request, Duration within);
 }

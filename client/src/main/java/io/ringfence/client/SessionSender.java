@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Numbers the writes of one session, and acknowledges those whose outcome is told. */
+/** Numbers the writes of one session, and acknowledges those that have completed. */
 final class SessionSender implements Sender {
     private static final Duration RETRY = Duration.ofMillis(50);
 
@@ -58,7 +58,9 @@ final class SessionSender implements Sender {
                 new Rejection.Overloaded("too many writes of the session are outstanding", RETRY));
     }
 
-    /** Whether there is a session is unknown, but the write was not sent. */
+    /**
+     * Opening the session failed or has an unknown outcome, so the write was certainly not sent.
+     */
     private static Outcome<Response> notSent(Outcome<Opened> session) {
         if (session instanceof Outcome.Rejected<Opened> o) {
             return new Outcome.Rejected<>(o.rejection());
@@ -103,7 +105,7 @@ final class SessionSender implements Sender {
         return new Opened(json.path("id").asText(), json.path("outstandingMax").asInt());
     }
 
-    /** Nothing more is sent in it. */
+    /** Closes the session. Later writes are rejected. */
     void close(Duration within) {
         synchronized (this) {
             if (over.isPresent()) return;
@@ -111,7 +113,7 @@ final class SessionSender implements Sender {
         }
         if (opened.isEmpty()) return;
         String path = "/v1/sessions/" + opened.get().id();
-        // Without an answer the session ends by its time to live.
+        // If this request fails, the session expires after its TTL.
         Freeing.send(sender, Request.write("DELETE", path, new byte[0]).asRepeatable(), within);
     }
 }

@@ -1,7 +1,4 @@
 package io.ringfence.client;
 
-/**
- * A range of {@code count} consecutive timestamps, starting at {@code first}, that only this caller
- * has.
- */
+/** {@code count} consecutive timestamps from {@code first}, issued to this caller only. */
 public record Timestamps(long first, int count) {}

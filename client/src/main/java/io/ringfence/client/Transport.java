@@ -11,7 +11,7 @@ import java.time.Duration;
 
 /** Sends one request to one node, once. */
 final class Transport implements AutoCloseable {
-    /** A node that waits in vain says so, which tells more than no answer does. */
+    /** Extra time for the node to report its own timeout, which says more than no response. */
     private static final Duration GRACE_MAX = Duration.ofMillis(700);
 
     private final NodeHttp http;
@@ -24,7 +24,7 @@ final class Transport implements AutoCloseable {
         return http;
     }
 
-    /** Waits for the whole answer, and a moment longer than the node does. */
+    /** Waits for the complete response, slightly longer than the node's own timeout. */
     Outcome<Response> send(URI node, Request request, Duration within) {
         Outcome<HttpResponse> answer =
                 ask(node, request.withTimeout(within), within.plus(grace(within)));
@@ -39,8 +39,8 @@ final class Transport implements AutoCloseable {
     }
 
     /**
-     * Done once there is an answer, whatever its status; unknown when it was lost, also by an
-     * interrupt, which the thread then still has.
+     * Returns {@code Done} for a node's response, whatever its status, and {@code Unknown} if the
+     * response was lost or the thread was interrupted. Keeps the interrupt status.
      */
     Outcome<HttpResponse> ask(URI node, Request request, Duration within) {
         try {
@@ -50,7 +50,7 @@ final class Transport implements AutoCloseable {
         }
     }
 
-    /** Done when a node, or a proxy before it, responds at all. */
+    /** Returns {@code Done} for any response, from the node or from a proxy in front of it. */
     Outcome<URI> ping(URI node, Request request, Duration within) {
         try {
             http.send(node, request.http(), within);

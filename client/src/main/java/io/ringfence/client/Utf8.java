@@ -5,13 +5,11 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Text as bytes, of which nothing is replaced: two keys would become one. */
+/** Strict UTF-8 encoding. Replacing invalid characters could map two keys to the same bytes. */
 final class Utf8 {
     private Utf8() {}
 
-    /**
-     * @throws IllegalArgumentException when the text has half a character
-     */
+    /** Throws {@link IllegalArgumentException} if the text contains a lone surrogate. */
     static byte[] bytes(String text) {
         try {
             ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));

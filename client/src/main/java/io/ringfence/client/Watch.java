@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * The changes of the keys that begin with a prefix: each once, and in the order of the log. If a
+ * The changes of the keys that start with a prefix: each once, and in the order of the log. If a
  * node fails, the watch resumes at another node. Only one thread may read a watch, but any thread
  * may close it.
  */

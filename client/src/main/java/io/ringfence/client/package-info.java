@@ -1,8 +1,8 @@
 /**
- * A client of a group over HTTP, for programs without Akka: keys, transactions, leases, timestamps,
- * sessions and watches. {@link io.ringfence.client.RegistryClient} is where to begin.
+ * An HTTP client of a group, for applications without Akka: keys, transactions, leases, timestamps,
+ * sessions and watches. Start with {@link io.ringfence.client.RegistryClient}.
  *
- * <p>Methods wait for their outcome, and at most as long as the client's timeout, so that code
- * reads from top to bottom; call them from more threads to have more requests under way.
+ * <p>Methods block until they have an outcome, or until the client's timeout. Call them from
+ * several threads to have several requests in flight.
  */
 package io.ringfence.client;

@@ -7,10 +7,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** What the client brings into a program. */
+/** The dependencies that the client adds to an application. */
 class ClientArchitectureTest {
     @Test
-    void itNeedsTheJdkJacksonAndHttpClientAlone() {
+    void theClientNeedsOnlyTheJdkJacksonAndHttpClient() {
         JavaClasses client =
                 new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())

@@ -17,11 +17,11 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a reader copies out of {@code docs/use/java-client.md}. */
+/** The code samples in {@code docs/use/java-client.md}. */
 class DocumentedClientTest {
     private static final String ADDRESS = "http://127.0.0.1:8081";
 
-    /** What the pieces after the first stand in. */
+    /** The template that wraps the snippets after the first. */
     private static final String AROUND =
             """
             import io.ringfence.client.*;

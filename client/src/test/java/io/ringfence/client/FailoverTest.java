@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that go away, and a group that does not serve for a while. */
+/** Nodes that go down, and a group that is temporarily unavailable. */
 class FailoverTest {
     private static final Duration WITHIN = Duration.ofSeconds(30);
 
@@ -45,7 +45,7 @@ class FailoverTest {
     }
 
     @Test
-    void itGoesOnAtANodeThatItLearnedOf() {
+    void theClientFailsOverToADiscoveredNode() {
         try (RegistryClient client = connect(node.url())) {
             Watch watch = client.watch("w/").orElseThrow();
             client.put("w/1", "before").orElseThrow();
@@ -69,16 +69,16 @@ class FailoverTest {
     }
 
     @Test
-    void itGoesToTheNextAddressWhenNobodyListensAtTheFirst() throws IOException {
+    void theClientTriesTheNextAddressIfAConnectionIsRefused() throws IOException {
         try (RegistryClient client = connect("http://127.0.0.1:" + free(), node.url())) {
             client.put("k", "v").orElseThrow();
             assertThat(client.get("k").orElseThrow().orElseThrow().text()).isEqualTo("v");
         }
     }
 
-    /** As a host behind some firewalls, or a process that is stopped. */
+    /** Like a host behind some firewalls, or a suspended process. */
     @Test
-    void aWriteGoesToTheNextAddressWhenTheFirstTakesConnectionsAndSaysNothing() throws IOException {
+    void aWriteSkipsANodeThatAcceptsConnectionsButNeverResponds() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String first = "http://127.0.0.1:" + silent.getLocalPort();
             try (RegistryClient client = connect(first, node.url())) {
@@ -93,7 +93,7 @@ class FailoverTest {
     }
 
     @Test
-    void whereNobodyListensARequestIsRejectedInTime() throws IOException {
+    void aRequestIsRejectedInTimeIfNoNodeIsReachable() throws IOException {
         String nobody = "http://127.0.0.1:" + free();
         try (RegistryClient client = RegistryClient.connect(nobody)) {
             Registry hasty = client.withTimeout(Duration.ofMillis(300));
@@ -120,9 +120,9 @@ class FailoverTest {
         }
     }
 
-    /** What it says is no answer, though its status is 200. */
+    /** Its response is not a result, although the status is 200. */
     @Test
-    void aServerThatIsNoNodeIsPassedOver() throws IOException {
+    void aServerThatIsNotANodeIsSkipped() throws IOException {
         HttpServer other =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         other.createContext("/", FailoverTest::welcome);

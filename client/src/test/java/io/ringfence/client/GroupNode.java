@@ -23,11 +23,11 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A group of one replica that serves, with two HTTP servers before it, so that one can go away. Its
- * journal is in memory. It tells clients the address of the second server.
+ * A serving group of one replica behind two HTTP servers, so that one can be stopped. Its journal
+ * is in memory. It advertises the address of the second server to clients.
  */
 final class GroupNode implements AutoCloseable {
-    /** So many are open at a time. */
+    /** The limit of open sessions. */
     static final int SESSIONS_MAX = 10;
 
     private static final long END_SECONDS = 30;
@@ -54,7 +54,7 @@ final class GroupNode implements AutoCloseable {
         handle =
                 Ringfence.get(system).init(Group.of("registry", expiry.machine()).withVoters("r1"));
         expiry.keep(system, handle);
-        // The answer shows that the group serves.
+        // A response shows that the group is serving.
         handle.query(
                         new RegistryCommand.Get("any"),
                         Consistency.LINEARIZABLE,
@@ -101,12 +101,12 @@ final class GroupNode implements AutoCloseable {
         return url(second);
     }
 
-    /** Its clients have to go to the second one. */
+    /** Forces clients to fail over to the second server. */
     void closeFirst() {
         first.close();
     }
 
-    /** Nobody leads until {@link #serve}. */
+    /** The group has no leader until {@link #serve}. */
     void stopServing() {
         group.goesDown("the test says so");
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Leases that a client keeps. */
+/** Leases that the client renews automatically. */
 class HeldLeaseTest {
     private static final Duration LASTING = Duration.ofSeconds(6);
     private static final Duration WITHIN = Duration.ofSeconds(30);
@@ -45,7 +45,7 @@ class HeldLeaseTest {
     }
 
     @Test
-    void itIsRenewedUntilItIsClosed() throws InterruptedException {
+    void aLeaseIsRenewedUntilItIsClosed() throws InterruptedException {
         try (HeldLease lease = hold("renewed")) {
             Optional<EntryId> token = lease.token();
             assertThat(token).isPresent();
@@ -59,7 +59,7 @@ class HeldLeaseTest {
     }
 
     @Test
-    void itTellsWhenAnotherTokenHoldsTheLease() throws InterruptedException {
+    void aFencedLeaseIsReportedAsLost() throws InterruptedException {
         HeldLease lease = hold("fenced");
         client.acquire("fenced", "a", LASTING).orElseThrow();
         assertThat(lost.await(WITHIN.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -67,7 +67,7 @@ class HeldLeaseTest {
     }
 
     @Test
-    void itTellsWhenItCannotBeRenewed() throws InterruptedException {
+    void aLeaseThatCannotBeRenewedIsReportedAsLost() throws InterruptedException {
         HeldLease lease =
                 client.hold("cut-off", "a", Duration.ofSeconds(3), lost::countDown).orElseThrow();
         node.stopServing();

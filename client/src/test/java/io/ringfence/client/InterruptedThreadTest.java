@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What a thread that is interrupted asks for: it does not wait, but frees what it has. */
+/** An interrupted thread stops waiting for requests, but still releases its resources. */
 class InterruptedThreadTest {
     private static final Duration LONG = Duration.ofMinutes(10);
     private static final Duration WITHIN = Duration.ofSeconds(20);
@@ -49,14 +49,14 @@ class InterruptedThreadTest {
     }
 
     @Test
-    void itStopsWaiting() {
+    void anInterruptedThreadStopsWaiting() {
         Thread.currentThread().interrupt();
         assertThat(client.put("interrupted", "x")).isInstanceOf(Outcome.Unknown.class);
         assertStillInterrupted();
     }
 
     @Test
-    void itReleasesALease() {
+    void anInterruptedThreadReleasesALease() {
         Lease lease = client.acquire("released", "a", LONG).orElseThrow();
         Thread.currentThread().interrupt();
         assertThat(client.release(lease)).isEqualTo(new Outcome.Done<>(true));
@@ -65,7 +65,7 @@ class InterruptedThreadTest {
     }
 
     @Test
-    void itReleasesALeaseInASession() {
+    void anInterruptedThreadReleasesALeaseInASession() {
         try (Session session = client.session()) {
             Lease lease = session.acquire("in-session", "a", LONG).orElseThrow();
             Thread.currentThread().interrupt();
@@ -76,7 +76,7 @@ class InterruptedThreadTest {
     }
 
     @Test
-    void aReleaseThatWaitsForTheGroupGoesOnWaiting() throws Exception {
+    void aPendingReleaseSurvivesAnInterrupt() throws Exception {
         Lease lease = client.acquire("waiting", "a", LONG).orElseThrow();
         FutureTask<Outcome<Boolean>> release = new FutureTask<>(() -> client.release(lease));
         Thread thread = new Thread(release);
@@ -97,7 +97,7 @@ class InterruptedThreadTest {
     }
 
     @Test
-    void itClosesAHeldLease() {
+    void anInterruptedThreadClosesAHeldLease() {
         HeldLease lease = client.hold("held", "a", LONG, () -> {}).orElseThrow();
         Thread.currentThread().interrupt();
         lease.close();
@@ -105,9 +105,9 @@ class InterruptedThreadTest {
         assertFree("held");
     }
 
-    /** The group has room for fewer sessions than that. */
+    /** Opens more sessions in total than the group allows at a time. */
     @Test
-    void itClosesClientsWithAllThatIsOpen() {
+    void anInterruptedThreadClosesAClientWithItsResources() {
         for (int i = 0; i <= GroupNode.SESSIONS_MAX; i++) {
             RegistryClient another = connected();
             another.hold("open", "a", LONG, () -> {}).orElseThrow();
@@ -119,9 +119,9 @@ class InterruptedThreadTest {
         }
     }
 
-    /** Nobody else has this thread's name, but an application server may interrupt them all. */
+    /** The renewal thread is private, but an application server may interrupt all threads. */
     @Test
-    void aLeaseWhoseOwnThreadIsInterruptedIsLostAndFreedWhenItIsClosed() throws Exception {
+    void aLeaseWhoseThreadIsInterruptedIsLostAndReleasedOnClose() throws Exception {
         CountDownLatch lost = new CountDownLatch(1);
         HeldLease lease = client.hold("keeper", "a", LONG, lost::countDown).orElseThrow();
         Thread.getAllStackTraces().keySet().stream()

@@ -30,7 +30,7 @@ class LateTlsFailureTest {
     private final List<IOException> failures = new CopyOnWriteArrayList<>();
 
     @Test
-    void aWriteIsSentOnceAndIsUnknown(@TempDir Path directory) throws Exception {
+    void aWriteIsSentOnceAndItsOutcomeIsUnknown(@TempDir Path directory) throws Exception {
         PemFiles own = SelfSigned.in(directory);
         SSLContext tls = Tls.context(Optional.of(own), Optional.empty());
         try (ServerSocket server =
@@ -80,7 +80,7 @@ class LateTlsFailureTest {
         socket.getSession().invalidate();
         socket.setNeedClientAuth(true);
         socket.startHandshake();
-        // The handshake goes on, and fails, while this reads.
+        // The handshake continues, and fails, during this read.
         socket.getInputStream().transferTo(OutputStream.nullOutputStream());
     }
 }

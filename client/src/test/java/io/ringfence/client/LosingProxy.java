@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Stands before a node, and loses answers to writes of keys: the node carries them out, and the
- * client's connection ends.
+ * A proxy that drops the responses to key writes: the node applies the write, and the client's
+ * connection is closed.
  */
 final class LosingProxy implements AutoCloseable {
     private final HttpClient http =
@@ -38,17 +38,17 @@ final class LosingProxy implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** So many answers from now on. */
+    /** Drops the next responses. */
     void lose(int answers) {
         left.set(answers);
     }
 
-    /** Rejects the first write after the lost answers, as a node with other settings would. */
+    /** Rejects the first write after the dropped responses, as a node with other settings would. */
     void thenReject(int status) {
         rejection.set(status);
     }
 
-    /** How many are still to be lost. */
+    /** The number of responses still to drop. */
     int left() {
         return left.get();
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that talks by TLS and asks for a token. */
+/** A node that requires TLS and a token. */
 class ProtectedNodeTest {
     private static final String TOKEN = "s3cret.token";
 
@@ -56,7 +56,7 @@ class ProtectedNodeTest {
     }
 
     @Test
-    void whoHasTheTokenAndTrustsTheNodeIsServed() {
+    void aClientThatHasTheTokenAndTrustsTheNodeIsServed() {
         ClientSettings let = settings().withAuthority(certificate).withToken(TOKEN);
         try (RegistryClient client = RegistryClient.connect(let);
                 Watch watch = client.watch("").orElseThrow()) {
@@ -67,14 +67,14 @@ class ProtectedNodeTest {
     }
 
     @Test
-    void whoHasNoTokenIsNotLetIn() {
+    void aClientWithoutATokenIsRejected() {
         ClientSettings trusting = settings().withAuthority(certificate);
         assertThat(rejection(trusting)).isInstanceOf(Rejection.NotLetIn.class);
         assertThat(rejection(trusting.withToken("another"))).isInstanceOf(Rejection.NotLetIn.class);
     }
 
     @Test
-    void aNodeThatNobodyVouchesForIsNotTalkedTo() {
+    void aNodeWithAnUntrustedCertificateIsNotUsed() {
         Rejection refused =
                 rejection(settings().withToken(TOKEN).withTimeout(Duration.ofSeconds(1)));
         assertThat(refused).isInstanceOf(Rejection.NotServing.class);
@@ -82,7 +82,7 @@ class ProtectedNodeTest {
     }
 
     @Test
-    void settingsThatAreOfNoUseAreRefused() {
+    void invalidSettingsAreRejected() {
         assertThatThrownBy(() -> settings().withToken("two words"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageNotContaining("two words");

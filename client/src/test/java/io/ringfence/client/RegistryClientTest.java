@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client does with a group that serves. */
+/** The client's operations against a serving group. */
 class RegistryClientTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
@@ -144,7 +144,7 @@ class RegistryClientTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRejected() {
+    void invalidRequestsAreRejected() {
         assertThat(rejection(client.get(""))).isInstanceOf(Rejection.BadRequest.class);
         assertThat(rejection(client.put("k".repeat(600), "")))
                 .isInstanceOf(Rejection.BadRequest.class);

@@ -10,7 +10,7 @@ import java.security.KeyStore;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 
-/** A certificate for a server at loopback that vouches for itself; the JDK's keytool makes it. */
+/** A self-signed certificate for a loopback server, created by the JDK's keytool. */
 final class SelfSigned {
     private static final String PASSWORD = "changeit";
     private static final int KEYTOOL_SECONDS = 60;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Writes whose answers are lost, with and without a session. */
+/** Writes whose responses are lost, with and without a session. */
 class SessionTest {
     private static GroupNode node;
     private static LosingProxy proxy;
@@ -37,16 +37,16 @@ class SessionTest {
     }
 
     @Test
-    void withoutASessionAWriteWithoutAnAnswerIsUnknown() {
+    void withoutASessionALostResponseGivesAnUnknownOutcome() {
         proxy.lose(1);
         assertThat(client.put("once", "1", PutOption.ifAbsent()))
                 .isInstanceOf(Outcome.Unknown.class);
         assertThat(client.get("once").orElseThrow().orElseThrow().text()).isEqualTo("1");
     }
 
-    /** Done a second time, it would be refused: the key is there then. */
+    /** If the write were applied twice, it would be rejected, because the key already exists. */
     @Test
-    void inASessionItIsSentAgainAndDoneOnce() {
+    void inASessionAWriteIsRetriedAndAppliedOnce() {
         try (Session session = client.session()) {
             proxy.lose(3);
             EntryId written = session.put("twice", "1", PutOption.ifAbsent()).orElseThrow();
@@ -104,7 +104,7 @@ class SessionTest {
     }
 
     @Test
-    void whoOpensTooManyIsToldToShareOne() {
+    void theRejectionAtTheSessionLimitAdvisesSharingOne() {
         List<Session> sessions = new ArrayList<>();
         try {
             do {
@@ -116,7 +116,7 @@ class SessionTest {
         }
     }
 
-    /** The client tries until its timeout, and only a response within that time has the reason. */
+    /** The client retries until its timeout, and learns the reason only from a timely response. */
     private static boolean isOneTooMany(Session session) {
         for (int millis = 500; millis <= 32_000; millis *= 2) {
             Outcome<EntryId> put = session.withTimeout(Duration.ofMillis(millis)).put("many", "x");

@@ -11,9 +11,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program with this client and its dependencies alone. Puts what it reads, lines of {@code KEY
- * VALUE}, in one session, and tells what became of each: {@code KEY done EPOCH INDEX}, {@code KEY
- * rejected WHY} or {@code KEY unknown WHY}. Ends with its input.
+ * An application that uses only this client and its dependencies. It reads lines of {@code KEY
+ * VALUE}, puts them in one session, and prints each outcome: {@code KEY done EPOCH INDEX}, {@code
+ * KEY rejected WHY} or {@code KEY unknown WHY}. It exits at the end of its input.
  */
 public final class SessionWriter {
     private static final Duration WITHIN = Duration.ofSeconds(30);
@@ -21,9 +21,7 @@ public final class SessionWriter {
 
     private SessionWriter() {}
 
-    /**
-     * @param arguments addresses of nodes
-     */
+    /** The arguments are node addresses. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         ClientSettings settings = ClientSettings.of(arguments).withTimeout(WITHIN);
         ExecutorService writers = Executors.newFixedThreadPool(THREADS);

@@ -10,7 +10,7 @@ class Utf8Test {
     private static final String HALF = "k\ud83d";
 
     @Test
-    void halfACharacterIsNeitherAKeyNorAValue() {
+    void aLoneSurrogateIsRejectedInKeysAndValues() {
         assertThatThrownBy(() -> Request.escaped(HALF))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("half of a surrogate pair");
@@ -21,7 +21,7 @@ class Utf8Test {
     }
 
     @Test
-    void allOtherTextStaysWhatItIs() {
+    void validTextIsEncodedUnchanged() {
         String text = "caf\u00e9 \ud83d\ude00 \ufffd ?";
         assertThat(Utf8.bytes(text)).isEqualTo(text.getBytes(StandardCharsets.UTF_8));
         assertThat(Request.escaped("\ud83d\ude00")).isEqualTo("%F0%9F%98%80");

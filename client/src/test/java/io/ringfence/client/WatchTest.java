@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Watches at a node that stays; {@link FailoverTest} has one that goes. */
+/** Watches on a node that stays up. {@link FailoverTest} covers node failures. */
 class WatchTest {
     private static final Duration WITHIN = Duration.ofSeconds(20);
 
@@ -30,7 +30,7 @@ class WatchTest {
     }
 
     @Test
-    void itContinuesAListing() {
+    void aWatchContinuesAListing() {
         client.put("list/a", "1").orElseThrow();
         Listing listing = client.list("list/").orElseThrow();
         byte[] bytes = {-1, 0};
@@ -44,7 +44,7 @@ class WatchTest {
     }
 
     @Test
-    void whatOneCommandChangedComesTogether() {
+    void theChangesOfOneCommandArriveTogether() {
         try (Watch watch = client.watch("both/").orElseThrow()) {
             client.submit(
                             Transaction.when()
@@ -72,7 +72,7 @@ class WatchTest {
     }
 
     @Test
-    void whoWaitsNoticesThatItIsClosed() throws Exception {
+    void closingAWatchUnblocksItsReader() throws Exception {
         Watch watch = client.watch("closed/").orElseThrow();
         client.put("closed/1", "x").orElseThrow();
         assertThat(watch.next(WITHIN).orElseThrow()).hasSize(1);

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Calls a state machine for one command, and tells a rejection from a programming error. The
- * methods return empty for a rejection.
+ * Calls a state machine for one command, and distinguishes a rejection from a programming error.
+ * The methods return empty for a rejection.
  *
- * @param command one with a null field may be rejected by a {@link NullPointerException}, and may
- *     have a null reply: the node handles both, and few programs check each field for null
+ * @param command if it has a null field, it may be rejected by a {@link NullPointerException}, and
+ *     may get a null reply: the node handles both, and few applications check each field for null
  */
 record Call(Codec<?, ?> codec, LogEntry at, Object command) {
     <E, R> Optional<Decision<E, R>> decide(Supplier<Decision<E, R>> decide) {
@@ -45,19 +45,14 @@ record Call(Codec<?, ?> codec, LogEntry at, Object command) {
         return state;
     }
 
-    /** Nobody can be told of a timer that fails, so every exception is a violation. */
+    /** A timer has no client to report a failure to, so every exception is a violation. */
     static <T> T onTimer(LogEntry at, String key, Supplier<T> call) {
         try {
             return Objects.requireNonNull(call.get(), "onTimer returned null");
         } catch (Exception | Error e) {
-            Violation violation =
-                    new Violation(
-                            Property.TIMERS_FIRE,
-                            at,
-                            "timer: " + Result.text(key),
-                            Result.text(e) + origin(e));
-            violation.initCause(e);
-            throw violation;
+            String what = Result.text(e) + origin(e);
+            throw new Violation(Property.TIMERS_FIRE, at, "timer: " + Result.text(key), what)
+                    .causedBy(e);
         }
     }
 
@@ -98,9 +93,7 @@ record Call(Codec<?, ?> codec, LogEntry at, Object command) {
 
     private Violation error(String method, Throwable e) {
         String what = method + " threw " + Result.text(e) + origin(e);
-        Violation violation = violation(Property.NO_PROGRAMMING_ERROR, what);
-        violation.initCause(e);
-        return violation;
+        return violation(Property.NO_PROGRAMMING_ERROR, what).causedBy(e);
     }
 
     /** The first frame outside of the JDK. */

@@ -7,30 +7,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Commands of clients as the entries of a log.
+ * Turns generated commands into log entries.
  *
- * @param version of the machine's rules, the newest
+ * @param version the latest state machine version
  */
 record ClientLog<C>(Clients<C> clients, Codec<C, ?> codec, int version) {
-    private static final byte[] NONE = {};
     private static final int HISTORY_ENTRIES = 100;
     private static final long HISTORY_BEGINS_MILLIS = 1_767_225_600_000L;
 
-    /** The entry with the command of that number, and with the query beside it. */
+    /** The entry for the command with that number, together with its query. */
     LogEntry entry(long seed, long number, Context context) {
         try {
             byte[] command = codec.encodeCommand(clients.command(seed, number));
-            byte[] query = clients.query(seed, number).map(codec::encodeCommand).orElse(NONE);
+            byte[] query =
+                    clients.query(seed, number).map(codec::encodeCommand).orElse(LogEntry.NO_BYTES);
             return new LogEntry(seed, number, context, command, query);
         } catch (RuntimeException e) {
-            LogEntry at = new LogEntry(seed, number, context, NONE, NONE);
-            throw new Violation(Property.COMMANDS_SURVIVE, at, e);
+            LogEntry at = new LogEntry(seed, number, context, LogEntry.NO_BYTES, LogEntry.NO_BYTES);
+            throw new Violation(Property.COMMANDS_SURVIVE, at, e.toString()).causedBy(e);
         }
     }
 
-    /**
-     * The same entries each time, by the newest rules. From a millisecond to an hour lies between.
-     */
+    /** The same entries on every call, at the latest version, 1 ms to about an hour apart. */
     List<LogEntry> history() {
         List<LogEntry> log = new ArrayList<>();
         long millis = HISTORY_BEGINS_MILLIS;

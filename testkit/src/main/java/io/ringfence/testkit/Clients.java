@@ -5,10 +5,10 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** What the clients of a group say. */
+/** The generators of commands and queries. */
 record Clients<C>(
         Function<RandomGenerator, C> commands, Optional<Function<RandomGenerator, C>> queries) {
-    /** The command of that number in that seed's world: an equal one each time. */
+    /** Generates a command. The same seed and number always give an equal command. */
     C command(long seed, long number) {
         return commands.apply(chance(seed, number));
     }

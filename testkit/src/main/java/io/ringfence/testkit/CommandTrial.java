@@ -3,7 +3,7 @@ package io.ringfence.testkit;
 import io.ringfence.api.StateMachine;
 import java.nio.file.Path;
 
-/** The checks of a machine whose log has commands. */
+/** The checks for a state machine whose log contains commands. */
 final class CommandTrial<S, C, R> implements Trial<C> {
     private final StateMachine<S, C, R> machine;
     private final ClientLog<C> commands;

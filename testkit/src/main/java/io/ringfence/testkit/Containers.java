@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
@@ -70,7 +69,7 @@ final class Containers {
         if (!SortedSet.class.isAssignableFrom(type)) return Optional.empty();
         Supplier<TreeSet<Object>> set =
                 () -> {
-                    TreeSet<Object> sorted = new TreeSet<>(reverse());
+                    TreeSet<Object> sorted = new TreeSet<>(Collections.reverseOrder());
                     sorted.addAll(elements);
                     return sorted;
                 };
@@ -82,7 +81,7 @@ final class Containers {
         if (!SortedMap.class.isAssignableFrom(type)) return Optional.empty();
         Supplier<TreeMap<Object, Object>> map =
                 () -> {
-                    TreeMap<Object, Object> sorted = new TreeMap<>(reverse());
+                    TreeMap<Object, Object> sorted = new TreeMap<>(Collections.reverseOrder());
                     sorted.putAll(entries);
                     return sorted;
                 };
@@ -104,10 +103,6 @@ final class Containers {
             }
         }
         return elements;
-    }
-
-    private static Comparator<Object> reverse() {
-        return Collections.reverseOrder();
     }
 
     private static Object array(Class<?> component, List<?> elements) {

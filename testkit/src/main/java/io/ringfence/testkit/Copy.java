@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** A state machine with its state, as a replica has them. */
+/** A state machine and its current state, as on one replica. */
 final class Copy<S, C, R> {
     private static final byte[] THROWN = {1};
     private static final byte[] REPLIED = {0};
@@ -32,12 +32,11 @@ final class Copy<S, C, R> {
         return state;
     }
 
-    /** Continues from that state. */
     void become(S other) {
         state = other;
     }
 
-    /** The same machine, with what a snapshot of this state brings back. */
+    /** A copy whose state is restored from a snapshot of this state. */
     Copy<S, C, R> restored() {
         return new Copy<>(machine, machine.snapshots().decode(records().iterator()));
     }
@@ -50,13 +49,13 @@ final class Copy<S, C, R> {
         return Digests.records(machine.snapshots(), state, machine.version());
     }
 
-    /** Applies an entry as a replica does, which knows the bytes of the command only. */
+    /** Applies an entry like a replica, by decoding the command from its bytes. */
     Result apply(LogEntry entry) {
         return apply(entry, () -> machine.codec().decodeCommand(entry.command().clone()));
     }
 
-    /** The same with a command that may never have been bytes. */
-    @SuppressWarnings("ReferenceEquality") // the very same object is meant
+    /** Applies an entry with the given command, which may bypass the codec. */
+    @SuppressWarnings("ReferenceEquality") // identity is intended
     Result apply(LogEntry entry, Supplier<C> command) {
         Said reply = execute(entry, command);
         Said answer = entry.query().length == 0 ? Said.NOTHING : query(entry);
@@ -75,7 +74,7 @@ final class Copy<S, C, R> {
         }
     }
 
-    /** Asks what stands beside an entry. */
+    /** Runs the query that follows the entry. */
     private Said query(LogEntry entry) {
         try {
             C query = machine.codec().decodeCommand(entry.query().clone());
@@ -89,13 +88,13 @@ final class Copy<S, C, R> {
         return new Said(REPLIED, machine.codec().encodeReply(reply, version), reply);
     }
 
-    /** What replicas remember of the exception, and compare. */
+    /** Keeps the exception's message, which replicas store and compare. */
     private static Said thrown(Throwable e) {
         String message = ExceptionText.steadily(e);
         return new Said(THROWN, message.getBytes(StandardCharsets.UTF_8), "failed: " + message);
     }
 
-    /** A reply, or what was thrown in its place. */
+    /** An encoded reply or exception. */
     private record Said(byte[] kind, byte[] bytes, Object text) {
         private static final Said NOTHING = new Said(new byte[0], new byte[0], "");
     }

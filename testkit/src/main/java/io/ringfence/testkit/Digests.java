@@ -10,11 +10,11 @@ import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 
-/** Bytes that are to be equal, as short texts. */
+/** Digests for comparing snapshots and replies. */
 final class Digests {
     private Digests() {}
 
-    /** The records of a state's snapshot, in a group whose commands count by that version. */
+    /** The snapshot records of the state, at that state machine version. */
     static <S> List<byte[]> records(SnapshotCodec<S> codec, S state, int version) {
         List<byte[]> records = new ArrayList<>();
         Iterator<byte[]> encoded =
@@ -25,7 +25,7 @@ final class Digests {
         return records;
     }
 
-    /** In hexadecimal; of each length too, so that records cut elsewhere are others. */
+    /** SHA-256 in hexadecimal. It includes the lengths, so record boundaries matter. */
     static String of(List<byte[]> records) {
         MessageDigest digest = sha256();
         for (byte[] each : records) {

@@ -187,7 +187,7 @@ final class EdgeValues {
         return COLLIDING.getOrDefault(boxed(type), List.of());
     }
 
-    /** Strings that are made of a generated one, and so are likely to pass the same validation. */
+    /** Strings derived from a generated one, which are likely to pass the same validation. */
     static List<String> like(String generated) {
         List<String> strings = new ArrayList<>(List.of(generated.toUpperCase(Locale.ROOT)));
         String unit = generated.isEmpty() ? "a" : generated;

@@ -5,9 +5,9 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
 import java.util.Optional;
 
-/** The checks at one entry: of the state before it and of the state after it. */
+/** Checks one entry, with the states before and after it. */
 final class EntryCheck<S, C, R> {
-    /** Enough to tell what differs now and then from what is always the same. */
+    /** Enough attempts to detect an intermittent difference. */
     private static final int TRIES = 10;
 
     private final Subject<S, C, R> subject;
@@ -20,9 +20,7 @@ final class EntryCheck<S, C, R> {
         this.codec = machine.codec();
     }
 
-    /**
-     * @param copy with the state before the entry; it has applied it when this returns
-     */
+    /** Checks the entry, and applies it to the replica, which must have the preceding state. */
     Result check(Copy<S, C, R> copy, LogEntry entry) {
         S before = copy.state();
         C command = subject.originals().apply(entry);
@@ -49,7 +47,9 @@ final class EntryCheck<S, C, R> {
         return new Copy<>(subject.source().machine(), state);
     }
 
-    /** Call it before another cause is blamed for a different digest. */
+    /**
+     * Rules out nondeterministic snapshots, before a different digest is blamed on anything else.
+     */
     private void requireSteady(S state, LogEntry entry) {
         for (int i = 0; i < TRIES; i++) steady(state, entry);
     }
@@ -60,7 +60,7 @@ final class EntryCheck<S, C, R> {
         require(steady, Property.SNAPSHOTS_ARE_STEADY, entry, state);
     }
 
-    /** The state before the entry is the same after it: a replica may be writing it to disk. */
+    /** The entry must not mutate the previous state, which a replica may be writing to disk. */
     private void kept(S state, LogEntry entry) {
         Given<S> given = given(state, entry);
         Optional<Applied<S, R>> applied = applied(state, entry);
@@ -74,7 +74,7 @@ final class EntryCheck<S, C, R> {
         requireKept(given, Property.QUERIES_CHANGE_NOTHING);
     }
 
-    /** A state that a machine is given at an entry, and what it was like before. */
+    /** A state that is passed to the state machine, with its digest and text before the call. */
     record Given<S>(S state, LogEntry entry, String digest, String text) {}
 
     Given<S> given(S state, LogEntry entry) {
@@ -88,7 +88,7 @@ final class EntryCheck<S, C, R> {
         require(same, property, given.entry, given.text, state);
     }
 
-    /** Empty when the command was refused by an exception, which is an answer too. */
+    /** Empty if the command was rejected by an exception, which is a valid outcome. */
     private Optional<Applied<S, R>> applied(S state, LogEntry entry) {
         C command = codec.decodeCommand(entry.command().clone());
         return new Call(codec, entry, command)
@@ -119,9 +119,7 @@ final class EntryCheck<S, C, R> {
         return false;
     }
 
-    /**
-     * @param seen what was there first, and what there is now
-     */
+    /** {@code seen} holds the value before, and optionally the value after. */
     private static void require(boolean holds, Property property, LogEntry at, Object... seen) {
         if (holds) return;
         String first = "first: " + Result.text(seen[0]);

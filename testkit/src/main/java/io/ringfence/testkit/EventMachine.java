@@ -9,9 +9,7 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.DataFormat;
 
-/**
- * An event-sourced state machine as a replica has it that does not lead: events are all it sees.
- */
+/** An event-sourced state machine as a follower runs it: it only applies events. */
 record EventMachine<S, E>(EventSourced<S, ?, E, ?> rules) implements StateMachine<S, E, String> {
     private static final String APPLIED = "applied";
 

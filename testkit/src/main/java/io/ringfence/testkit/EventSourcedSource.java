@@ -14,8 +14,6 @@ import java.io.Serializable;
  */
 @FunctionalInterface
 public interface EventSourcedSource<S, C, E, R> extends Serializable {
-    /**
-     * Creates a new instance, as a starting node would. It is called often, and in several JVMs.
-     */
+    /** Creates a new instance, as a starting node would. Called often, and in several JVMs. */
     EventSourced<S, C, E, R> machine();
 }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The checks of a machine whose log has events. */
+/** The checks for a state machine whose log contains events. */
 final class EventTrial<S, C, E, R> implements Trial<C> {
     private final EventSourced<S, C, E, R> rules;
     private final ClientLog<C> commands;

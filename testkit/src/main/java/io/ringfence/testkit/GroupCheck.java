@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The replicas of a simulated group, each with a machine of its own that lives through all its
- * restarts, as it does when only the replica begins again.
+ * Checks that the replicas of a simulated group agree. Each keeps its state machine instance across
+ * restarts, as happens when a replica restarts within a running process.
  */
 final class GroupCheck<S, C, R> {
     private final Subject<S, C, R> subject;

@@ -15,12 +15,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 
-/** Compares what entries come to with what they came to in the releases before. */
+/** Compares the results of entries with those that earlier releases recorded. */
 final class History<S, C, R> {
-    private static final byte[] NONE = {};
     private static final String MILLIS = "millis";
 
-    /** In the line of the empty state; missing in the first data format. */
+    /** A field in the line of the empty state. The first data format lacks it. */
     private static final String FORMAT = "format";
 
     /** How much of a long text is shown before the first difference. */
@@ -34,9 +33,7 @@ final class History<S, C, R> {
         this(machine, file, format -> MachineFormats.in(format, machine.codec()));
     }
 
-    /**
-     * @param readers the machine's codec in each data format
-     */
+    /** {@code readers} returns the state machine's codec for each data format. */
     History(StateMachine<S, C, R> machine, HistoryFile file, IntFunction<Codec<C, R>> readers) {
         this.readers = readers;
         this.machine = machine;
@@ -44,9 +41,8 @@ final class History<S, C, R> {
     }
 
     /**
-     * Replays the file. Then adds this log to it, if that has something in it that the file lacks.
-     *
-     * @param log from the empty state on
+     * Replays the file, and appends the log if it uses types or fields that the file lacks. The log
+     * starts at the empty state.
      */
     void check(List<LogEntry> log, boolean mayWrite) {
         Set<String> known = replay();
@@ -81,7 +77,7 @@ final class History<S, C, R> {
             line.put(file.kind().content(), JsonText.of(entry.command()));
             Stretch.Came came = stretch.apply(entry);
             line.putAll(came.values());
-            // Who reads the file sees what changed nothing.
+            // Omit an unchanged state, so that readers see which entries had no effect.
             if (came.state().equals(state)) line.remove(Stretch.STATE);
             state = came.state();
             lines.add(JsonText.object(line));
@@ -89,7 +85,7 @@ final class History<S, C, R> {
         file.write(lines);
     }
 
-    /** Returns what the entries of the file have in them, by names. */
+    /** Returns the names of the types and fields that the file's entries use. */
     Set<String> replay() {
         Set<String> names = new TreeSet<>();
         Stretch<S, C, R> stretch = null;
@@ -125,11 +121,7 @@ final class History<S, C, R> {
         return new AssertionError(told(sentence, line), e);
     }
 
-    /**
-     * A line of the file.
-     *
-     * @param entry its number since the empty state, which is 0
-     */
+    /** A line of the file. {@code entry} counts from the empty state, which is 0. */
     private record Line(int number, int entry, String text) {}
 
     private Set<String> replay(Stretch<S, C, R> stretch, Line line) {
@@ -156,10 +148,10 @@ final class History<S, C, R> {
     private LogEntry entry(int number, Map<String, String> values) {
         long millis = Long.parseLong(values.getOrDefault(MILLIS, "0"));
         Context context = new Context(EntryId.of(1, number), millis, file.version());
-        return new LogEntry(0, number, context, content(values), NONE);
+        return new LogEntry(0, number, context, content(values), LogEntry.NO_BYTES);
     }
 
-    // What is wrong.
+    // Failure messages.
 
     private String sentence(Line line, Stretch.Came before, Stretch.Came now) {
         if (line.entry == 0) {
@@ -179,7 +171,7 @@ final class History<S, C, R> {
         return line.entry == 0 ? "the empty state" : file.kind().entry() + " " + line.entry;
     }
 
-    /** The whole message, for the author of the test. */
+    /** The complete failure message. */
     private String told(String sentence, Line line, String... details) {
         List<String> lines = new ArrayList<>(List.of(sentence));
         lines.add(file.path() + ":" + line.number + ": " + Result.text(line.text));
@@ -188,7 +180,7 @@ final class History<S, C, R> {
         return String.join("\n  ", lines);
     }
 
-    /** Both from shortly before the first difference on. */
+    /** Both results, starting shortly before their first difference. */
     private static String[] difference(Stretch.Came before, Stretch.Came now) {
         String then = JsonText.object(before.values());
         String today = JsonText.object(now.values());

@@ -7,17 +7,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A file of the sources that says what the entries of a log came to, in a line for each. After an
- * empty line they begin with the empty state again.
+ * A file in the source tree that records the result of each log entry, one per line. An empty line
+ * starts a new segment, from the empty state.
  *
- * @param version of the rules by which the entries count
+ * @param version the state machine version at which the entries are applied
  */
 record HistoryFile(Path path, int version, HistoryKind kind) {
     boolean exists() {
         return Files.exists(path);
     }
 
-    /** None when there is no file. */
+    /** Empty if the file does not exist. */
     List<String> lines() {
         try {
             return exists() ? Files.readAllLines(path) : List.of();

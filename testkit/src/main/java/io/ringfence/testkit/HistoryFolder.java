@@ -9,12 +9,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A folder of the sources with the histories of state machines.
+ * A directory in the source tree with the history files of state machines.
  *
- * @param mayWrite whether a file that is missing is written, or fails the test
+ * @param mayWrite whether a missing file is written, instead of failing the test
  */
 record HistoryFolder(Path path, boolean mayWrite) {
-    /** Nothing is written on a build server, where nobody would commit it. */
+    /** Nothing is written on a build server, where the file would never be committed. */
     static HistoryFolder of(Path path) {
         boolean served = Stream.of("CI", "TF_BUILD").anyMatch(HistoryFolder::isSet);
         return new HistoryFolder(path, !served && isWritable(path.toAbsolutePath()));
@@ -29,12 +29,12 @@ record HistoryFolder(Path path, boolean mayWrite) {
         return Files.exists(path) ? Files.isWritable(path) : isWritable(path.getParent());
     }
 
-    /** The file for a part of that machine's history. */
+    /** The history file for one version of the state machine, or for its events. */
     Path file(Class<?> machine, Object part) {
         return path.resolve(name(machine) + "-" + part + ".jsonl");
     }
 
-    /** Without its package, so that it may move to another one. */
+    /** Omits the package, so that the class can be moved. */
     private static String name(Class<?> machine) {
         String name = machine.getName();
         return name.substring(name.lastIndexOf('.') + 1).replace('$', '.');
@@ -43,7 +43,7 @@ record HistoryFolder(Path path, boolean mayWrite) {
     /**
      * The versions of the machine that have a file.
      *
-     * @throws AssertionError when one is later than the newest that the machine knows
+     * @throws AssertionError if a file's version is newer than the state machine's
      */
     List<Integer> versions(Class<?> machine, int newest) {
         List<Integer> versions = versions(machine);

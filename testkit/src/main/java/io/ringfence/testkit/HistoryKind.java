@@ -1,10 +1,10 @@
 package io.ringfence.testkit;
 
-/** What the entries of a history are, and what to do when they come to something else. */
+/** What a history file contains, and the advice to give when its results change. */
 enum HistoryKind {
     COMMANDS(". Raise version(), and keep the old rule for version %d."),
     COMMANDS_OF_EARLIER_VERSIONS(". Keep the old rule for version %d."),
-    /** The state machine is event-sourced now. */
+    /** The state machine has since become event-sourced. */
     COMMANDS_BEFORE_EVENTS(
             ": replicas decide again on commands from before there were events, so the release that"
                     + " brings events changes no rule."),
@@ -22,22 +22,22 @@ enum HistoryKind {
         this.remedy = remedy;
     }
 
-    /** Ends the sentence about an entry that comes to something else. */
+    /** Completes the message about an entry whose result has changed. */
     String remedy(int version) {
         return remedy.formatted(version);
     }
 
-    /** When nothing is wrong all the same. */
+    /** Explains in which case the change is acceptable. */
     String exception() {
         return this == COMMANDS || this == EVENTS ? UNRELEASED : OUTLIVED;
     }
 
-    /** What stands in a line. */
+    /** The name of the JSON field with the entry's payload. */
     String content() {
         return this == EVENTS ? "event" : "command";
     }
 
-    /** What people call it. */
+    /** The word for an entry in messages. */
     String entry() {
         return this == EVENTS ? "event" : "entry";
     }

@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Names what a command or an event has in it, so that something new is noticed. */
+/** Lists the type and fields that a command or event uses, so that new ones are detected. */
 final class InUse {
     private static final List<Object> NOTHING =
             List.of(false, 0, 0L, 0.0, "", List.of(), Set.of(), Map.of(), Optional.empty());
 
     private InUse() {}
 
-    /** Its type, and the components of a record that say something. */
+    /** The value's type, and those record fields that do not have a default or empty value. */
     static Set<String> names(Object value) {
         String type =
                 value instanceof Enum<?> each ? each.name() : value.getClass().getSimpleName();

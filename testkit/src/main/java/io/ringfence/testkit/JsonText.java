@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Bytes as JSON that fits into a line, and back. What is such JSON stands there as it is, to the
- * byte; all else is a string that begins with {@code base64}.
+ * Converts bytes to single-line JSON, and back. Bytes that already are single-line JSON stay
+ * unchanged. Anything else becomes a string that starts with {@code base64}.
  */
 final class JsonText {
     private static final JsonFactory JSON = new JsonFactory();
@@ -31,7 +31,7 @@ final class JsonText {
         return BASE64 + Base64.getEncoder().encodeToString(bytes) + '"';
     }
 
-    /** The bytes that this text was made of. */
+    /** The inverse of {@link #of}. */
     static byte[] bytes(String text) {
         if (!text.startsWith(BASE64)) return text.getBytes(UTF_8);
         return Base64.getDecoder().decode(text.substring(BASE64.length(), text.length() - 1));
@@ -52,9 +52,9 @@ final class JsonText {
     }
 
     /**
-     * The values of an object by their names, or those of an array by their places, as they stand.
+     * The raw values of an object by field name, or of an array by index.
      *
-     * @throws IllegalArgumentException when it is neither
+     * @throws IllegalArgumentException if the text is neither
      */
     static Map<String, String> values(String text) {
         Map<String, String> values = new LinkedHashMap<>();
@@ -78,7 +78,7 @@ final class JsonText {
         }
     }
 
-    /** Whether it comes out of a line as it goes in: one value, with nothing around it. */
+    /** Whether the text is exactly one JSON value on one line, without surrounding whitespace. */
     private static boolean isValue(String text) {
         if (text.indexOf('\n') >= 0 || text.indexOf('\r') >= 0) return false;
         try {

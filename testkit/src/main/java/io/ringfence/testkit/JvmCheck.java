@@ -4,24 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The same entries in JVMs of their own, where everything is different that may be. */
+/** Applies the same entries in separate JVMs with different environments. */
 final class JvmCheck<S, C, R> {
     private static final int PLAIN_JVMS = 3;
 
     private final RemoteCheck remoteCheck;
     private final List<LogEntry> log;
 
-    /**
-     * @param log of one seed after another, each from its first command on
-     */
+    /** The log is the complete logs of several seeds, concatenated. */
     JvmCheck(MachineSource<S, C, R> source, List<LogEntry> log) {
         this.remoteCheck = RemoteCheck.of(source, log);
         this.log = log;
     }
 
-    /**
-     * @param here what each entry came to in this JVM
-     */
+    /** Compares the other JVMs' results with those of this JVM. */
     void check(List<Result> here) {
         List<OtherJvm> started = new ArrayList<>();
         try {
@@ -45,7 +41,7 @@ final class JvmCheck<S, C, R> {
         }
     }
 
-    /** Which of the settings does it alone. */
+    /** Finds the setting that causes the difference on its own. */
     private String why(List<Result> here, List<Setting> settings) {
         if (!othersAgree(here)) {
             return "in any other JVM, where Set.of, Map.of and hash codes have another order";
@@ -56,7 +52,7 @@ final class JvmCheck<S, C, R> {
         return "in a JVM with " + String.join(", ", settings.stream().map(Setting::name).toList());
     }
 
-    /** Several, for the order of a set can be that of here by chance. */
+    /** Uses several JVMs, because one may iterate a set in this JVM's order by chance. */
     private boolean othersAgree(List<Result> here) {
         return IntStream.range(0, PLAIN_JVMS).allMatch(i -> agrees(here, List.of()));
     }

@@ -21,19 +21,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The leaders of groups whose logs have events. They decide on each command once, in the state that
- * the entries before it make.
+ * Simulates the leaders of event-sourced groups. Each command is decided once, in the state that
+ * results from the preceding entries.
  */
 final class Leaders<S, C, E, R> {
-    private static final byte[] NONE = {};
-
-    /** Before one of so many commands, the clock jumps to the next timer. */
+    /** Before every nth command, the clock jumps to the next timer. */
     private static final int JUMP_EVERY = 4;
 
-    /** A timer further away is not reached. */
+    /** The clock does not jump to a timer that is further away. */
     private static final long JUMP_MILLIS_MAX = Duration.ofDays(3_650).toMillis();
 
-    /** Before one command; a periodic timer would otherwise fill a jump with entries. */
+    /** The limit before each command. A periodic timer would otherwise flood the log in a jump. */
     private static final int FIRINGS_MAX = 16;
 
     private final EventSourced<S, C, E, R> rules;
@@ -52,9 +50,9 @@ final class Leaders<S, C, E, R> {
     }
 
     /**
-     * What a leader decides by.
+     * A leader's speculative state.
      *
-     * @param aheadMillis how far its clock was moved forward, to reach timers
+     * @param aheadMillis how far its clock was advanced to reach timers
      */
     private record Ahead<S>(S state, PendingEffects timers, long aheadMillis) {}
 
@@ -62,12 +60,12 @@ final class Leaders<S, C, E, R> {
         return new Ahead<>(state, PendingEffects.NONE, 0);
     }
 
-    /** What the other replicas have, and the events that were decided here. */
+    /** The state machine as the followers run it, with the events that were decided here. */
     Subject<S, E, String> replicas() {
         return replicas;
     }
 
-    /** The same history, where the log has events in the place of commands. */
+    /** Returns the scenario with each command replaced by its events. */
     Scenario decide(Scenario said) {
         Map<EntryId, List<LogEntry>> events = new HashMap<>();
         Map<EntryId, Ahead<S>> after = new HashMap<>();
@@ -85,11 +83,7 @@ final class Leaders<S, C, E, R> {
         return said.with(events);
     }
 
-    /**
-     * Returns the state after these commands.
-     *
-     * @param log gets their events, an entry for each
-     */
+    /** Returns the state after these commands, and appends one entry per event to the log. */
     S decide(S before, List<LogEntry> commands, List<LogEntry> log) {
         return decide(start(before), commands, log).state();
     }
@@ -148,7 +142,7 @@ final class Leaders<S, C, E, R> {
         return state;
     }
 
-    /** Without the events, no outbox fills. */
+    /** Omits the events, so that no outbox fills up. */
     private Ahead<S> after(Ahead<S> before, S state, EntryEffects effects) {
         return new Ahead<>(
                 state,
@@ -180,7 +174,7 @@ final class Leaders<S, C, E, R> {
         return after(ahead, after.get(), DecisionEffects.of(decision.get()));
     }
 
-    /** Nobody compares the answers to queries: they may rest on a clock, like decisions. */
+    /** Query results are not compared: like decisions, they may depend on a clock. */
     private void ask(EntryCheck.Given<S> given) {
         LogEntry said = given.entry();
         if (said.query().length == 0) return;
@@ -194,11 +188,12 @@ final class Leaders<S, C, E, R> {
 
     /** The leader applies the decoded event, as every other replica does. */
     private LogEntry entry(LogEntry said, E event) {
-        // Who applies an event has no time.
+        // Applying an event has no access to the time.
         Context context = new Context(said.context().entryId(), 0, said.context().version());
         RoundTrip<E, byte[]> events = RoundTrip.ofEvents(rules.events());
         byte[] bytes = events.encode(said, event);
-        LogEntry entry = new LogEntry(said.seed(), said.number(), context, bytes, NONE);
+        LogEntry entry =
+                new LogEntry(said.seed(), said.number(), context, bytes, LogEntry.NO_BYTES);
         decided.put(entry, events.decode(said, event, bytes.clone()));
         return entry;
     }

@@ -3,7 +3,7 @@ package io.ringfence.testkit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The checks of a whole log, applied from its first entry or from a snapshot. */
+/** Checks a complete log, applied from its first entry or from a snapshot. */
 final class LogCheck<S, C, R> {
     private static final int GO_ON_ENTRIES = 40;
 
@@ -16,7 +16,7 @@ final class LogCheck<S, C, R> {
         this.log = log;
     }
 
-    /** Returns what each entry comes to. */
+    /** Returns the result of each entry. */
     List<Result> check() {
         EntryCheck<S, C, R> entries = new EntryCheck<>(subject);
         Copy<S, C, R> copy = subject.copy();
@@ -29,7 +29,7 @@ final class LogCheck<S, C, R> {
         return results;
     }
 
-    /** Restores a snapshot after each entry, and continues from there like the original. */
+    /** Restores a snapshot after each entry, and checks that it behaves like the original. */
     private void restoreEverywhere() {
         Copy<S, C, R> copy = subject.copy();
         for (int i = 1; i < log.size(); i++) {

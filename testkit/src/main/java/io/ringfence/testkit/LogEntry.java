@@ -5,14 +5,13 @@ import io.ringfence.api.Context;
 /**
  * An entry of a simulated log that holds a command.
  *
- * @param seed of the world that it is from
- * @param number of the command in that world, from 1 on
- * @param context as every replica applies it
- * @param command its bytes
- * @param query bytes of one that is asked right after; empty when there are none
+ * @param seed the seed of its simulation run
+ * @param number the command's number in that run, starting at 1
+ * @param query an encoded query to run right after the command; empty if there is none
  */
 record LogEntry(long seed, long number, Context context, byte[] command, byte[] query) {
-    /** For messages. */
+    static final byte[] NO_BYTES = {};
+
     @Override
     public String toString() {
         return "seed " + seed + ", entry " + context.entryId() + ", command " + number;

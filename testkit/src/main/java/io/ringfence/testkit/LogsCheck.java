@@ -3,9 +3,7 @@ package io.ringfence.testkit;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * All checks of the logs that simulated groups have in the end, and of each replica's way there.
- */
+/** Checks the final log of each simulation run, and the steps of each replica. */
 final class LogsCheck<S, C, R> {
     private final Subject<S, C, R> subject;
     private final List<LogEntry> log = new ArrayList<>();
@@ -21,7 +19,7 @@ final class LogsCheck<S, C, R> {
         new GroupCheck<>(subject, scenario.entries()).check(scenario.steps());
     }
 
-    /** Applies all that was checked so far in other JVMs. */
+    /** Applies all entries checked so far in other JVMs. */
     void checkJvms() {
         if (!log.isEmpty()) new JvmCheck<>(subject.source(), log).check(results);
     }

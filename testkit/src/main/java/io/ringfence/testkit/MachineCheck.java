@@ -65,7 +65,7 @@ public final class MachineCheck<S, C, R> {
     /** The system property with the one seed to run. */
     static final String SEED = "ringfence.seed";
 
-    /** The system property that says how many seeds to run. */
+    /** The system property with the number of seeds to run. */
     static final String SEEDS = "ringfence.seeds";
 
     private static final int SEEDS_USUALLY = 10;
@@ -87,21 +87,22 @@ public final class MachineCheck<S, C, R> {
     }
 
     /**
-     * A check that has no commands yet.
+     * Starts a check. Continue with {@link Draft#commands}.
      *
-     * @param source a reference to a constructor or a static method is best: other JVMs call it too
+     * @param source preferably a reference to a constructor or a static method, because other JVMs
+     *     call it too
      */
     public static <S, C, R> Draft<S, C, R> of(MachineSource<S, C, R> source) {
         return draft(clients -> new CommandTrial<>(source, clients));
     }
 
     /**
-     * The same for an {@link io.ringfence.api.EventSourced} state machine.
+     * Starts a check of an {@link io.ringfence.api.EventSourced} state machine.
      *
-     * @param source exactly one, as above. If the class has several constructors, the compiler
-     *     needs {@code () -> new Shop()}
+     * @param source exactly one, preferably a method reference. If the class has several
+     *     constructors, the compiler needs {@code () -> new Shop()}
      */
-    // Of variable arity: javac looks at such a method last. Otherwise a reference to one of several
+    // Varargs, because javac considers such a method last. Otherwise a reference to one of several
     // constructors of a StateMachine would be ambiguous.
     @SafeVarargs
     public static <S, C, E, R> Draft<S, C, R> of(EventSourcedSource<S, C, E, R>... source) {
@@ -119,12 +120,12 @@ public final class MachineCheck<S, C, R> {
                         Optional.empty());
     }
 
-    /** A check that lacks its commands. */
+    /** A check that still needs its command generator. */
     @FunctionalInterface
     public interface Draft<S, C, R> {
         /**
-         * @param commands makes one command for each call, of every kind sooner or later, and of
-         *     what it is given alone: an equal generator gives an equal command
+         * Sets the generator, which returns one command per call, and eventually every kind. It
+         * must be deterministic: the same random numbers must give an equal command.
          */
         MachineCheck<S, C, R> commands(Function<RandomGenerator, C> commands);
     }
@@ -132,7 +133,7 @@ public final class MachineCheck<S, C, R> {
     /**
      * Returns a check that also runs a query after each command.
      *
-     * @param queries as for {@link Draft#commands}
+     * @param queries a generator like that of {@link Draft#commands}
      */
     public MachineCheck<S, C, R> queries(Function<RandomGenerator, C> queries) {
         return new MachineCheck<>(
@@ -163,7 +164,8 @@ public final class MachineCheck<S, C, R> {
      * <p>On a build server, where {@code CI} is set in the environment, and where the sources are
      * read-only, nothing is written: a file that is missing fails the test.
      *
-     * @param directory relative to where the tests run, which is the module with Maven and Gradle
+     * @param directory relative to the tests' working directory, which is the module with Maven and
+     *     Gradle
      */
     public MachineCheck<S, C, R> history(Path directory) {
         return history(HistoryFolder.of(directory));
@@ -178,8 +180,8 @@ public final class MachineCheck<S, C, R> {
      * child processes that have exited when it returns. {@code -Dringfence.seeds=1000} sets the
      * number of simulation runs, and {@code -Dringfence.seed=7} runs only that seed.
      *
-     * @throws AssertionError when a property does not hold: the message names it, the seed, the
-     *     entry, what differed, and how to run that again
+     * @throws AssertionError if a property is violated. The message names the property, the seed,
+     *     the entry, the difference, and how to reproduce it
      */
     public void run() {
         Class<?> test =

@@ -33,11 +33,11 @@ import java.util.function.UnaryOperator;
  * }</pre>
  *
  * <p>Commands, events and replies pass through their codecs, and timers fire in the same order as
- * in a group. The clock stands still until {@link #advance}. What the state machine throws is
- * thrown here, also from {@code onTimer}, and changes nothing. For one thread.
+ * in a group. The clock only moves in {@link #advance}. An exception from the state machine,
+ * including {@code onTimer}, propagates to the caller and changes nothing. Not thread-safe.
  */
 public final class MachineRun<S, C, E, R> {
-    /** The time at which a run starts, unless it is given another. */
+    /** The default start time of a run. */
     public static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
     private final EventSourcedMachine<S, C, E, R> machine;
@@ -65,10 +65,7 @@ public final class MachineRun<S, C, E, R> {
         return new MachineRun<>(machine, start);
     }
 
-    /**
-     * Sets {@link Context#version} from now on, as during an upgrade. It starts as the machine's
-     * own.
-     */
+    /** Sets {@link Context#version}, as during an upgrade. The default is the latest version. */
     public MachineRun<S, C, E, R> atVersion(int active) {
         if (active < 1 || active > machine.version()) {
             throw new IllegalArgumentException(
@@ -100,9 +97,7 @@ public final class MachineRun<S, C, E, R> {
         return machine.rules().query(state, new Context(last, nowMillis, version), readBack(query));
     }
 
-    /**
-     * Lets that time pass. Each timer fires at its own time. Returns the events of these timers.
-     */
+    /** Advances the clock, fires each timer at its own time, and returns the timers' events. */
     public List<E> advance(Duration time) {
         if (time.isNegative()) {
             throw new IllegalArgumentException("the clock never goes back: " + time);
@@ -169,7 +164,7 @@ public final class MachineRun<S, C, E, R> {
         }
     }
 
-    /** Replaces the state by what a snapshot of it restores, as after a restart. */
+    /** Restores the state from a snapshot of it, as after a restart. */
     public MachineRun<S, C, E, R> restart() {
         state = machine.snapshots().decode(machine.snapshots().encode(state, version));
         return this;

@@ -14,8 +14,6 @@ import java.io.Serializable;
  */
 @FunctionalInterface
 public interface MachineSource<S, C, R> extends Serializable {
-    /**
-     * Creates a new instance, as a starting node would. It is called often, and in several JVMs.
-     */
+    /** Creates a new instance, as a starting node would. Called often, and in several JVMs. */
     StateMachine<S, C, R> machine();
 }

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A JVM that applies entries to a machine of its own, with the class path of this one. */
+/** A child JVM with the same class path, which applies entries to its own state machine. */
 final class OtherJvm implements AutoCloseable {
     private static final int LIMIT_SECONDS = 120;
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
@@ -37,9 +37,7 @@ final class OtherJvm implements AutoCloseable {
         this.entries = entries;
     }
 
-    /**
-     * @param settings other than here
-     */
+    /** Starts a JVM that differs from this one in the given settings. */
     static OtherJvm start(RemoteCheck remoteCheck, List<Setting> settings) {
         try {
             Path directory = Files.createTempDirectory("ringfence-testkit");
@@ -108,7 +106,7 @@ final class OtherJvm implements AutoCloseable {
         return results;
     }
 
-    /** Ends it, if it runs, and removes its files. */
+    /** Kills the process if it is still running, and deletes its files. */
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();

@@ -12,9 +12,7 @@ final class OtherMain {
 
     private OtherMain() {}
 
-    /**
-     * @param arguments the directory with the log, which gets the results
-     */
+    /** The argument is the directory that contains the log, and receives the results. */
     public static void main(String[] arguments)
             throws IOException, ClassNotFoundException, InterruptedException {
         Path directory = Path.of(arguments[0]);
@@ -23,7 +21,7 @@ final class OtherMain {
         try (DataInputStream in = OtherJvm.in(log)) {
             remoteCheck = RemoteCheck.read(in);
         }
-        // So that a clock that a machine reads is another, even if only by its seconds.
+        // Wait for the next second, so that even a coarse clock differs from the parent's.
         long began = Files.getLastModifiedTime(log).toMillis() / 1000;
         while (System.currentTimeMillis() / 1000 == began) Thread.sleep(PAUSE_MILLIS);
         try (DataOutputStream out = OtherJvm.out(directory.resolve("results"))) {

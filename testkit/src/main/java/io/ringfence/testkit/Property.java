@@ -1,6 +1,6 @@
 package io.ringfence.testkit;
 
-/** A property of a state machine that may be replicated. A failed check names it. */
+/** A property that a state machine needs to be replicated safely. A failed check names it. */
 enum Property {
     TYPES_WORK("every type can be written and read back", ""),
     COMMANDS_SURVIVE("a command survives its codec", Property.LOSSLESS),
@@ -47,7 +47,7 @@ enum Property {
             "does something outlive a restart, or come from elsewhere than from the log?"),
     JVMS_AGREE("every JVM comes to the same", ""),
 
-    // Of event-sourced machines.
+    // For event-sourced state machines.
 
     DECIDING_CHANGES_NOTHING(
             "decide leaves the state that it was given as it was",
@@ -77,7 +77,7 @@ enum Property {
         this.advice = advice;
     }
 
-    /** The same property of a machine whose log has events. */
+    /** The corresponding property of an event-sourced state machine. */
     Property ofEvents() {
         return switch (this) {
             case COMMANDS_SURVIVE -> EVENTS_SURVIVE;

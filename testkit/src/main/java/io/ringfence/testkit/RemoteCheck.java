@@ -15,10 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A task for another JVM, and its result, as bytes.
+ * A serialized task for another JVM.
  *
- * @param source a {@link MachineSource}, serialized
- * @param log of one seed after another
+ * @param source a serialized {@link MachineSource}
+ * @param log the logs of several seeds, concatenated
  */
 record RemoteCheck(byte[] source, List<LogEntry> log) {
     static RemoteCheck of(MachineSource<?, ?, ?> source, List<LogEntry> log) {
@@ -73,7 +73,7 @@ record RemoteCheck(byte[] source, List<LogEntry> log) {
         return new RemoteCheck(source, log);
     }
 
-    /** Applies the log: each seed's to a machine of its own. */
+    /** Applies the log of each seed to a new state machine. */
     List<Result> run() throws IOException, ClassNotFoundException {
         MachineSource<?, ?, ?> made;
         try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(source))) {

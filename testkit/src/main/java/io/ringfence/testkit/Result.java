@@ -1,12 +1,12 @@
 package io.ringfence.testkit;
 
 /**
- * What an entry came to.
+ * The result of applying an entry.
  *
- * @param stateDigest of the snapshot that the state after it would make
- * @param replyDigest of the reply and of the answer to the query; of the message, if one was thrown
- * @param state as text, when it is asked for
- * @param reply likewise
+ * @param stateDigest the digest of the resulting state's snapshot
+ * @param replyDigest the digest of the command's and the query's replies or exception messages
+ * @param state converted to text only when a message needs it
+ * @param reply converted to text only when a message needs it
  */
 record Result(String stateDigest, String replyDigest, Object state, Object reply) {
     private static final int TEXT_MAX = 300;
@@ -15,11 +15,7 @@ record Result(String stateDigest, String replyDigest, Object state, Object reply
         return stateDigest.equals(other.stateDigest) && replyDigest.equals(other.replyDigest);
     }
 
-    /**
-     * Expects the other one to be the same.
-     *
-     * @param then how that came about
-     */
+    /** Requires an identical result. {@code then} describes how the other one was produced. */
     void requireSame(Result other, Property property, LogEntry at, String then) {
         if (same(other)) return;
         boolean replies = !replyDigest.equals(other.replyDigest);

@@ -75,7 +75,7 @@ record RoundTrip<T, B>(Property property, Function<T, B> encoder, Function<B, T>
         return Optional.of(decode(at, value, encoded));
     }
 
-    /** Returns whatever the codec makes of the value, or empty when it throws an exception. */
+    /** Returns the decoded value without comparing it, or empty if the codec throws. */
     Optional<T> unchecked(T value) {
         try {
             return Optional.ofNullable(decoder.apply(encoder.apply(value)));
@@ -107,9 +107,7 @@ record RoundTrip<T, B>(Property property, Function<T, B> encoder, Function<B, T>
 
     private Violation violation(LogEntry at, T value, String what, Throwable cause) {
         String why = cause instanceof ReadBackFailure ? cause.getMessage() : Result.text(cause);
-        Violation violation =
-                new Violation(property, at, "written: " + Result.text(value), what + ": " + why);
-        violation.initCause(cause);
-        return violation;
+        return new Violation(property, at, "written: " + Result.text(value), what + ": " + why)
+                .causedBy(cause);
     }
 }

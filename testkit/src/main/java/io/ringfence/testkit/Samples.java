@@ -77,7 +77,7 @@ final class Samples {
         return subtypes;
     }
 
-    /** The constants of an enum, or one instance of a class; none of a class inside itself. */
+    /** The constants of an enum, or one instance of a class. Never nests a class in itself. */
     private List<Object> ofExactly(JavaType type) {
         Class<?> raw = type.getRawClass();
         if (raw.isEnum()) return List.copyOf(EdgeValues.of(raw));

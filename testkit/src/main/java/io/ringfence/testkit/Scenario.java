@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A history of a simulated group, as steps for the state machines of its replicas. The simulator's
- * logs are short, so each of its commands stands for several of the machine's.
+ * One simulation run, as steps for the state machines of its replicas. The simulator's logs are
+ * short, so each of its commands is expanded into several commands of the state machine.
  *
- * @param steps of all replicas, in their order
- * @param entries with commands, by the simulator's entry that stands for them
- * @param log the longest that a replica applied in the end
+ * @param steps the steps of all replicas, in order
+ * @param entries the expanded entries, by the id of the simulator's entry
+ * @param log the longest log that a replica had applied at the end
  */
 record Scenario(
         long seed, List<Step> steps, Map<EntryId, List<LogEntry>> entries, List<LogEntry> log) {
     private static final int COMMANDS_EACH = 8;
 
-    /** Logs are longer, so that commands of some versions are in each. */
+    /** Shorter than a log, so that each log spans several state machine versions. */
     private static final int COMMANDS_OF_A_VERSION = 50;
 
     static Scenario of(long seed, ClientLog<?> commands) {
@@ -38,7 +38,7 @@ record Scenario(
         return new Scenario(seed, steps, entries, log(steps, entries));
     }
 
-    /** The same history with these entries. */
+    /** Returns this scenario with other entries. */
     Scenario with(Map<EntryId, List<LogEntry>> others) {
         return new Scenario(seed, steps, others, log(steps, others));
     }
@@ -57,7 +57,7 @@ record Scenario(
         return entries;
     }
 
-    /** The history of a machine's state: an entry, and all before it. */
+    /** The entries that a replica has applied, as a linked list from the newest. */
     private record Applied(Applied before, EntryId at, long count) {
         private static final Applied NONE = new Applied(null, EntryId.ZERO, 0);
     }

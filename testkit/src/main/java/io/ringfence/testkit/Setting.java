@@ -5,12 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TimeZone;
 
-/**
- * What may be different in another JVM.
- *
- * @param name for people
- * @param options of the JVM's command line
- */
+/** A JVM setting that may differ between nodes: its name in messages, and its JVM options. */
 record Setting(String name, List<String> options) {
     /** Two environments that differ in every setting. */
     static final List<List<Setting>> ABROAD =

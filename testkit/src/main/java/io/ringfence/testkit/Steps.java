@@ -11,16 +11,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Takes single commands the way of a group: through the codecs, the leader and the replicas. */
+/** Runs single commands as a group does: through the codecs, the leader and the replicas. */
 final class Steps<S, C, R> {
     private final StateMachine<S, C, R> machine;
     private final RoundTrip<C, byte[]> commands;
     private final RoundTrip<R, byte[]> replies;
     private final RoundTrip<S, List<byte[]>> states;
 
-    /**
-     * @param machine an {@link EventSourcedMachine} for an event-sourced state machine
-     */
+    /** An event-sourced state machine must be wrapped in an {@link EventSourcedMachine}. */
     Steps(StateMachine<S, C, R> machine) {
         this.machine = machine;
         this.commands = RoundTrip.ofCommands(machine.codec());
@@ -31,9 +29,9 @@ final class Steps<S, C, R> {
     /**
      * The state of two replicas at one entry.
      *
-     * @param live was never in a snapshot
-     * @param restored from the snapshot of the live state
-     * @param digest of that snapshot
+     * @param live the state that never went through a snapshot
+     * @param restored the state restored from a snapshot of the live state
+     * @param digest the digest of that snapshot
      */
     record Replicas<S>(S live, S restored, String digest) {}
 

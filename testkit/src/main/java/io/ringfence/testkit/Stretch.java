@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Entries that are applied one after another, from the empty state on, and what they come to. */
+/** One segment of a history file: applies entries in order, starting from the empty state. */
 final class Stretch<S, C, R> {
     static final String STATE = "state";
     private static final String REPLY = "reply";
@@ -25,11 +25,11 @@ final class Stretch<S, C, R> {
     private final int format;
     private S state;
 
-    /** What a release before had. */
+    /** The latest state that an earlier release recorded. */
     private String recorded = "";
 
     /**
-     * @param version of the rules by which the entries count
+     * @param version the state machine version at which the entries are applied
      * @param format the data format of the lines that are read
      * @param reader the codec in that format
      */
@@ -43,12 +43,12 @@ final class Stretch<S, C, R> {
     }
 
     /**
-     * What an entry came to, as JSON.
+     * The result of an entry, as JSON.
      *
-     * @param answer the reply, or why there is none, by its name; empty for an event
+     * @param answer the reply or the failure, by field name; empty for an event
      */
     record Came(Map<String, String> answer, String state) {
-        /** All of it by names, in the order of a line. */
+        /** All fields, in the order in which a line lists them. */
         Map<String, String> values() {
             Map<String, String> values = new LinkedHashMap<>(answer);
             values.put(STATE, state);
@@ -56,7 +56,7 @@ final class Stretch<S, C, R> {
         }
     }
 
-    /** What there is before the first entry. */
+    /** The result before the first entry. */
     Came begin() {
         return new Came(Map.of(), text(state));
     }
@@ -88,10 +88,10 @@ final class Stretch<S, C, R> {
     }
 
     /**
-     * What the next line says, but as this release writes it. So a new component that is null, 0 or
-     * false makes no difference.
+     * The result that the line records, re-encoded by this release, so that a new field that is
+     * null, 0 or false makes no difference.
      *
-     * @throws RuntimeException when a codec cannot read it
+     * @throws RuntimeException if a codec cannot read the line
      */
     Came recorded(Map<String, String> line) {
         if (line.containsKey(STATE)) {

@@ -3,9 +3,9 @@ package io.ringfence.testkit;
 import java.util.function.Function;
 
 /**
- * A machine under test, and what its log has.
+ * The state machine under test.
  *
- * @param originals what the bytes of an entry were made of: an equal value each time
+ * @param originals returns the value that an entry was encoded from, an equal one on every call
  */
 record Subject<S, C, R>(MachineSource<S, C, R> source, Function<LogEntry, C> originals) {
     Copy<S, C, R> copy() {

@@ -1,10 +1,10 @@
 package io.ringfence.testkit;
 
-/** The wall clock of this machine, which no state machine may read. */
+/** The wall clock, which a state machine must not read. */
 final class Ticks {
     private Ticks() {}
 
-    /** Returns when a new millisecond has just begun. */
+    /** Returns as soon as the next millisecond starts. */
     static void awaitNext() {
         long now = System.currentTimeMillis();
         while (System.currentTimeMillis() == now) Thread.onSpinWait();

@@ -2,17 +2,17 @@ package io.ringfence.testkit;
 
 import io.ringfence.api.StateMachine;
 
-/** The checks of one state machine, of either kind. */
+/** The checks for one state machine, event-sourced or not. */
 interface Trial<C> {
     /** The state machine as a node runs it. */
     StateMachine<?, C, ?> machine();
 
-    /** In that seed's world. */
+    /** Checks the simulation run with that seed. */
     void check(long seed);
 
-    /** In other JVMs, with what all those worlds came to. */
+    /** Compares the results of all runs so far with those in other JVMs. */
     void checkJvms();
 
-    /** Against what the releases before recorded in that folder. */
+    /** Compares results with those that earlier releases recorded in the folder. */
     void checkHistory(HistoryFolder folder);
 }

@@ -6,7 +6,7 @@ import java.util.function.Function;
 /**
  * A value that differs from a generated value in one field.
  *
- * @param path of that field, such as {@code .items[0].name}; empty for the value itself
+ * @param path the path of that field, such as {@code .items[0].name}; empty for the value itself
  * @param field the new value of that field
  * @param colliding whether the other colliding variants of this path have the same hash bucket
  */

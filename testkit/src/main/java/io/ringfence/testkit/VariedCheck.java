@@ -24,7 +24,6 @@ import java.util.stream.LongStream;
  * generated commands produce, so that one extreme value does not cause the next to be rejected.
  */
 final class VariedCheck<S, C, R> {
-    private static final byte[] NONE = {};
     private static final int GENERATED_COMMANDS = 30;
 
     /** Commands with more variants get a random selection, which differs from seed to seed. */
@@ -46,11 +45,7 @@ final class VariedCheck<S, C, R> {
     /** Read by the thread that waits for this check. */
     private volatile Progress progress;
 
-    /**
-     * What the check is working on.
-     *
-     * @param input for messages
-     */
+    /** The current entry, and a description of the current input for messages. */
     record Progress(LogEntry at, String input) {}
 
     VariedCheck(StateMachine<S, C, R> machine, Clients<C> clients, long seed) {
@@ -180,7 +175,7 @@ final class VariedCheck<S, C, R> {
         entries++;
         Context context =
                 new Context(EntryId.of(EPOCH, entries), START_MILLIS + entries, machine.version());
-        return new LogEntry(seed, entries, context, NONE, NONE);
+        return new LogEntry(seed, entries, context, LogEntry.NO_BYTES, LogEntry.NO_BYTES);
     }
 
     @SuppressWarnings("unchecked") // variants and samples are created for the type of the commands

@@ -3,7 +3,7 @@ package io.ringfence.testkit;
 import java.util.List;
 import java.util.regex.Matcher;
 
-/** A property that does not hold of a machine: where that shows, and how. */
+/** A violated property, with the entry and the details. */
 final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -18,24 +18,19 @@ final class Violation extends RuntimeException {
         this.how = how;
     }
 
-    /**
-     * @param details one line each
-     */
+    /** Each detail becomes one line of the message. */
     Violation(Property property, LogEntry at, String... details) {
         this(property, at.seed(), at + "\n  " + String.join("\n  ", details));
     }
 
-    /** The same with another's stack. */
-    Violation(Property property, LogEntry at, RuntimeException cause) {
-        this(property, at, cause.toString());
+    Violation causedBy(Throwable cause) {
         initCause(cause);
+        return this;
     }
 
-    /** The same of a machine whose log has events. */
+    /** The corresponding violation of an event-sourced state machine. */
     Violation ofEvents() {
-        Violation same = new Violation(property.ofEvents(), seed, how);
-        same.initCause(this);
-        return same;
+        return new Violation(property.ofEvents(), seed, how).causedBy(this);
     }
 
     /** A violation that does not depend on any command. */
@@ -43,15 +38,13 @@ final class Violation extends RuntimeException {
         return new Violation(Property.TYPES_WORK, 0, String.join("\n  ", problems));
     }
 
-    /** The same with the input that caused it, after the line that names the entry. */
+    /** Adds the input that caused the violation, after the line that names the entry. */
     Violation with(String input) {
         String details = how.replaceFirst("\n", Matcher.quoteReplacement("\n  " + input + "\n"));
-        Violation same = new Violation(property, seed, details);
-        same.initCause(this);
-        return same;
+        return new Violation(property, seed, details).causedBy(this);
     }
 
-    /** The whole message, for the author of the test. */
+    /** The complete failure message. */
     String told(Class<?> test) {
         String advice = property.advice().isEmpty() ? "" : "\n  " + property.advice();
         String message = "does not hold: " + printable(getMessage()) + advice;

@@ -10,7 +10,7 @@ import java.util.concurrent.FutureTask;
  * Runs a {@link VariedCheck} on a thread of its own, because an extreme number may send a state
  * machine into a loop that never ends.
  *
- * @param cpuTimeMax for one command; a busy machine does not use it up
+ * @param cpuTimeMax the limit for one command. It is CPU time, so a busy host does not exceed it
  */
 record Watchdog(Duration cpuTimeMax) {
     static final Watchdog DEFAULT = new Watchdog(Duration.ofSeconds(30));

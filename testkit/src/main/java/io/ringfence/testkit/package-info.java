@@ -1,5 +1,5 @@
 /**
- * For tests of state machines: {@link io.ringfence.testkit.MachineCheck} finds out whether one may
- * be replicated.
+ * Test support for state machines. {@link io.ringfence.testkit.MachineCheck} checks whether one can
+ * be replicated safely.
  */
 package io.ringfence.testkit;

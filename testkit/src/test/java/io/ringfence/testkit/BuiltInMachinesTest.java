@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("ci")
 class BuiltInMachinesTest {
-    /** Few, so that commands meet. */
+    /** Few, so that commands conflict. */
     private static final List<String> NAMES = List.of("a", "b", "ü/ö", "i", "I");
 
     @Test

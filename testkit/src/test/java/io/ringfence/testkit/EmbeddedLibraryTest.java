@@ -9,11 +9,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/** What a program gets that embeds {@code ringfence-node}, as this module does. */
+/** The dependencies that {@code ringfence-node} adds to an application, such as this module. */
 class EmbeddedLibraryTest {
-    /** Two of them in one program, and SLF4J takes any. */
+    /** With two backends on the class path, SLF4J picks an arbitrary one. */
     @Test
-    void itBringsNoLoggingBackend() {
+    void theLibraryAddsNoLoggingBackend() {
         assertThat(ServiceLoader.load(SLF4JServiceProvider.class)).isEmpty();
     }
 
@@ -25,12 +25,12 @@ class EmbeddedLibraryTest {
                 "io.micrometer.prometheusmetrics.PrometheusMeterRegistry",
                 "picocli.CommandLine"
             })
-    void itBringsNothingOfTheApplication(String type) {
+    void theLibraryAddsNoDependencyOfTheStandaloneApplication(String type) {
         assertThatThrownBy(() -> Class.forName(type)).isInstanceOf(ClassNotFoundException.class);
     }
 
     @Test
-    void itBringsAkka() throws ClassNotFoundException {
+    void theLibraryAddsAkka() throws ClassNotFoundException {
         assertThat(Class.forName("akka.cluster.Cluster")).isPublic();
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Events come to what they came to in the releases before, however a release decides. */
+/** Events must give the same state as in earlier releases, even if decisions change. */
 class EventHistoryTest {
     private static final String BEGIN =
             """
@@ -38,7 +38,7 @@ class EventHistoryTest {
     }
 
     @Test
-    void anEventThatMeansSomethingElseNowIsFound() throws IOException {
+    void anEventWhoseMeaningChangedIsFound() throws IOException {
         String soldOut =
                 "{\"event\":{\"SoldOut\":{\"sku\":\"tea\"}},\"state\":[{\"left\":{\"tea\":0}}]}";
         Files.writeString(events, BEGIN + soldOut);
@@ -71,7 +71,7 @@ class EventHistoryTest {
     }
 
     @Test
-    void commandsOfBeforeThereWereEventsAreDecidedAsTheyWere() throws IOException {
+    void commandsFromBeforeEventSourcingKeepTheirResults() throws IOException {
         Path commands = folder.resolve("Stock-1.jsonl");
         String refused =
                 """

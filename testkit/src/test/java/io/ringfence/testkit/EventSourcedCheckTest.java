@@ -11,14 +11,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Event-sourced machines that are wrong in one way each. */
+/** Event-sourced state machines with one bug each. */
 class EventSourcedCheckTest {
     @Test
-    void whatReadsAClockToDecideMayBeReplicated() {
+    void decideMayReadAClock() {
         MachineCheck.of(Stock::new).commands(Stock::any).queries(Stock::any).seeds(1).run();
     }
 
-    /** In one world, since entries of different worlds have the same ids. */
+    /** Uses one simulation run, because entry ids repeat across runs. */
     @Test
     @Tag("ci")
     void eachCommandIsDecidedOnce() {
@@ -42,7 +42,7 @@ class EventSourcedCheckTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("wrong")
-    void whatIsWrongIsNamed(
+    void theViolatedPropertyIsNamed(
             EventSourcedSource<Stock.State, Stock.Order, Stock.Event, Stock.Receipt> machine,
             Property property) {
         AssertionError error =
@@ -59,8 +59,8 @@ class EventSourcedCheckTest {
 
     @Test
     @Tag("ci")
-    void whatHoldsInThisJvmOnlyIsNamed() {
-        whatIsWrongIsNamed(WrongStocks.KnowsItsLocale::new, Property.JVMS_AGREE);
+    void aDependencyOnTheJvmIsNamed() {
+        theViolatedPropertyIsNamed(WrongStocks.KnowsItsLocale::new, Property.JVMS_AGREE);
     }
 
     private static Arguments found(

@@ -19,11 +19,11 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A release is compared with what the releases before came to. */
+/** The results of a release are compared with those of earlier releases. */
 class HistoryTest {
     @TempDir Path folder;
 
-    /** What a release changes, and by which version. */
+    /** What a release changes, and its state machine version. */
     enum Change {
         NOTHING(1),
         SMALL_ORDERS_ONLY(1),
@@ -39,15 +39,10 @@ class HistoryTest {
         }
     }
 
-    /**
-     * @param note which the first release did not have
-     */
+    /** The first release did not have {@code note}. */
     record Order(String sku, int quantity, String note) {}
 
-    /**
-     * @param closed which the first release did not have
-     * @param notes likewise
-     */
+    /** The first release did not have {@code closed} and {@code notes}. */
     record State(Map<String, Integer> left, boolean closed, List<String> notes) {
         State {
             if (notes == null) notes = List.of();
@@ -112,7 +107,7 @@ class HistoryTest {
         return folder.resolve("HistoryTest.Shop-" + version + ".jsonl");
     }
 
-    /** As the first release did. */
+    /** Records the history of the first release. */
     private void recordTwoOrders() throws IOException {
         Files.writeString(
                 file(1),
@@ -132,7 +127,7 @@ class HistoryTest {
     }
 
     @Test
-    void aReleaseThatComesToTheSamePasses() throws IOException {
+    void aReleaseWithTheSameResultsPasses() throws IOException {
         test(Change.NOTHING);
         String written = Files.readString(file(1));
         test(Change.NOTHING, false);
@@ -173,7 +168,7 @@ class HistoryTest {
     }
 
     @Test
-    void anotherReplyIsFound() throws IOException {
+    void aChangedReplyIsFound() throws IOException {
         recordTwoOrders();
         assertFound(
                 Change.REPLIES_WITH_THE_ORDER,
@@ -182,7 +177,7 @@ class HistoryTest {
     }
 
     @Test
-    void anotherEmptyStateIsFound() throws IOException {
+    void aChangedEmptyStateIsFound() throws IOException {
         recordTwoOrders();
         assertFound(
                 Change.BEGINS_WITH_SOMETHING,
@@ -192,7 +187,7 @@ class HistoryTest {
     }
 
     @Test
-    void aNewVersionHasAFileOfItsOwnBesideTheOldRule() throws IOException {
+    void aNewVersionThatKeepsTheOldRuleGetsItsOwnFile() throws IOException {
         recordTwoOrders();
         test(Change.SMALL_ORDERS_ONLY_FROM_VERSION_2);
         assertThat(file(1)).content().doesNotContain("too much");
@@ -204,7 +199,7 @@ class HistoryTest {
     }
 
     @Test
-    void aVersionThatFallsIsFound() {
+    void aDecreasedVersionIsFound() {
         test(Change.SMALL_ORDERS_ONLY_FROM_VERSION_2);
         assertThatThrownBy(() -> test(Change.NOTHING))
                 .hasMessage(
@@ -214,7 +209,7 @@ class HistoryTest {
     }
 
     @Test
-    void aCodecThatNoLongerReadsWhatWasWrittenIsFound() throws IOException {
+    void aCodecThatCannotReadOldDataIsFound() throws IOException {
         Files.writeString(
                 file(1),
                 """
@@ -228,7 +223,7 @@ class HistoryTest {
     }
 
     @Test
-    void aMissingFileFailsTheTestWhereNothingIsWritten() {
+    void aMissingFileFailsTheTestInAReadOnlyFolder() {
         assertThatThrownBy(() -> test(Change.NOTHING, false))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageStartingWith(
@@ -239,7 +234,7 @@ class HistoryTest {
     }
 
     @Test
-    void aNewComponentInUseIsAddedToTheFile() throws IOException {
+    void aNewlyUsedFieldIsAddedToTheFile() throws IOException {
         recordTwoOrders();
         test(Change.NOTHING);
         String before = Files.readString(file(1));

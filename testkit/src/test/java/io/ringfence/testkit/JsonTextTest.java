@@ -20,7 +20,7 @@ class JsonTextTest {
                 "null",
                 "\"base64\""
             })
-    void jsonStandsAsItIs(String json) {
+    void jsonIsLeftUnchanged(String json) {
         assertThat(JsonText.of(json.getBytes(UTF_8))).isEqualTo(json);
         assertComesBack(json.getBytes(UTF_8));
     }
@@ -40,13 +40,13 @@ class JsonTextTest {
                 "\"x",
                 "\"base64 MQ==\""
             })
-    void allElseIsInBase64(String text) {
+    void otherTextIsEncodedAsBase64(String text) {
         assertThat(JsonText.of(text.getBytes(UTF_8))).matches("\"base64 [A-Za-z0-9+/=]*\"");
         assertComesBack(text.getBytes(UTF_8));
     }
 
     @Test
-    void whatIsNoTextIsInBase64() {
+    void binaryDataIsEncodedAsBase64() {
         byte[] bytes = {'"', (byte) 0xff, '"'};
         assertThat(JsonText.of(bytes)).isEqualTo("\"base64 Iv8i\"");
         assertComesBack(bytes);

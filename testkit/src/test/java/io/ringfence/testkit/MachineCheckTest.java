@@ -12,10 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Machines that are wrong in one way each: every one is found out, by the name of that way. */
+/** State machines with one bug each. The check finds it, and names the violated property. */
 class MachineCheckTest {
     @Test
-    void whatMayBeReplicatedPasses() {
+    void aCorrectStateMachinePasses() {
         MachineCheck.of(Scores::new).commands(Scores::any).queries(Scores::any).seeds(1).run();
     }
 
@@ -41,15 +41,15 @@ class MachineCheckTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("wrong")
-    void whatIsWrongIsNamed(
+    void theViolatedPropertyIsNamed(
             MachineSource<Scores.State, Scores.Score, Scores.Total> machine, Property property) {
         assertThat(failure(machine, 10))
                 .startsWith("does not hold: " + property + "\n")
-                // All replicas have the rules of one release here.
+                // All replicas run the same release here.
                 .doesNotContain("version()");
     }
 
-    static Stream<Arguments> provincial() {
+    static Stream<Arguments> jvmDependent() {
         return Stream.of(
                 Arguments.of(source(WrongMachines.FollowsHashCodes::new), "hash codes"),
                 Arguments.of(source(WrongMachines.FollowsSetOf::new), "Set.of"),
@@ -59,18 +59,18 @@ class MachineCheckTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @MethodSource("provincial")
+    @MethodSource("jvmDependent")
     @Tag("ci")
-    void whatHoldsInThisJvmOnlyIsNamed(
+    void aDependencyOnTheJvmIsNamed(
             MachineSource<Scores.State, Scores.Score, Scores.Total> machine, String setting) {
         assertThat(failure(machine, 1))
                 .startsWith("does not hold: " + Property.JVMS_AGREE + "\n")
                 .contains(setting);
     }
 
-    /** In that world entries that were applied are given up, and others take their places. */
+    /** With this seed, entries that were applied are discarded, and replaced by others. */
     @Test
-    void aFailureSaysWhereAndHowToSeeItAgain() {
+    void aFailureNamesTheEntryAndHowToReproduceIt() {
         System.setProperty(MachineCheck.SEED, "550");
         try {
             assertThat(failure(WrongMachines.RemembersByIndex::new, 10))
@@ -85,7 +85,9 @@ class MachineCheckTest {
         }
     }
 
-    /** The compiler has to see which of the two kinds it is, and that it was always possible. */
+    /**
+     * The compiler must still resolve the overloaded {@code of} for such a constructor reference.
+     */
     @Test
     @Tag("ci")
     void aMachineMayHaveSeveralConstructors() {
@@ -100,7 +102,7 @@ class MachineCheckTest {
     }
 
     @Test
-    void aMachineThatNoOtherJvmCanMakeIsRefused() {
+    void aSourceThatIsNotSerializableIsRejected() {
         Object captured = new Object();
         assertThatThrownBy(
                         () ->

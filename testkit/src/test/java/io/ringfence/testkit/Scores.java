@@ -13,13 +13,11 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** The points of some players: a machine that may be replicated, for others to spoil. */
+/** The points of some players. A correct state machine, which subclasses break. */
 class Scores implements StateMachine<Scores.State, Scores.Score, Scores.Total> {
     private static final List<String> PLAYERS = List.of("iris", "jörg", "kim");
 
-    /**
-     * @param last who scored last
-     */
+    /** {@code last} is the player who scored last. */
     record State(TreeMap<String, Integer> points, String last) {}
 
     record Score(String player, int points) {}
@@ -91,7 +89,7 @@ class Scores implements StateMachine<Scores.State, Scores.Score, Scores.Total> {
         }
     }
 
-    /** The last one, then each player's points. */
+    /** The player who scored last, then each player's points. */
     static class Records implements SnapshotCodec<State> {
         @Override
         public Iterator<byte[]> encode(State state) {

@@ -13,8 +13,8 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * What is left in a shop: an event-sourced machine that may be replicated, for others to spoil. Its
- * decisions have a receipt that is drawn, and the time of day.
+ * The stock of a shop. A correct event-sourced state machine, which subclasses break. Its decisions
+ * contain a random receipt, and the wall-clock time.
  */
 class Stock implements EventSourced<Stock.State, Stock.Order, Stock.Event, Stock.Receipt> {
     private static final List<String> GOODS = List.of("rice", "tea", "öl");
@@ -29,9 +29,7 @@ class Stock implements EventSourced<Stock.State, Stock.Order, Stock.Event, Stock
 
     sealed interface Event {}
 
-    /**
-     * @param before how much was left when it was decided
-     */
+    /** {@code before} is the quantity in stock when the event was decided. */
     record Changed(String sku, int before, int quantity, long atNanos) implements Event {}
 
     record SoldOut(String sku) implements Event {}
@@ -73,7 +71,7 @@ class Stock implements EventSourced<Stock.State, Stock.Order, Stock.Event, Stock
         return state.left.getOrDefault(sku, 0);
     }
 
-    /** An error, which no check takes for an answer, if it was decided in another state. */
+    /** Throws an error, which never counts as a rejection, if decided in another state. */
     @Override
     public State apply(State state, Event event) {
         TreeMap<String, Integer> left = new TreeMap<>(state.left);

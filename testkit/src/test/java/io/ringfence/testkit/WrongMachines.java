@@ -20,11 +20,11 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/** {@link Scores}, each wrong in one way. */
+/** Variants of {@link Scores} with one bug each. */
 final class WrongMachines {
     private WrongMachines() {}
 
-    /** Its replies have something more in them. */
+    /** Adds an extra value to its replies. */
     abstract static class Embellished extends Scores {
         abstract int more(Context context, Score command);
 
@@ -43,7 +43,7 @@ final class WrongMachines {
         }
     }
 
-    /** Its old rule is right, and still there. */
+    /** Keeps its old, correct rule. */
     static final class ReadsTheClockFromVersion2 extends Embellished {
         @Override
         public int version() {
@@ -83,10 +83,10 @@ final class WrongMachines {
         TRUMPS
     }
 
-    /** An enum's hash code is that of its identity. */
+    /** An enum's hash code is its identity hash code. */
     static final class FollowsHashCodes extends Embellished {
         @Override
-        @SuppressWarnings("EnumOrdinal") // any number of each does
+        @SuppressWarnings("EnumOrdinal") // any distinct number will do
         int more(Context context, Score command) {
             int order = 0;
             for (Suit each : new HashSet<>(List.of(Suit.values()))) {
@@ -96,11 +96,11 @@ final class WrongMachines {
         }
     }
 
-    /** The order of {@code Set.of} is drawn by each JVM. */
+    /** The iteration order of {@code Set.of} is randomized per JVM. */
     static final class FollowsSetOf extends Embellished {
         @Override
         int more(Context context, Score command) {
-            // Every other number: they fill the set's table evenly, so each is as often the first.
+            // Even numbers fill the set's table evenly, so each is equally likely to come first.
             Integer[] hundred =
                     IntStream.range(0, 100).map(i -> 2 * i).boxed().toArray(Integer[]::new);
             return Set.of(hundred).iterator().next();
@@ -139,7 +139,7 @@ final class WrongMachines {
         }
     }
 
-    /** Right for as long as no entry is given up, and another one takes its index. */
+    /** Correct until an entry is discarded, and another one takes its index. */
     static final class RemembersByIndex extends Embellished {
         private final Map<Long, Integer> known = new HashMap<>();
 
@@ -187,7 +187,7 @@ final class WrongMachines {
         }
     }
 
-    /** Its states are equal to nothing but themselves, so only what follows tells. */
+    /** Its states have identity equality, so only later behaviour reveals the loss. */
     static final class LosesWhatItCannotCompare extends Embellished {
         private static final class Points extends TreeMap<String, Integer> {
             private static final long serialVersionUID = 1;
@@ -240,7 +240,7 @@ final class WrongMachines {
         }
     }
 
-    /** As a {@code HashMap} of what has no hash code of its own would. */
+    /** Like a {@code HashMap} whose keys use identity hash codes. */
     static final class ShufflesItsSnapshots extends Scores {
         @Override
         public SnapshotCodec<State> snapshots() {
@@ -261,7 +261,7 @@ final class WrongMachines {
         }
     }
 
-    /** Two snapshots in a row can be equal, and a later one of the same state is not. */
+    /** Two consecutive snapshots may be equal, while a later one of the same state differs. */
     static final class TurnsASnapshotNowAndThen extends Scores {
         private static final AtomicInteger TAKEN = new AtomicInteger();
 

@@ -10,11 +10,11 @@ import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
 
-/** {@link Stock}, each wrong in one way. */
+/** Variants of {@link Stock} with one bug each. */
 final class WrongStocks {
     private WrongStocks() {}
 
-    /** Its states have something more in them. */
+    /** Adds an extra value to its states. */
     abstract static class Embellished extends Stock {
         abstract int more(Event event);
 
@@ -137,7 +137,7 @@ final class WrongStocks {
         }
     }
 
-    /** Right, but it says so if it is asked to decide on an entry for the second time. */
+    /** Correct, but fails if it has to decide on the same entry twice. */
     static final class DecidesOnce extends Stock {
         private static final Set<EntryId> DECIDED = new HashSet<>();
 

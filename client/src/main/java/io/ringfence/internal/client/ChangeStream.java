@@ -11,19 +11,19 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The changes of a watch, each once and in order. When a node is lost, the stream continues at the
- * next one. Read by one thread; any may close it.
+ * The changes of a watch, each once and in order. When a node fails, the stream resumes at the next
+ * one. Only one thread may read it, but any thread may close it.
  */
 public final class ChangeStream implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** For a connection, also when a caller wants to wait for less. */
+    /** The minimum connect timeout, even if the caller's timeout is shorter. */
     private static final Duration OPENING_MIN = Duration.ofSeconds(1);
 
-    /** A node that is paused answers nobody. */
+    /** The maximum connect timeout, because a paused node never responds. */
     private static final Duration OPENING_MAX = Duration.ofSeconds(5);
 
-    /** A node that is down for a while, or has too much to do, may answer later. */
+    /** Transient statuses: the node is unavailable or overloaded, and may recover. */
     private static final Set<Integer> PASSING = Set.of(429, 500, 503, 504);
 
     /** A node has rejected the watch, and so would every other. */
@@ -43,9 +43,7 @@ public final class ChangeStream implements AutoCloseable {
 
     /** Called by the reading thread when the stream leaves a node. */
     public interface Listener {
-        /**
-         * @param problem in JSON, if the node has sent one
-         */
+        /** {@code problem} is the JSON error body, if the node sent one. */
         void left(URI node, String reason, Optional<String> problem) throws InterruptedException;
     }
 
@@ -61,7 +59,7 @@ public final class ChangeStream implements AutoCloseable {
     private boolean started;
 
     /**
-     * @param request for {@code /v1/watch}, without a position
+     * @param request the request to {@code /v1/watch}, without a position
      * @param from the first index; empty for the changes from now on
      */
     public ChangeStream(
@@ -73,7 +71,7 @@ public final class ChangeStream implements AutoCloseable {
         this.listener = listener;
     }
 
-    /** The next command's changes, a line of JSON each. Empty after the time, or when closed. */
+    /** The next command's changes, one JSON line each. Empty on timeout, or when closed. */
     public List<String> next(Duration within) throws Rejected, InterruptedException {
         long endNanos = System.nanoTime() + within.toNanos();
         do {
@@ -142,7 +140,7 @@ public final class ChangeStream implements AutoCloseable {
         return started;
     }
 
-    /** The index from which another watch would continue; empty until that is known. */
+    /** The index at which a new watch would resume; empty until it is known. */
     public OptionalLong position() {
         return position;
     }

@@ -13,8 +13,9 @@ import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
 import org.apache.hc.core5.io.CloseMode;
 
 /**
- * HttpClient's connection, over the socket of a channel. An interrupt ends a wait on such a socket,
- * and a channel can be checked without blocking, where HttpClient would wait for a millisecond.
+ * An HttpClient connection over a channel's socket. I/O on such a socket is interruptible, and a
+ * channel can be checked for staleness without blocking, where HttpClient would wait for a
+ * millisecond.
  */
 final class Connection extends DefaultBHttpClientConnection implements ManagedHttpClientConnection {
     private static final Http1Config LIMITS =
@@ -57,7 +58,7 @@ final class Connection extends DefaultBHttpClientConnection implements ManagedHt
         return socket instanceof SSLSocket secured ? secured.getSession() : null;
     }
 
-    /** Whether the node has closed it since the last response, or has sent what nobody expects. */
+    /** Whether the node has closed the connection or sent stray bytes since the last response. */
     @Override
     public boolean isStale() {
         if (!isOpen()) return true;
@@ -85,6 +86,6 @@ final class Connection extends DefaultBHttpClientConnection implements ManagedHt
 
     @Override
     public void activate() {
-        // As above.
+        // See passivate().
     }
 }

@@ -31,18 +31,16 @@ import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.util.Timeout;
 
 /**
- * Sends HTTP requests, each once and within a deadline, and keeps the connections for later ones. A
- * thread that is interrupted stops waiting, with an {@link IOException}, and stays interrupted.
- * Safe for use by any thread.
+ * Sends HTTP requests over pooled connections, each once and within a deadline. An interrupted
+ * thread stops waiting with an {@link IOException}, and stays interrupted. Safe for use by any
+ * thread.
  */
 public final class Connections implements AutoCloseable {
     private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
 
     private final CloseableHttpClient client;
 
-    /**
-     * @param tls for https addresses; empty for that of the JVM
-     */
+    /** {@code tls} is used for https addresses; empty for the JVM's default. */
     public Connections(Optional<SSLContext> tls) {
         this(tls, SystemDefaultDnsResolver.INSTANCE);
     }
@@ -53,10 +51,10 @@ public final class Connections implements AutoCloseable {
 
     /** One request, and how far it got. */
     private static final class Attempt extends HttpClientContext {
-        /** Present from before the request's first byte. */
+        /** Set just before the first byte of the request is sent. */
         private Optional<HttpClientConnection> connection = Optional.empty();
 
-        /** As the connection has it: HttpClient's wrapper disconnects when a read times out. */
+        /** The raw stream, because HttpClient's wrapper disconnects when a read times out. */
         private InputStream body = InputStream.nullInputStream();
     }
 
@@ -74,7 +72,7 @@ public final class Connections implements AutoCloseable {
             }
             Attempt attempt = (Attempt) context;
             attempt.connection = Optional.of(connection);
-            // The deadline of the whole request ends each wait.
+            // The deadline of the request bounds every wait.
             connection.setSocketTimeout(Timeout.DISABLED);
             ClassicHttpResponse response = super.execute(request, connection, callback, context);
             if (response.getEntity() != null) attempt.body = response.getEntity().getContent();
@@ -89,14 +87,14 @@ public final class Connections implements AutoCloseable {
     /**
      * Waits for the complete response, whatever its status.
      *
-     * @throws NotSent when no byte of the request was sent
-     * @throws SocketTimeoutException when it was sent, and the time is over
+     * @throws NotSent if no byte of the request was sent
+     * @throws SocketTimeoutException if the request was sent, and timed out
      */
     public HttpResponse send(URI node, HttpRequest request, Duration within) throws IOException {
         return exchange(node, request, within, (response, attempt, abort) -> complete(response));
     }
 
-    /** The same for a response that goes on for longer. The time is that until it begins. */
+    /** Like {@link #send} for a streaming response. The timeout covers only its start. */
     public HttpStream open(URI node, HttpRequest request, Duration within) throws IOException {
         return exchange(
                 node,
@@ -149,7 +147,7 @@ public final class Connections implements AutoCloseable {
             message.addHeader(request.headers().get(i), request.headers().get(i + 1));
         }
         if (!request.isRead()) message.setEntity(new ByteArrayEntity(request.body(), null));
-        // An address that does not answer leaves time for the next address of the name.
+        // Leave time to try the host's next address if one does not respond.
         long connectMillis = Math.min(CONNECT_MAX.toMillis(), within.toMillis() / 2);
         message.setConfig(
                 RequestConfig.custom()

@@ -12,14 +12,14 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Server-sent events, as far as nodes use them. Read by one thread; any may close it, which ends
- * its wait. An event that was cut off does not count.
+ * Parses the subset of server-sent events that nodes use. Only one thread may read the stream. Any
+ * thread may close it, which unblocks the reader. A truncated event is discarded.
  */
 public final class EventStream implements AutoCloseable {
-    /** A node says that it is there every 10 s, or as it is set, at the latest after 30 s. */
+    /** A node sends a heartbeat every 10 s by default, and at least every 30 s. */
     private static final Duration SILENCE = Duration.ofSeconds(40);
 
-    /** What has arrived by now is read, also by who does not want to wait. */
+    /** Data that has already arrived is read even with a zero timeout. */
     private static final long READ_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final HttpStream stream;
@@ -31,7 +31,7 @@ public final class EventStream implements AutoCloseable {
     private boolean over;
 
     /**
-     * An event, or a position of the log without one.
+     * An event, or only a log position.
      *
      * @param data a line for each key that the command changed; none for a position
      */
@@ -41,7 +41,7 @@ public final class EventStream implements AutoCloseable {
         this.stream = stream;
     }
 
-    /** The next event; empty when there is none in time, or when the stream {@link #isOver}. */
+    /** The next event; empty on timeout, or when the stream {@link #isOver}. */
     public Optional<Event> next(Duration within) {
         long now = System.nanoTime();
         long until = Math.max(within.toNanos(), READ_MIN_NANOS) + now;
@@ -54,12 +54,12 @@ public final class EventStream implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Whether it has ended, why ever, or its node is silent for too long. */
+    /** Whether the stream has ended for any reason, including an idle timeout. */
     public boolean isOver() {
         return over;
     }
 
-    /** Keeps what it has of a line when the time is over. */
+    /** Keeps a partial line on timeout. */
     private Optional<String> line(long untilNanos) {
         long silentNanos = readNanos + SILENCE.toNanos();
         stream.readUntil(untilNanos - silentNanos < 0 ? untilNanos : silentNanos);

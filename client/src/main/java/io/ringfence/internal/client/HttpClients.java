@@ -23,9 +23,7 @@ import org.apache.hc.core5.util.TimeValue;
 final class HttpClients {
     private HttpClients() {}
 
-    /**
-     * @param tls for https addresses; empty for that of the JVM
-     */
+    /** {@code tls} is used for https addresses; empty for the JVM's default. */
     static CloseableHttpClient create(
             Optional<SSLContext> tls, DnsResolver names, HttpRequestExecutor executor) {
         var operator =

@@ -8,17 +8,15 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A request, for whichever node.
+ * A request that can be sent to any node.
  *
- * @param path with the query, if there is any
- * @param headers names and values in turn
+ * @param path including the query, if any
+ * @param headers alternating names and values
  */
 public record HttpRequest(String method, String path, List<String> headers, byte[] body) {
     private static final byte[] NOTHING = {};
 
-    /**
-     * @throws IllegalArgumentException when a part has a character that would end it
-     */
+    /** Rejects characters in the path or a header that would break the request's framing. */
     public HttpRequest {
         requireVisible(path, '!');
         for (String header : headers) requireVisible(header, ' ');
@@ -31,17 +29,15 @@ public record HttpRequest(String method, String path, List<String> headers, byte
         }
     }
 
-    /** One without a body that changes nothing. */
     public static HttpRequest get(String path) {
         return new HttpRequest("GET", path, List.of(), NOTHING);
     }
 
-    /** The same with another method. */
     public HttpRequest as(String other) {
         return new HttpRequest(other, path, headers, body);
     }
 
-    /** With one more parameter, {@code name=value}. */
+    /** Appends a query parameter, given as {@code name=value}. */
     public HttpRequest query(String parameter) {
         String longer = path + (path.indexOf('?') < 0 ? "?" : "&") + parameter;
         return new HttpRequest(method, longer, headers, body);
@@ -58,7 +54,7 @@ public record HttpRequest(String method, String path, List<String> headers, byte
         return new HttpRequest(method, path, headers, sent);
     }
 
-    /** Whether it does no harm to send it again. */
+    /** Whether this is a read, which is safe to retry. */
     public boolean isRead() {
         return method.equals("GET");
     }
@@ -69,8 +65,8 @@ public record HttpRequest(String method, String path, List<String> headers, byte
     }
 
     /**
-     * Bytes as a part of a path or a query. Only letters, digits and {@code - _} pass. A dot does
-     * not, because it has a meaning in a path.
+     * Percent-encodes bytes for a path or a query. Only letters, digits and {@code - _} are left
+     * unchanged. A dot is encoded too, because it has a meaning in a path.
      */
     public static String escaped(byte[] bytes) {
         return URLEncoder.encode(new String(bytes, ISO_8859_1), ISO_8859_1)

@@ -4,11 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * What a node answered.
- *
- * @param headers by their names, of which case does not matter; of several of one name the first
- */
+/** A node's response. Header names are case-insensitive, and only the first value is kept. */
 public record HttpResponse(int status, Map<String, String> headers, byte[] body) {
     static final int OK = 200;
 

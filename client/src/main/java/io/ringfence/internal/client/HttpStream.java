@@ -11,8 +11,8 @@ import org.apache.hc.core5.http.HttpConnection;
 import org.apache.hc.core5.util.Timeout;
 
 /**
- * A response that arrives bit by bit. Read by one thread; any may close it, which ends its wait. A
- * response with another status than 200 is complete from the start.
+ * A streaming response. Only one thread may read it. Any thread may close it, which unblocks the
+ * reader. A response with a status other than 200 has already been read completely.
  */
 public final class HttpStream implements AutoCloseable {
     private final HttpResponse head;
@@ -33,16 +33,12 @@ public final class HttpStream implements AutoCloseable {
         return head;
     }
 
-    /** What the node said instead, with another status than 200. */
+    /** The complete response if its status is not 200; otherwise empty. */
     public Optional<HttpResponse> refusal() {
         return head.isOk() ? Optional.empty() : Optional.of(head);
     }
 
-    /**
-     * The body, of which each read waits so long at most.
-     *
-     * @see SocketTimeoutException
-     */
+    /** The body. A read that exceeds the timeout throws {@link SocketTimeoutException}. */
     public InputStream body(Duration silence) {
         return new TimedInput(Optional.of(silence));
     }

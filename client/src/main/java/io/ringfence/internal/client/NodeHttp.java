@@ -13,19 +13,19 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
 /**
- * Sends a request to a node so that a proxy in between cannot falsify the outcome. The library and
- * all commands use it. Safe for use by any thread.
+ * Sends a request to a node so that a proxy in between cannot falsify the outcome. The Java client
+ * and the CLI use it. Safe for use by any thread.
  */
 public final class NodeHttp implements AutoCloseable {
     private static final String API = "Ringfence-Api";
 
-    /** A node that has understood it repeats it in its response. */
+    /** The method override. A node that supports it echoes the header in its response. */
     private static final String METHOD = "Ringfence-Method";
 
     private static final Pattern NODE_JSON =
             Pattern.compile("^\\{.*\"(outcome|epoch|outstandingMax|expiresInMillis)\":");
 
-    /** With these an earlier release or a proxy rejects a POST that stands for another method. */
+    /** The statuses with which an earlier release or a proxy rejects a method override. */
     private static final Set<Integer> NO_OVERRIDE = Set.of(400, 403, 405);
 
     private static final long OVERRIDE_AGAIN_NANOS = Duration.ofMinutes(1).toNanos();
@@ -36,12 +36,10 @@ public final class NodeHttp implements AutoCloseable {
     /** The addresses that have sent a response. */
     private final Set<URI> responded = ConcurrentHashMap.newKeySet();
 
-    /** Since when an address gets PUT and DELETE as they are. */
+    /** The addresses that rejected the override, and when. They get plain PUT and DELETE. */
     private final Map<URI, Long> withoutOverride = new ConcurrentHashMap<>();
 
-    /**
-     * @param tls for https addresses; empty for that of the JVM
-     */
+    /** {@code tls} is used for https addresses; empty for the JVM's default. */
     public NodeHttp(Optional<SSLContext> tls, Optional<String> token) {
         this.connections = new Connections(tls);
         this.token = token;
@@ -54,8 +52,9 @@ public final class NodeHttp implements AutoCloseable {
     /**
      * Waits for a node's complete response, whatever its status.
      *
-     * @throws NotSent when no node can have read the request; after any other exception one may
-     * @throws ForeignResponse when something else than a node has responded
+     * @throws NotSent if no node can have read the request. After any other exception, a node may
+     *     have read it
+     * @throws ForeignResponse if something other than a node has responded
      */
     public HttpResponse send(URI node, HttpRequest request, Duration within) throws IOException {
         long begun = System.nanoTime();
@@ -70,7 +69,7 @@ public final class NodeHttp implements AutoCloseable {
         return ofNode(node, exchange(node, () -> connections.send(node, sent, left)));
     }
 
-    /** The same for a read whose response goes on. */
+    /** Like {@link #send} for a read with a streaming response. */
     public HttpStream open(URI node, HttpRequest request, Duration within) throws IOException {
         HttpStream stream = exchange(node, () -> connections.open(node, prepared(request), within));
         if (isOfNode(stream.head())) return stream;
@@ -106,7 +105,7 @@ public final class NodeHttp implements AutoCloseable {
         return fragile ? sent.header("Ringfence-Path", path) : sent;
     }
 
-    /** Proxies repeat a PUT or a DELETE whose response was lost. Only a session can stand that. */
+    /** Proxies retry a PUT or DELETE whose response was lost, which is safe only in a session. */
     private boolean needsOverride(URI node, HttpRequest request) {
         boolean repeated = request.method().equals("PUT") || request.method().equals("DELETE");
         if (!repeated || request.has("Ringfence-Session")) return false;
@@ -139,7 +138,7 @@ public final class NodeHttp implements AutoCloseable {
         throw new ForeignResponse(node, response);
     }
 
-    /** Earlier releases lack the header, and some proxies drop it. Other marks count then. */
+    /** Earlier releases lack the header, and some proxies drop it, so other signs count too. */
     private static boolean isOfNode(HttpResponse response) {
         if (response.header(API).or(() -> response.header("Ringfence-Index")).isPresent()) {
             return true;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The addresses of nodes that a client knows, and the one that it talks to. Those that were given
- * stay; those that a node told are replaced by what is told next.
+ * The node addresses that a client knows, and the one in use. Configured addresses are permanent.
+ * Discovered addresses are replaced by the next discovery.
  */
 public final class Nodes {
     private final List<URI> given;
@@ -22,10 +22,10 @@ public final class Nodes {
     }
 
     /**
-     * The address of a node. A user and a password in it are dropped: they are never sent, and
-     * errors name the address.
+     * Parses a node address. Credentials in it are dropped, because they are never sent, and the
+     * address appears in error messages.
      *
-     * @throws IllegalArgumentException with a sentence for people when the text is not an address
+     * @throws IllegalArgumentException with a message for the user if the address is invalid
      */
     public static URI address(String text) {
         String shown = text.replaceFirst("(?<=//).*@", "");
@@ -52,7 +52,7 @@ public final class Nodes {
         return all;
     }
 
-    /** That node is away or cannot answer: another one is asked from now on, if there is any. */
+    /** Fails over to the next node, unless the client has already left this one. */
     public synchronized void leave(URI node) {
         if (!node.equals(current)) return;
         current = all.get((all.indexOf(node) + 1) % all.size());

@@ -1,2 +1,2 @@
-/** HTTP/1.1 as the client and the commands speak it. Not an API: it changes without notice. */
+/** HTTP/1.1 for the Java client and the CLI. Internal API: it may change without notice. */
 package io.ringfence.internal.client;

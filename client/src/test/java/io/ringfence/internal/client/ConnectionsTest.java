@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests to a server that answers with the given bytes, each on a connection of its own. */
+/** Requests to a server that responds with the given bytes, each on a connection of its own. */
 @Timeout(60)
 class ConnectionsTest {
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -65,7 +65,7 @@ class ConnectionsTest {
         return URI.create("http://127.0.0.1:" + server.getLocalPort());
     }
 
-    /** On the next connection. */
+    /** Serves the next connection. */
     private CompletableFuture<Void> serving(Serving serving) {
         return CompletableFuture.runAsync(
                 () -> {
@@ -117,7 +117,7 @@ class ConnectionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a b", "a\r\nX: y", "a\u00e9"})
-    void whatWouldEndAPartOfARequestIsRefused(String text) {
+    void charactersThatBreakTheFramingAreRejected(String text) {
         assertThatThrownBy(() -> HttpRequest.get("/" + text))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> HttpRequest.get("/").header("X", text + "\n"))
@@ -133,7 +133,7 @@ class ConnectionsTest {
                 "HTTP/1.1 200 OK~Content-Length: x~~abc",
                 "HTTP/1.1 200 OK~Transfer-Encoding: chunked~~3~ab"
             })
-    void anAnswerThatIsNoneOrNotWholeIsLost(String answer) {
+    void aMalformedOrTruncatedResponseIsLost(String answer) {
         answering(answer.replace("~", "\r\n"));
         assertThatThrownBy(() -> get(LONG))
                 .isInstanceOf(IOException.class)
@@ -159,7 +159,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void anAnswerThatDoesNotComeIsWaitedForUntilTheTimeIsOver() {
+    void aRequestWithoutAResponseTimesOut() {
         CompletableFuture<Void> over = new CompletableFuture<>();
         serving(
                 (in, out) -> {
@@ -172,10 +172,12 @@ class ConnectionsTest {
         over.complete(null);
     }
 
-    /** As a process that is stopped. Only some timers fire a moment before the deadline. */
+    /**
+     * Like a suspended process. Repeated, because only some timers fire just before the deadline.
+     */
     @RepeatedTest(15)
     @Tag("ci")
-    void aRequestThatNobodyReadsEndsWithItsTime() {
+    void aRequestThatTheServerNeverReadsTimesOut() {
         CompletableFuture<Void> over = new CompletableFuture<>();
         serving((in, out) -> over.join());
         HttpRequest large = HttpRequest.get("/").as("PUT").body(new byte[32 << 20]);
@@ -185,7 +187,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void aConnectionIsUsedAgainUntilTheServerEndsIt() throws IOException {
+    void aConnectionIsReusedUntilTheServerClosesIt() throws IOException {
         CompletableFuture<Void> end = new CompletableFuture<>();
         CompletableFuture<Void> first =
                 serving(
@@ -205,7 +207,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void aStreamGoesOnForLongerThanItsRequestMayTake() throws Exception {
+    void aStreamOutlivesItsRequestTimeout() throws Exception {
         CompletableFuture<Void> over = new CompletableFuture<>();
         serving(
                 (in, out) -> {
@@ -225,7 +227,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void aStreamThatIsSilentForTooLongFails() throws IOException {
+    void anIdleStreamTimesOut() throws IOException {
         CompletableFuture<Void> over = new CompletableFuture<>();
         serving(
                 (in, out) -> {
@@ -242,13 +244,13 @@ class ConnectionsTest {
     }
 
     @Test
-    void whereNobodyListensNothingWasSent() throws IOException {
+    void aRefusedConnectionMeansThatNothingWasSent() throws IOException {
         server.close();
         assertThatThrownBy(() -> get(LONG)).isInstanceOf(NotSent.class);
     }
 
     @Test
-    void aProxyThatTheJvmNamesIsAsked() throws IOException {
+    void theProxySettingsOfTheJvmAreUsed() throws IOException {
         ProxySelector before = ProxySelector.getDefault();
         ProxySelector.setDefault(new AtTheServer());
         CompletableFuture<String> asked = new CompletableFuture<>();

@@ -24,11 +24,11 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Journals that the release wrote, with each kind of event, are read as they were meant. They come
- * out of simulated worlds; with {@code -Drewrite} they are recorded anew, as for a release.
+ * Journals that the release wrote, covering each event type, still replay to the same state. They
+ * come from simulation runs. {@code -Drewrite} records them again, for a new release.
  *
- * <p>A line is a row, as manifest and bytes: an event, or a state that Akka stored as a snapshot.
- * What a replica remembers of it all stands behind the last one.
+ * <p>Each line is a row, as manifest and bytes: an event, or a state that Akka stored as a
+ * snapshot. The expected replica state follows the last row.
  */
 class ReleasedJournalTest {
     private static final Path FILE = Path.of("src/test/resources/released/journals.txt");
@@ -38,11 +38,11 @@ class ReleasedJournalTest {
 
     private static final int SEEDS = 60;
 
-    /** What follows a kind that is looked for, so that something is made of it. */
+    /** How many rows to record after a wanted event type, so that the event has an effect. */
     private static final int MORE = 5;
 
     @Test
-    void whatTheReleaseWroteIsRead() throws IOException {
+    void releasedJournalsAreStillReadable() throws IOException {
         if (System.getProperty("rewrite") != null) Files.write(FILE, record());
         ReplicaState state = null;
         int journals = 0;
