@@ -3,7 +3,7 @@ package io.ringfence.http;
 import java.net.BindException;
 import java.nio.channels.UnresolvedAddressException;
 
-/** HTTP could not be bound; the message is a sentence for people. */
+/** The HTTP server could not bind its address. The message is meant for operators. */
 public final class HttpException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -4,9 +4,9 @@ import io.ringfence.http.tls.ServerTls;
 import java.util.Optional;
 
 /**
- * The address of HTTP, and who may use it.
+ * The address of an HTTP server, and how it is secured.
  *
- * @param port 0 for any
+ * @param port 0 for any free port
  * @param token the bearer token that clients must send, if any
  * @param tls empty for plain HTTP
  */

@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
-    /** The group of the application's own node. */
+    /** The name of the standalone node's group. */
     private static final String REGISTRY = "registry";
 
     private static final Duration START = Duration.ofSeconds(20);
@@ -82,9 +82,9 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * Binds, and answers from then on. Called once, on any thread; waits until bound.
+     * Starts the server of a standalone node, and blocks until its port is bound.
      *
-     * @throws HttpException with a sentence for people when it cannot bind
+     * @throws HttpException if the port cannot be bound
      */
     public static HttpServer start(
             Config config, HttpListening listening, LiveGroup group, NodeMetrics metrics) {
@@ -106,10 +106,10 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * For a program's own groups. Those of the application's state machine have their keys, leases
-     * and timestamps here too.
+     * Starts a server for an application's own groups. A group that runs the built-in state machine
+     * also gets the routes for keys, leases and timestamps.
      *
-     * @param groups at least one; the first is also found without its name
+     * @param groups at least one; paths without a group name refer to the first
      */
     public static HttpServer ofGroups(
             Config config,
@@ -120,7 +120,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * @param routesOf gets the routes of each group
+     * @param routesOf receives the routes of each group
      */
     static HttpServer ofGroups(
             Config config,
@@ -147,7 +147,7 @@ public final class HttpServer implements AutoCloseable {
         return listen(config, listening, site, new Draining(operated.get(0)), metrics);
     }
 
-    @SuppressWarnings("unchecked") // its state machine was looked at
+    @SuppressWarnings("unchecked") // the caller checked the state machine
     private static OperatedGroup<SuiteCommand, SuiteReply> ofSuite(OperatedGroup<?, ?> group) {
         return (OperatedGroup<SuiteCommand, SuiteReply>) group;
     }
@@ -226,7 +226,7 @@ public final class HttpServer implements AutoCloseable {
         return failure.getCause() == null ? failure : rootOf(failure.getCause());
     }
 
-    /** Answers are made by the group's actors. */
+    /** One thread is enough, because the group's actors do the work. */
     private static VertxOptions ofOneThread() {
         return new VertxOptions()
                 .setEventLoopPoolSize(1)
@@ -243,10 +243,10 @@ public final class HttpServer implements AutoCloseable {
         options.setAcceptBacklog(settings.backlog())
                 .setIdleTimeout(Math.toIntExact(settings.idle().toMillis()))
                 .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
-                // The method, the target and the version.
+                // 32 bytes for the method and the HTTP version.
                 .setMaxInitialLineLength(settings.targetBytesMax() + 32)
                 .setHttp2ClearTextEnabled(false)
-                // Netty's handler for these closes a connection with over 128 pipelined requests.
+                // Netty's compression handler closes a connection with over 128 pipelined requests.
                 .setPerFrameWebSocketCompressionSupported(false)
                 .setPerMessageWebSocketCompressionSupported(false)
                 .setUseAlpn(false);
@@ -256,7 +256,7 @@ public final class HttpServer implements AutoCloseable {
 
     private static void secure(HttpServerOptions options, ServerTls tls) {
         options.setSsl(true)
-                // Asked for, though the engines bring their own.
+                // Vert.x requires this, although TlsEngines supplies the keys.
                 .setKeyCertOptions(KeyCertOptions.wrap(tls.keyManager()))
                 .setSslEngineOptions(new TlsEngines(tls));
     }
@@ -265,15 +265,15 @@ public final class HttpServer implements AutoCloseable {
         return address;
     }
 
-    /** The address for a client that uses that host name. */
+    /** The URL for a client that reaches this server by the given host name. */
     public String urlAt(String host) {
         boolean bare = host.contains(":") && !host.startsWith("[");
         return scheme + "://" + (bare ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 
     /**
-     * Answers until no request has come for a moment, takes no more, lets those under way end, and
-     * ends. The group is to be down by then.
+     * Serves until no request has arrived for a moment, then stops accepting requests, lets those
+     * in flight finish, and shuts down. Take the group down first.
      */
     @Override
     public void close() {

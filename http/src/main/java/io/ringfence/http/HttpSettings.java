@@ -4,13 +4,13 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * The section {@code ringfence.http}: what each setting means is written in {@code reference.conf}.
+ * The settings under {@code ringfence.http}, which {@code reference.conf} documents.
  *
- * @param timeout how long a request waits when it does not say
- * @param timeoutMax how long it may ask to wait
- * @param operatorTimeout how long a change of leader may take
- * @param keepAlive after how long without an event a watch says that it is there
- * @param valueBytesMax the largest value of the registry
+ * @param timeout the timeout of a request that specifies none
+ * @param timeoutMax the longest timeout that a request may specify
+ * @param operatorTimeout the timeout of leader changes, membership changes and backups
+ * @param keepAlive how long a watch may be idle before it sends a keep-alive
+ * @param valueBytesMax the maximum size of a registry value
  */
 public record HttpSettings(
         Duration timeout,
@@ -29,7 +29,7 @@ public record HttpSettings(
     }
 
     /**
-     * For requests that may take as long as a replica takes to receive the whole log.
+     * For operator requests, which may have to wait until a replica has caught up.
      *
      * @hidden
      */

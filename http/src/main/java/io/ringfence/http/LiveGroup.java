@@ -51,9 +51,9 @@ public final class LiveGroup implements OperatedGroup<SuiteCommand, SuiteReply>,
     }
 
     /**
-     * A node that is joining its cluster refuses requests for the leader until it knows one.
+     * The node is joining its cluster. It rejects requests for the leader until it knows one.
      *
-     * @param peers what tells other nodes which cluster this one is in, if they ask HTTP for it
+     * @param peers answers other nodes that discover the cluster over HTTP
      */
     public void joins(GroupHandle<SuiteCommand, SuiteReply> handle, Optional<Peers> peers) {
         state.set(new State.Up(handle, peers, false));
@@ -65,13 +65,13 @@ public final class LiveGroup implements OperatedGroup<SuiteCommand, SuiteReply>,
         log.note(serving());
     }
 
-    /** The group's serving state has changed, as this node knows it. */
+    /** Records a change of the group's serving state, as this node sees it. */
     public void changed(ServingState serving) {
         if (serving instanceof ServingState.Serving) leaderKnown();
         log.note(serving());
     }
 
-    /** How the group served since this process started, up to now. */
+    /** The recent changes of the serving state, oldest first. */
     @Override
     public List<ServingLog.Change> history() {
         log.note(serving());
@@ -79,7 +79,7 @@ public final class LiveGroup implements OperatedGroup<SuiteCommand, SuiteReply>,
     }
 
     /**
-     * @throws Refusal 503 when there is none now
+     * @throws Refusal 503 while the node has no actor system
      */
     @Override
     public GroupHandle<SuiteCommand, SuiteReply> handle() {
@@ -91,9 +91,9 @@ public final class LiveGroup implements OperatedGroup<SuiteCommand, SuiteReply>,
 
     /**
      * For requests that need the leader. A node that has just started knows no leader yet, but
-     * other nodes do, so the client is sent there at once.
+     * other nodes do, so it rejects the request at once and the client tries one of them.
      *
-     * @throws Refusal 503 also then
+     * @throws Refusal 503 while the node has no actor system, or is still joining
      */
     @Override
     public GroupHandle<SuiteCommand, SuiteReply> toLeader() {
@@ -111,7 +111,7 @@ public final class LiveGroup implements OperatedGroup<SuiteCommand, SuiteReply>,
         if (state.get() instanceof State.Up up) state.compareAndSet(up, up.known());
     }
 
-    /** Empty when there is none now. */
+    /** Empty while the node has no actor system. */
     @Override
     public Optional<GroupHandle<SuiteCommand, SuiteReply>> up() {
         return state.get() instanceof State.Up up ? Optional.of(up.handle()) : Optional.empty();

@@ -42,10 +42,10 @@ public final class NodeMetrics implements AutoCloseable {
     private final PrometheusMeterRegistry registry;
     private final JvmGcMetrics collections = new JvmGcMetrics();
 
-    /** Looked up here, not in the registry, which makes a name for each request first. */
+    /** Caches the timers, because a lookup in the registry builds a meter id for each request. */
     private final Map<String, Timer> requests = new ConcurrentHashMap<>();
 
-    /** Where the state of the replica on this node is. */
+    /** Supplies the state of this node's replica. */
     private final AtomicReference<Supplier<Optional<Suite.State>>> state =
             new AtomicReference<>(Optional::empty);
 
@@ -53,7 +53,9 @@ public final class NodeMetrics implements AutoCloseable {
         this.registry = registry;
     }
 
-    /** What a program of its own measures there, and its requests here. It closes the registry. */
+    /**
+     * Adds the HTTP metrics to an application's own registry. {@link #close} closes the registry.
+     */
     public static NodeMetrics of(PrometheusMeterRegistry registry) {
         return new NodeMetrics(registry);
     }
@@ -78,7 +80,7 @@ public final class NodeMetrics implements AutoCloseable {
         return metrics;
     }
 
-    /** By this machine's clock, which may differ a little from the replicated one. */
+    /** Uses the local clock, which may differ a little from the replicated clock. */
     private static long held(Suite.State state) {
         long now = System.currentTimeMillis();
         return state.leases().values().stream().filter(l -> l.expiresAtMillis() > now).count();
@@ -95,7 +97,7 @@ public final class NodeMetrics implements AutoCloseable {
         state.set(ofReplica);
     }
 
-    /** Measures the disk of that directory. */
+    /** Measures the disk that holds the directory. */
     public void disk(Path directory) {
         new DiskSpaceMetrics(directory.toFile()).bindTo(registry);
     }
@@ -119,7 +121,7 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /**
-     * All of it, in Prometheus's text format 0.0.4.
+     * All metrics, in the Prometheus text format 0.0.4.
      *
      * @hidden
      */
@@ -128,9 +130,9 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /**
-     * A request was answered.
+     * Records a response.
      *
-     * @param route its pattern, one of few
+     * @param route the path pattern, which keeps the label's cardinality low
      * @hidden
      */
     public void answered(String method, String route, int status, Duration took) {

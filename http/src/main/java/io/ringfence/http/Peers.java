@@ -3,11 +3,11 @@ package io.ringfence.http;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** What other nodes are told that look for the cluster over HTTP, as Akka Management does it. */
+/** Answers other nodes that discover the cluster over HTTP, as Akka Management does. */
 public interface Peers {
-    /** Where they ask. */
+    /** The path that other nodes poll. */
     String PATH = "/bootstrap/seed-nodes";
 
-    /** As JSON; empty while there is nothing to tell. */
+    /** The seed nodes as JSON; empty while there is nothing to report. */
     CompletionStage<Optional<byte[]>> seedNodes();
 }

@@ -15,7 +15,7 @@ public final class TextFile {
     private TextFile() {}
 
     /**
-     * @throws IllegalArgumentException with a sentence for people when it is something else
+     * @throws IllegalArgumentException if the file is not UTF-8
      */
     public static String read(Path file) throws IOException {
         try (InputStream bytes = Files.newInputStream(file);
@@ -25,8 +25,8 @@ public final class TextFile {
     }
 
     /**
-     * @param name of the text, for the sentence
-     * @throws IllegalArgumentException with a sentence for people when it is not UTF-8
+     * @param name identifies the text in error messages
+     * @throws IllegalArgumentException if the bytes are not UTF-8
      */
     public static String text(byte[] bytes, String name) {
         try {
@@ -37,10 +37,11 @@ public final class TextFile {
     }
 
     /**
-     * The text without its mark. Windows PowerShell writes UTF-16, which has a mark of its own.
+     * Skips a UTF-8 byte order mark.
      *
-     * @param name of the text, for the sentence
-     * @throws IllegalArgumentException with a sentence for people when it is UTF-16
+     * @param name identifies the text in error messages
+     * @throws IllegalArgumentException if the mark is that of UTF-16, which Windows PowerShell
+     *     writes
      */
     public static InputStream behindMark(InputStream bytes, String name) throws IOException {
         PushbackInputStream text = new PushbackInputStream(bytes, MARK_BYTES);

@@ -25,17 +25,18 @@ public final class Token {
     }
 
     /**
-     * One token that may do everything.
+     * A single unrestricted token.
      *
-     * @throws IllegalArgumentException with a sentence for people when it could be in no header
+     * @throws IllegalArgumentException if the text is not a valid bearer token
      */
     public static Token of(String text) {
         return new Token(List.of(TokenLine.unrestricted(text, "token")), Optional.empty());
     }
 
     /**
-     * @param file with one token on each line, as {@code docs/operate/security.md} describes
-     * @throws IllegalArgumentException with a sentence for people when it has none
+     * Reads a file with one token per line, as {@code docs/operate/security.md} describes.
+     *
+     * @throws IllegalArgumentException if the file is unreadable, invalid or without tokens
      */
     public static Token read(Path file) {
         try {
@@ -78,7 +79,8 @@ public final class Token {
     }
 
     /**
-     * The account of that token. How long this takes reveals nothing about a near miss.
+     * The account of the given token. The comparison takes constant time, to prevent timing
+     * attacks.
      *
      * @hidden
      */
@@ -98,7 +100,7 @@ public final class Token {
     }
 
     /**
-     * The tokens that may do everything, in the order of the file.
+     * The unrestricted tokens, in file order.
      *
      * @hidden
      */
@@ -123,12 +125,12 @@ public final class Token {
         return lines.equals(other.lines);
     }
 
-    /** The value of {@code Authorization}; of several, the first. */
+    /** The {@code Authorization} header value for the first token. */
     public String header() {
         return "Bearer " + word();
     }
 
-    /** The first of them, as it was given. */
+    /** The secret of the first token. */
     public String word() {
         return lines.get(0).secret();
     }

@@ -5,13 +5,13 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Text to bytes and back, of which nothing is replaced: what cannot be kept is refused. */
+/** Strict UTF-8 conversion, which rejects invalid input instead of replacing it. */
 public final class Utf8 {
     private Utf8() {}
 
     /**
-     * @param line the number of the first one
-     * @throws IllegalArgumentException with a sentence for people that names the line
+     * @param line the number of the first line
+     * @throws IllegalArgumentException if the bytes are not UTF-8; the message names the line
      */
     public static String text(byte[] bytes, long line) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -25,9 +25,9 @@ public final class Utf8 {
     }
 
     /**
-     * @param what the text is, for the sentence
-     * @throws IllegalArgumentException with a sentence for people when it has half a character, as
-     *     JSON can write it
+     * @param what identifies the text in error messages
+     * @throws IllegalArgumentException if the text contains an unpaired surrogate, which JSON can
+     *     express
      */
     public static byte[] bytes(String what, String text) {
         try {

@@ -1,2 +1,2 @@
-/** HTTP for programs that host groups of their own. */
+/** The HTTP server for applications that host their own groups. */
 package io.ringfence.http;

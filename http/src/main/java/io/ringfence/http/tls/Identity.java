@@ -17,7 +17,7 @@ record Identity(List<X509Certificate> chain, PrivateKey key) {
     private static final char[] NO_SECRET = new char[0];
 
     /**
-     * @throws TlsException when they cannot be read, do not belong together, or are not valid now
+     * @throws TlsException if the files are unreadable, do not match, or are not currently valid
      */
     static Identity read(PemFiles files) {
         Identity read =
@@ -60,7 +60,7 @@ record Identity(List<X509Certificate> chain, PrivateKey key) {
             verifying.update(words);
             return verifying.verify(signing.sign());
         } catch (GeneralSecurityException e) {
-            // A key of one algorithm and a certificate of another, or of another length.
+            // The key and the certificate differ in algorithm or key length.
             return false;
         }
     }

@@ -23,7 +23,7 @@ public final class PeerIdentity {
     private PeerIdentity() {}
 
     /**
-     * @throws TlsException with a sentence for people when nodes could not talk to one another
+     * @throws TlsException if nodes could not connect to one another with these files
      */
     public static void check(PemFiles own, Path authority) {
         Identity identity = Identity.read(own);

@@ -28,9 +28,7 @@ final class Pem {
 
     private Pem() {}
 
-    /**
-     * @return at least one
-     */
+    /** Returns at least one certificate. */
     static List<X509Certificate> certificates(Path file) {
         Collection<? extends Certificate> all;
         try {
@@ -62,7 +60,7 @@ final class Pem {
                 return KeyFactory.getInstance(algorithm)
                         .generatePrivate(new PKCS8EncodedKeySpec(bytes));
             } catch (InvalidKeySpecException e) {
-                // The key has another algorithm. The loop ends after the last one.
+                // Try the next algorithm.
 
             } catch (GeneralSecurityException e) {
                 throw new TlsException("this JVM knows no keys of " + algorithm, e);

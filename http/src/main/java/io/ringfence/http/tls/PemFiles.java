@@ -5,7 +5,7 @@ import java.nio.file.Path;
 /**
  * The PEM files of a certificate and its private key.
  *
- * @param certificate the certificate first, then those of the authorities between it and a root
- * @param key not encrypted
+ * @param certificate the certificate, followed by any intermediate CA certificates
+ * @param key the unencrypted private key
  */
 public record PemFiles(Path certificate, Path key) {}

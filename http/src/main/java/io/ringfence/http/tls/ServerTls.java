@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS of a server. Its files may be replaced while it runs: new connections use them after a while.
- * Unusable files change nothing. Thread-safe.
+ * A server's TLS configuration. Its files may be replaced at runtime: new connections use them
+ * after the reload interval. Invalid files are ignored. Thread-safe.
  */
 public final class ServerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
@@ -33,9 +33,9 @@ public final class ServerTls {
     /**
      * Reads the files.
      *
-     * @param clientAuthority if there is one, only who shows a certificate of it is served
-     * @param reload how long what was read is in force
-     * @throws TlsException when one of them is of no use, with a sentence for people
+     * @param clientAuthority if present, clients must present a certificate signed by this CA
+     * @param reload how often the files are read again
+     * @throws TlsException if a file is unreadable or invalid
      */
     public static ServerTls read(PemFiles own, Optional<Path> clientAuthority, Duration reload) {
         return new ServerTls(own, clientAuthority, reload);
@@ -45,7 +45,7 @@ public final class ServerTls {
         return Tls.context(Optional.of(own), clientAuthority);
     }
 
-    /** For one connection. Reads the files again when that is due. */
+    /** Creates the engine for one connection, and reloads the files when that is due. */
     public SSLEngine engine() {
         SSLEngine engine = current().createSSLEngine();
         engine.setUseClientMode(false);
@@ -53,7 +53,7 @@ public final class ServerTls {
         return engine;
     }
 
-    /** Of the certificate and key as they are now. */
+    /** A key manager for the current content of the files. */
     public X509KeyManager keyManager() {
         return Tls.keyManager(own);
     }

@@ -20,9 +20,9 @@ public final class Tls {
     /**
      * Reads the files once.
      *
-     * @param own what we show of ourselves, if anything
-     * @param authorities whom we trust to say who others are; empty for those that the JVM trusts
-     * @throws TlsException when one of them is of no use, with a sentence for people
+     * @param own the certificate and key to present, if any
+     * @param authorities the trusted CA certificates; empty for the JVM's defaults
+     * @throws TlsException if a file is unreadable or invalid
      */
     public static SSLContext context(Optional<PemFiles> own, Optional<Path> authorities) {
         Optional<Identity> identity = own.map(Identity::read);

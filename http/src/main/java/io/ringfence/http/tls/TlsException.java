@@ -1,6 +1,6 @@
 package io.ringfence.http.tls;
 
-/** TLS cannot be set up; the message is a sentence for people. */
+/** TLS cannot be set up. The message is meant for operators. */
 public final class TlsException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

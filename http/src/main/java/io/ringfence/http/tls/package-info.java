@@ -1,2 +1,2 @@
-/** Certificates and keys in PEM files, and what TLS is made of them. */
+/** TLS from certificates and keys in PEM files. */
 package io.ringfence.http.tls;

@@ -13,12 +13,12 @@ import java.util.Set;
  * Thread-safe.
  */
 public final class ClientMemory {
-    /** For the objects around the bytes, so that many small responses count too. */
+    /** Accounts for object overhead, so that many small responses count too. */
     private static final int OVERHEAD_BYTES = 1024;
 
     private final long bytesMax;
 
-    /** The oldest is first. */
+    /** Oldest first. */
     private final Set<Hold<?>> evictable = new LinkedHashSet<>();
 
     private long bytes;
@@ -51,7 +51,7 @@ public final class ClientMemory {
         return hold;
     }
 
-    /** The one that is growing stays, so that a client can get more than the limit at once. */
+    /** Never evicts the growing hold, so that a single response may exceed the limit. */
     private List<Hold<?>> evictFor(Hold<?> growing) {
         List<Hold<?>> evicted = new ArrayList<>();
         for (Iterator<Hold<?>> all = evictable.iterator(); bytes > bytesMax && all.hasNext(); ) {
@@ -65,7 +65,7 @@ public final class ClientMemory {
         return evicted;
     }
 
-    /** Some bytes for one client. */
+    /** A reservation of memory for one client. */
     public final class Hold<T> {
         private final Runnable evicted;
         private Optional<T> content;
@@ -85,7 +85,7 @@ public final class ClientMemory {
             }
         }
 
-        /** As {@link #content}, but the caller has the only reference from now on. */
+        /** Returns the content and drops the reference to it. Its bytes still count. */
         public Optional<T> take() {
             synchronized (ClientMemory.this) {
                 Optional<T> taken = content;
@@ -107,8 +107,8 @@ public final class ClientMemory {
         }
 
         /**
-         * Exempts it from eviction, for a command that the group holds until its outcome. Returns
-         * false when such commands would take more than half of the limit.
+         * Exempts a command from eviction, because the group keeps it until its outcome. Returns
+         * false if the hold was already freed, or if pinned holds would exceed half of the limit.
          */
         public boolean pin() {
             synchronized (ClientMemory.this) {
@@ -120,7 +120,7 @@ public final class ClientMemory {
             }
         }
 
-        /** Does nothing when it was released or evicted before. */
+        /** Idempotent, and allowed after an eviction. */
         public void release() {
             synchronized (ClientMemory.this) {
                 evictable.remove(this);

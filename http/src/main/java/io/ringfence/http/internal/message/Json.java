@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ringfence.http.StrictJson;
 import io.ringfence.http.Utf8;
+import io.ringfence.protocol.EntryId;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** Reads and writes JSON. */
 public final class Json {
@@ -21,27 +24,31 @@ public final class Json {
         return Response.of(status, type, bytes(body));
     }
 
-    /**
-     * @param json as it is to be sent
-     */
     public static Response response(String json) {
         return Response.of(200, "application/json", json.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** On one line. */
+    /** JSON on a single line. */
     public static String text(Object body) {
         return new String(bytes(body), StandardCharsets.UTF_8);
     }
 
-    /** A request's body; one that is not JSON in UTF-8 is a {@link Refusal} 400. */
+    /** Parses a request body. Throws a {@link Refusal} 400 unless it is JSON in UTF-8. */
     public static JsonNode read(byte[] body) {
         String text = Refusal.legal(() -> Utf8.text(body, 1));
         try {
             return StrictJson.read(text.startsWith("\uFEFF") ? text.substring(1) : text);
         } catch (JsonProcessingException e) {
-            throw new Refusal(
-                    Problem.badRequest("the body is not JSON: " + e.getOriginalMessage()));
+            throw Refusal.badRequest("the body is not JSON: " + e.getOriginalMessage());
         }
+    }
+
+    /** An entry id as a JSON object. */
+    public static Map<String, Object> entryId(EntryId id) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("epoch", id.epoch().value());
+        json.put("index", id.index().value());
+        return json;
     }
 
     private static byte[] bytes(Object body) {

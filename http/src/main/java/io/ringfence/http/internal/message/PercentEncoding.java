@@ -5,13 +5,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Decodes names in targets. What is not UTF-8 is refused: another name would be meant. */
+/** Decodes names in URLs. Rejects invalid UTF-8, because replacing it would yield another name. */
 public final class PercentEncoding {
     private PercentEncoding() {}
 
-    /**
-     * @param what it is called in a {@link Refusal} 400 of what is no percent-encoded UTF-8
-     */
+    /** Throws a {@link Refusal} 400 that mentions {@code what} if the input is invalid. */
     public static String decode(String what, String encoded) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(encoded.length());
         for (int i = 0; i < encoded.length(); i++) {
@@ -29,19 +27,18 @@ public final class PercentEncoding {
                     .decode(ByteBuffer.wrap(bytes.toByteArray()))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new Refusal(Problem.badRequest("the " + what + " is not UTF-8"));
+            throw Refusal.badRequest("the " + what + " is not UTF-8");
         }
     }
 
     private static int hex(String what, String encoded, int at) {
         int digit = at < encoded.length() ? Character.digit(encoded.charAt(at), 16) : -1;
         if (digit < 0) {
-            throw new Refusal(
-                    Problem.badRequest(
-                            "the "
-                                    + what
-                                    + " is not percent-encoded: '%' must be followed by two hex"
-                                    + " digits"));
+            throw Refusal.badRequest(
+                    "the "
+                            + what
+                            + " is not percent-encoded: '%' must be followed by two hex"
+                            + " digits");
         }
         return digit;
     }

@@ -8,19 +8,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Why a request was not answered as asked: {@code application/problem+json} (RFC 9457) with an
- * {@code outcome}, which is {@code unknown} when it cannot be told whether anything was applied;
- * all else says that certainly nothing was: {@code rejected}, and of leases {@code held} and {@code
- * fenced}.
+ * An error response, {@code application/problem+json} (RFC 9457).
  *
- * @param detail a sentence for people
- * @param more further fields
+ * @param outcome {@code unknown} if the request may have been applied. Any other value means that
+ *     it was not: {@code rejected}, or for leases {@code held} and {@code fenced}
+ * @param detail a human-readable message
+ * @param more additional fields
  */
 public record Problem(int status, String outcome, String detail, Map<String, Object> more) {
     private static final String TYPE = "application/problem+json";
     private static final int UNAUTHORIZED = 401;
 
-    /** Those of RFC 9110; Netty has older ones. */
+    /** The reason phrases of RFC 9110, where Netty has older ones. */
     private static final Map<Integer, String> TITLES =
             Map.of(413, "Content Too Large", 414, "URI Too Long");
 
@@ -56,7 +55,8 @@ public record Problem(int status, String outcome, String detail, Map<String, Obj
         if (rejection instanceof Rejection.TooLarge r) {
             return rejected(413, reason).with("bytesMax", r.bytesMax());
         }
-        // The state machine refused it: the request is at odds with the state, not malformed.
+        // The state machine rejected the request: it conflicts with the state, and is not
+        // malformed.
         if (rejection instanceof Rejection.Failed) return rejected(409, reason);
         if (rejection instanceof Rejection.SessionExpired) return rejected(410, reason);
         if (rejection instanceof Rejection.SessionsFull r) {
@@ -79,7 +79,7 @@ public record Problem(int status, String outcome, String detail, Map<String, Obj
         return TITLES.getOrDefault(status, HttpResponseStatus.valueOf(status).reasonPhrase());
     }
 
-    /** With the names of the format. */
+    /** The fields of the JSON body. */
     public Map<String, Object> fields() {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("type", "about:blank");

@@ -13,16 +13,20 @@ public final class Refusal extends RuntimeException {
         this.problem = problem;
     }
 
+    public static Refusal badRequest(String detail) {
+        return new Refusal(Problem.badRequest(detail));
+    }
+
     public Problem problem() {
         return problem;
     }
 
-    /** Turns the error of a constructor into a refusal with its sentence. */
+    /** Turns an {@link IllegalArgumentException} into status 400, with the same message. */
     public static <T> T legal(Supplier<T> making) {
         try {
             return making.get();
         } catch (IllegalArgumentException e) {
-            throw new Refusal(Problem.badRequest(e.getMessage()));
+            throw badRequest(e.getMessage());
         }
     }
 }

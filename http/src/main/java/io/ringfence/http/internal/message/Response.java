@@ -7,31 +7,27 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
-/**
- * An answer.
- *
- * @param stream what its body consists of, if it is not there as a whole
- */
+/** An HTTP response, whose content is either the {@code body} or the {@code stream}. */
 public record Response(int status, List<Header> headers, Payload body, Optional<Stream> stream) {
     static final String TYPE = "Content-Type";
     public static final String BYTES = "application/octet-stream";
 
     public record Header(String name, String value) {}
 
-    /** A body that is sent piece by piece, as fast as its client takes it. */
+    /** A body that is sent in chunks, as fast as the client reads it. */
     public interface Stream {
-        /** The size of all pieces, where that is known. */
+        /** The total size, if known. */
         OptionalLong bytes();
 
-        /** The bytes that it holds before its first piece is asked for. */
+        /** The bytes held in memory before the first chunk is requested. */
         default long bytesHeld() {
             return 0;
         }
 
-        /** The next piece; empty after the last one. Asked for when the one before was sent. */
+        /** The next chunk; empty after the last. Called once the previous chunk was sent. */
         CompletionStage<Optional<Payload>> next();
 
-        /** Called once: after the last piece, or when the client has gone. */
+        /** Called once: after the last chunk, or when the client has disconnected. */
         void ended();
     }
 
@@ -49,7 +45,6 @@ public record Response(int status, List<Header> headers, Payload body, Optional<
                 200, List.of(new Header(TYPE, type)), Payload.EMPTY, Optional.of(stream));
     }
 
-    /** The bytes that it takes in memory. */
     public long bytesHeld() {
         return body.size() + stream.map(Stream::bytesHeld).orElse(0L);
     }

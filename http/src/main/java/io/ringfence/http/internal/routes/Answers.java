@@ -46,9 +46,6 @@ final class Answers {
         throw notAnAnswer(done);
     }
 
-    /**
-     * @param head what the reader has already
-     */
     static Response toGet(Request head, Done<SuiteReply> done) {
         if (done.result() instanceof NotFound) return notFound(done);
         if (!(done.result() instanceof Value r)) throw notAnAnswer(done);
@@ -64,8 +61,7 @@ final class Answers {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("items", r.items().stream().map(Answers::item).toList());
         body.put("more", r.more());
-        body.put("epoch", done.at().epoch().value());
-        body.put("index", done.at().index().value());
+        body.putAll(Json.entryId(done.at()));
         return Json.response(200, body).with(readAt(done));
     }
 
@@ -78,7 +74,7 @@ final class Answers {
     }
 
     private static Response written(String key, Index version, EntryId at) {
-        // Written by hand, since each write is answered so.
+        // Built by hand, because this is the hot path of every write.
         StringBuilder json = new StringBuilder(96 + key.length()).append("{\"key\":\"");
         JsonStringEncoder.getInstance().quoteAsString(key, json);
         json.append("\",\"version\":").append(version.value());
@@ -106,7 +102,7 @@ final class Answers {
         return "\"" + version + "\"";
     }
 
-    /** Which state was read, and how long ago it was the newest, at most. */
+    /** Headers that identify the state that was read, and bound its staleness. */
     private static List<Response.Header> readAt(Done<SuiteReply> done) {
         return List.of(
                 new Response.Header("Ringfence-Epoch", done.at().epoch().toString()),

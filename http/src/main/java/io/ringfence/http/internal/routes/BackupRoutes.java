@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/backup}: the whole state of the group right after one entry, as a file. */
+/** {@code /v1/backup}: the group's complete state after one entry, as a file. */
 final class BackupRoutes {
     private final HttpSettings settings;
     private final OperatedGroup<?, ?> group;
 
     BackupRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
-        // A large state is written for a while.
+        // Writing a large state takes a while.
         this.settings = settings.forOperators();
         this.group = group;
     }
@@ -33,7 +33,7 @@ final class BackupRoutes {
 
     private CompletionStage<Response> backup(Request request) {
         Duration within = Requests.timeout(request, settings);
-        // 0 stands for a new one, as no index does.
+        // Index 0, like a missing index, requests a new backup.
         Optional<Index> index = Requests.index(request).filter(i -> i.isAfter(Index.ZERO));
         CompletionStage<Outcome<GroupBackup>> outcome =
                 index.isPresent()
@@ -61,7 +61,7 @@ final class BackupRoutes {
 
         @Override
         public void ended() {
-            // The replica keeps nothing for it once nobody has asked for a while.
+            // The replica releases the backup by itself after an idle timeout.
         }
     }
 }

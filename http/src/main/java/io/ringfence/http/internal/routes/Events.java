@@ -21,8 +21,8 @@ final class Events {
     private Events() {}
 
     /**
-     * One event for each entry that changed something, with its index as the id, and a line of data
-     * for each key: a client that is cut off has all of an event or nothing.
+     * One event per entry that changed something, with the index as its id and one data line per
+     * key. A client that is disconnected thus receives all of an entry's changes or none.
      */
     static String of(List<Change<SuiteReply>> changes) {
         StringBuilder text = new StringBuilder();
@@ -36,7 +36,9 @@ final class Events {
         return text.toString();
     }
 
-    /** One event. A line break in the data starts another line of data, and no other field. */
+    /**
+     * One event. A line break in the data starts another data line, so it cannot inject a field.
+     */
     static String of(Index id, String data) {
         return "id: " + id + "\ndata: " + data.replaceAll("\r\n|\r|\n", "\ndata: ") + "\n\n";
     }
@@ -46,12 +48,11 @@ final class Events {
         fields.put("change", changed.value().isPresent() ? "put" : "delete");
         fields.put("key", changed.key());
         changed.value().ifPresent(value -> put(fields, value));
-        fields.put("epoch", at.epoch().value());
-        fields.put("index", at.index().value());
+        fields.putAll(Json.entryId(at));
         return fields;
     }
 
-    /** Adds a value: as text if it is some. */
+    /** Adds a value: as text if it is valid UTF-8, otherwise as Base64. */
     static void put(Map<String, Object> fields, Value value) {
         fields.put("version", value.version().value());
         Payload bytes = value.bytes();
@@ -63,26 +64,25 @@ final class Events {
         }
     }
 
-    /** Not an event: an id from which a client can continue after a break. */
+    /** An id without an event, from which a client can resume after reconnecting. */
     static String position(Index last) {
         return "id: " + last + "\n\n";
     }
 
-    /** No event. */
+    /** A comment line, which clients ignore. */
     static String alive() {
         return ": alive\n\n";
     }
 
-    /** The last event of a stream that ends before its client wants it to, of its own type. */
+    /** An event of the type {@code end}, which says why the server closes the stream. */
     static String end(Problem problem) {
         return "event: end\ndata: " + Json.text(problem.fields()) + "\n\n";
     }
 
     /**
-     * A stream that ends before it began, with when to come back.
+     * A stream that ends at once, and tells the client after how many seconds to reconnect.
      *
-     * @param problem as JSON in one line
-     * @param seconds until then
+     * @param problem JSON on a single line
      */
     static String later(String problem, String seconds) {
         return "retry: " + seconds + "000\nevent: end\ndata: " + problem + "\n\n";

@@ -17,16 +17,16 @@ import io.ringfence.machines.SuiteReply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** All that is answered for one group. */
+/** Assembles the routes of one group. */
 public final class GroupRoutes {
     private static final String METRICS = "text/plain; version=0.0.4; charset=UTF-8";
 
     private GroupRoutes() {}
 
     /**
-     * What operators ask, whatever the group's state machine; and the status page.
+     * The operator routes and the status page, which work with any state machine.
      *
-     * @param names of all groups here, for the page
+     * @param names all groups on this server, for the page
      */
     public static Routes ofOperators(
             HttpSettings settings,

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** What requests for one key mean. */
+/** Parses requests for a single key. Throws a {@link Refusal} 400 for an invalid one. */
 final class KeyRequests {
 
     private final HttpSettings settings;
@@ -43,12 +43,12 @@ final class KeyRequests {
     }
 
     /**
-     * A valid request.
+     * A validated request.
      *
-     * @param within how long its client waits
-     * @param submitting asks the group once, given the body; throws a {@link Refusal} when there is
-     *     none to ask. Its stage may stay open when the node ends
-     * @param answering what was done, as HTTP
+     * @param within the client's timeout
+     * @param submitting submits the request once, given its body. Throws a {@link Refusal} if the
+     *     group is unavailable. Its stage may never complete if the node shuts down
+     * @param answering turns the result into a response
      */
     record Understood(
             Duration within,
@@ -65,14 +65,11 @@ final class KeyRequests {
         }
     }
 
-    /** Whether a body is worth reading. */
+    /** Throws a {@link Refusal} if the group is unavailable, so that no body is read in vain. */
     void checkGroup() {
         group.toLeader();
     }
 
-    /**
-     * @throws Refusal 400 when it makes no sense, as the others do
-     */
     Understood get(String key, Request head) {
         Get get = Refusal.legal(() -> new Get(key));
         Duration within = Requests.timeout(head, settings);
@@ -125,9 +122,9 @@ final class KeyRequests {
     }
 
     /**
-     * Under which condition a write is done.
+     * The precondition of a write.
      *
-     * @param anyOf several versions, of which the key is to have one
+     * @param anyOf the acceptable versions, if {@code If-Match} lists several or is {@code *}
      */
     private record Match(
             Condition condition, Optional<Predicate<Index>> anyOf, Optional<InSession> session) {
@@ -135,8 +132,7 @@ final class KeyRequests {
             Optional<InSession> session = SessionHeaders.of(head);
             Optional<Predicate<Index>> anyOf = Requests.anyOf(head);
             if (anyOf.isPresent() && session.isPresent()) {
-                throw new Refusal(
-                        Problem.badRequest("a write of a session takes one version in If-Match"));
+                throw Refusal.badRequest("a write of a session takes one version in If-Match");
             }
             Condition condition = anyOf.isPresent() ? Condition.NONE : Requests.condition(head);
             return new Match(condition, anyOf, session);
@@ -144,8 +140,8 @@ final class KeyRequests {
     }
 
     /**
-     * The group takes one version, so for several the key is read first, and again if it changed in
-     * between.
+     * A command can compare only one version. For several, this reads the key first, and retries if
+     * the key changed before the write.
      */
     private CompletionStage<Outcome<SuiteReply>> whenItMatches(
             String key,
@@ -182,22 +178,21 @@ final class KeyRequests {
                         });
     }
 
-    /** It was refused, and would not be now. */
+    /** Whether the condition failed although the key's current version is acceptable. */
     private static boolean matchesNow(Outcome<SuiteReply> outcome, Predicate<Index> anyOf) {
         return outcome instanceof Outcome.Done<SuiteReply> done
                 && done.result() instanceof ConditionFailed refused
                 && refused.current().filter(anyOf).isPresent();
     }
 
-    /** {@code ?lease=NAME&token=EPOCH/INDEX}: the key lives as long as the lease is held so. */
+    /** {@code ?lease=NAME&token=EPOCH/INDEX} attaches the key to the lease with that token. */
     private static SuiteCommand underLease(Request head, Put put) {
         Optional<String> lease = head.query("lease");
         Optional<String> token = head.query("token");
         if (lease.isEmpty() && token.isEmpty()) return put;
         if (lease.isEmpty() || token.isEmpty()) {
-            throw new Refusal(
-                    Problem.badRequest(
-                            "lease and token must be given together: ?lease=jobs&token=3/17"));
+            throw Refusal.badRequest(
+                    "lease and token must be given together: ?lease=jobs&token=3/17");
         }
         head.caller().require(Right.READ_LEASES, lease.get());
         EntryId held = LeaseBody.token(token.get());

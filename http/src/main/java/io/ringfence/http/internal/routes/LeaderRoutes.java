@@ -25,8 +25,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * {@code /v1/leader}: an operator's requests about the leader. They are answered when this node
- * knows who leads next.
+ * {@code /v1/leader}: new epoch, step-down and leadership transfer. The response is sent once this
+ * node knows the next leader.
  */
 final class LeaderRoutes {
     private static final Body.Limit BODY = Body.Limit.of("a request to move the leader", 4096);
@@ -36,7 +36,6 @@ final class LeaderRoutes {
     private final OperatedGroup<?, ?> group;
     private final LeaderWatch watch;
 
-    /** How long a request may take, and its deadline. */
     private record Limit(Duration within, long deadlineNanos) {}
 
     LeaderRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
@@ -63,9 +62,7 @@ final class LeaderRoutes {
                 .thenCompose(outcome -> promoted(outcome, limit));
     }
 
-    /**
-     * The epoch is durable by then. This node's replica learns the leader's name a moment later.
-     */
+    /** The epoch is already durable. This node's replica learns the leader a moment later. */
     private CompletionStage<Response> promoted(Outcome<EntryId> outcome, Limit limit) {
         if (!(outcome instanceof Outcome.Done<EntryId> done)) return problem(outcome);
         long epoch = done.at().epoch().value();
@@ -93,7 +90,7 @@ final class LeaderRoutes {
 
     private CompletionStage<Response> transfer(Request request) {
         Limit limit = limit(request);
-        // Nothing is asked for before all of the request is understood.
+        // Parse the entire request before the transfer starts.
         return request.body(BODY, limit.within())
                 .thenCompose(body -> transfer(target(body), limit));
     }
@@ -104,7 +101,8 @@ final class LeaderRoutes {
     }
 
     /**
-     * The leader may have moved though the target's answer was lost: then this node sees it lead.
+     * The transfer may have succeeded although the target's response was lost. After an unknown
+     * outcome, this waits to see the target lead.
      */
     private CompletionStage<Response> transferred(
             Outcome<EntryId> outcome, String to, Limit limit) {
@@ -132,7 +130,7 @@ final class LeaderRoutes {
         return CompletableFuture.completedFuture(Problem.of(outcome).response());
     }
 
-    /** A replica that follows the epoch that serves knows its leader. */
+    /** A replica knows the serving leader only if its term equals the serving epoch. */
     private static Predicate<ReplicaStatus> serving(Predicate<ReplicaStatus> wanted) {
         return status ->
                 status.leader().isPresent()
@@ -154,6 +152,6 @@ final class LeaderRoutes {
     private static String target(Payload body) {
         String to = Json.read(body.toByteArray()).path("to").asText();
         if (!to.isEmpty()) return to;
-        throw new Refusal(Problem.badRequest("the body names no replica: {\"to\":\"r2\"}"));
+        throw Refusal.badRequest("the body names no replica: {\"to\":\"r2\"}");
     }
 }

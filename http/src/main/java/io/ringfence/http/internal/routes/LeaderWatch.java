@@ -9,11 +9,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Repeatedly looks who leads, also while this node's actor system is replaced. */
+/** Polls the local replica's status for the leader, even while the actor system is replaced. */
 final class LeaderWatch {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** A status that is asked for while its actor system ends may never come. */
+    /** A status request may never complete if its actor system terminates. */
     private static final Duration LOST = Duration.ofSeconds(3);
 
     private final OperatedGroup<?, ?> group;
@@ -22,7 +22,7 @@ final class LeaderWatch {
         this.group = group;
     }
 
-    /** The first status of this node's replica that is as wanted; empty when it is too late. */
+    /** The first status that satisfies the predicate; empty once the deadline has passed. */
     CompletionStage<Optional<ReplicaStatus>> await(
             Predicate<ReplicaStatus> wanted, long deadlineNanos) {
         return look().thenCompose(

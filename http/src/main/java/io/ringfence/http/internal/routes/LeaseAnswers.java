@@ -41,7 +41,6 @@ final class LeaseAnswers {
         throw new AssertionError("no token in " + command);
     }
 
-    /** The leases that are held. */
     static Response toList(Done<SuiteReply> done) {
         LeaseListing listing = listing(done);
         Map<String, Object> body = new LinkedHashMap<>();
@@ -51,9 +50,7 @@ final class LeaseAnswers {
     }
 
     /**
-     * One lease.
-     *
-     * @param done a listing of names that begin with this one, which is the first of them
+     * @param done a listing with the name as its prefix, in which the lease itself comes first
      */
     static Response toGet(String name, Done<SuiteReply> done) {
         return listing(done).items().stream()
@@ -72,14 +69,14 @@ final class LeaseAnswers {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("name", item.name());
         fields.put("holder", item.holder());
-        fields.put("token", token(item.token()));
+        fields.put("token", Json.entryId(item.token()));
         fields.put("expiresInMillis", item.expiresInMillis());
         return fields;
     }
 
     private static Response granted(EntryId token, long expiresInMillis) {
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("token", token(token));
+        body.put("token", Json.entryId(token));
         body.put("expiresInMillis", expiresInMillis);
         return Json.response(200, body);
     }
@@ -95,7 +92,7 @@ final class LeaseAnswers {
     }
 
     /**
-     * @param token that was refused
+     * @param token the rejected token
      */
     static Response fenced(String name, EntryId token, Fenced r) {
         String detail =
@@ -106,19 +103,12 @@ final class LeaseAnswers {
                                         .map(last -> "the last token of " + name + " is " + last)
                                         .orElse("nobody holds " + name);
         return conflict("fenced", detail)
-                .with("current", r.current().map(LeaseAnswers::token).orElse(null))
+                .with("current", r.current().map(Json::entryId).orElse(null))
                 .response();
     }
 
-    /** Certainly nothing was changed, as with {@code rejected}, and the outcome says more. */
+    /** Nothing was applied, as with {@code rejected}, but the outcome names the reason. */
     private static Problem conflict(String outcome, String detail) {
         return new Problem(409, outcome, detail, Map.of());
-    }
-
-    private static Map<String, Object> token(EntryId token) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("epoch", token.epoch().value());
-        json.put("index", token.index().value());
-        return json;
     }
 }

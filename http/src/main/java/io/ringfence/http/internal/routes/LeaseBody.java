@@ -3,7 +3,6 @@ package io.ringfence.http.internal.routes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.ringfence.http.internal.message.Json;
-import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.protocol.EntryId;
@@ -11,10 +10,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The body of a request for a lease: {@code {"holder","ttlMillis","token":{"epoch","index"}}}. An
- * invalid one is a {@link Refusal} with status 400.
+ * The body of a lease request: {@code {"holder","ttlMillis","token":{"epoch","index"}}}. An invalid
+ * body throws a {@link Refusal} 400.
  *
- * @param inTarget a token as {@code ?token=EPOCH/INDEX}, for who cannot send a body
+ * @param inTarget the token from {@code ?token=EPOCH/INDEX}, for clients that cannot send a body
  */
 record LeaseBody(JsonNode json, Optional<String> inTarget) {
     static LeaseBody of(byte[] body, Optional<String> inTarget) {
@@ -25,14 +24,15 @@ record LeaseBody(JsonNode json, Optional<String> inTarget) {
     String holder() {
         JsonNode holder = json.path("holder");
         if (holder.isTextual()) return holder.textValue();
-        throw refusal("the body has no holder: " + "{\"holder\":\"worker-7\",\"ttlMillis\":10000}");
+        throw Refusal.badRequest(
+                "the body has no holder: " + "{\"holder\":\"worker-7\",\"ttlMillis\":10000}");
     }
 
     long ttlMillis() {
         return ttlIfAny()
                 .orElseThrow(
                         () ->
-                                refusal(
+                                Refusal.badRequest(
                                         "the body has no ttlMillis: "
                                                 + "{\"holder\":\"worker-7\",\"ttlMillis\":10000}"));
     }
@@ -41,7 +41,7 @@ record LeaseBody(JsonNode json, Optional<String> inTarget) {
         JsonNode ttl = json.path("ttlMillis");
         if (ttl.isMissingNode()) return OptionalLong.empty();
         if (isNumber(ttl)) return OptionalLong.of(ttl.longValue());
-        throw refusal("ttlMillis is " + ttl + ", which is not a number of milliseconds");
+        throw Refusal.badRequest("ttlMillis is " + ttl + ", which is not a number of milliseconds");
     }
 
     EntryId token() {
@@ -50,10 +50,10 @@ record LeaseBody(JsonNode json, Optional<String> inTarget) {
         if (isNumber(token.path("epoch")) && isNumber(token.path("index"))) {
             return id(token.path("epoch").longValue(), token.path("index").longValue());
         }
-        throw refusal("the body has no token: {\"token\":{\"epoch\":3,\"index\":17}}");
+        throw Refusal.badRequest("the body has no token: {\"token\":{\"epoch\":3,\"index\":17}}");
     }
 
-    /** The token in a request's target: {@code EPOCH/INDEX}. */
+    /** Parses a token written as {@code EPOCH/INDEX}. */
     static EntryId token(String text) {
         return Requests.entryId("token", text, "an epoch and an index, 3/17");
     }
@@ -64,9 +64,5 @@ record LeaseBody(JsonNode json, Optional<String> inTarget) {
 
     private static boolean isNumber(JsonNode node) {
         return node.isIntegralNumber() && node.canConvertToLong();
-    }
-
-    private static Refusal refusal(String detail) {
-        return new Refusal(Problem.badRequest(detail));
     }
 }

@@ -20,7 +20,6 @@ import io.ringfence.machines.LeaseCommand.Renew;
 import io.ringfence.machines.ListLeases;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
-import io.ringfence.protocol.Payload;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -90,7 +89,7 @@ final class LeaseRoutes {
         return ask(request, first, done -> LeaseAnswers.toGet(name, done));
     }
 
-    /** Whatever was done before the request is seen. */
+    /** A linearizable read. */
     private CompletionStage<Response> ask(
             Request request,
             ListLeases query,
@@ -99,7 +98,7 @@ final class LeaseRoutes {
         return Outcomes.answered(group.toLeader().query(query, within), within, answer);
     }
 
-    /** Nothing is submitted before all of the request is understood. */
+    /** Validates the entire request before it submits the command. */
     private CompletionStage<Response> on(
             Request request, String encoded, BiFunction<String, LeaseBody, LeaseCommand> making) {
         String name = decoded(encoded);
@@ -107,18 +106,9 @@ final class LeaseRoutes {
         Optional<String> token = request.query("token");
         SessionHeaders.of(request);
         return request.body(BODY, within)
-                .thenCompose(
-                        bytes ->
-                                submit(
-                                        request,
-                                        command(body -> making.apply(name, body), bytes, token),
-                                        within));
-    }
-
-    private static LeaseCommand command(
-            Function<LeaseBody, LeaseCommand> making, Payload bytes, Optional<String> token) {
-        LeaseBody body = LeaseBody.of(bytes.toByteArray(), token);
-        return Refusal.legal(() -> making.apply(body));
+                .thenApply(bytes -> LeaseBody.of(bytes.toByteArray(), token))
+                .thenApply(body -> Refusal.legal(() -> making.apply(name, body)))
+                .thenCompose(command -> submit(request, command, within));
     }
 
     private CompletionStage<Response> submit(

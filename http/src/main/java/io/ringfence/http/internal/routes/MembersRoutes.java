@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.api.Outcome;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.internal.message.Json;
-import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
@@ -25,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** {@code /v1/members}: who votes in the group, and an operator's changes of that. */
+/** {@code /v1/members}: lists and changes the members of the group. */
 final class MembersRoutes {
     private static final Body.Limit BODY = Body.Limit.of("a change of members", 64 * 1024);
 
@@ -35,7 +34,7 @@ final class MembersRoutes {
 
     MembersRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
         this.settings = settings;
-        // A replica that is to vote first receives the whole log.
+        // A new voter must catch up with the log first.
         this.changing = settings.forOperators();
         this.group = group;
     }
@@ -82,8 +81,7 @@ final class MembersRoutes {
         List<String> names = new ArrayList<>();
         for (JsonNode each : body.path("replicas")) names.add(each.asText());
         if (names.isEmpty()) {
-            throw new Refusal(
-                    Problem.badRequest("the body names no replicas: {\"replicas\":[\"r4\"]}"));
+            throw Refusal.badRequest("the body names no replicas: {\"replicas\":[\"r4\"]}");
         }
         return names.toArray(String[]::new);
     }
@@ -93,7 +91,7 @@ final class MembersRoutes {
         String with = body.path("with").asText();
         if (!voter.isEmpty() && !with.isEmpty()) return MemberChange.replace(voter, with);
         String example = "{\"replica\":\"r2\",\"with\":\"r4\"}";
-        throw new Refusal(Problem.badRequest("the body does not name two replicas: " + example));
+        throw Refusal.badRequest("the body does not name two replicas: " + example);
     }
 
     private static Response response(Outcome.Done<Members> done) {

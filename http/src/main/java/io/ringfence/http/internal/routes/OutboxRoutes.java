@@ -3,7 +3,6 @@ package io.ringfence.http.internal.routes;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.PercentEncoding;
-import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
@@ -49,13 +48,12 @@ final class OutboxRoutes {
         String name = PercentEncoding.decode("outbox", encoded);
         Matcher upTo = ENTRY.matcher(request.query("up-to").orElse(""));
         if (!upTo.matches()) {
-            throw new Refusal(
-                    Problem.badRequest("up-to must be the id of an entry, such as 3/1207"));
+            throw Refusal.badRequest("up-to must be the id of an entry, such as 3/1207");
         }
         EntryId last = EntryId.of(Long.parseLong(upTo.group(1)), Long.parseLong(upTo.group(2)));
         return Outcomes.answered(
                 group.toLeader().skip(name, last, within),
                 within,
-                done -> Json.response(200, StatusJson.of(done.result())));
+                done -> Json.response(200, Json.entryId(done.result())));
     }
 }

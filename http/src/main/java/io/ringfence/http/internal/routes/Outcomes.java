@@ -15,12 +15,12 @@ import java.util.function.Function;
 
 /** Submits the request of a route, and turns its outcome into a response. */
 final class Outcomes {
-    /** How much longer than its timeout a request may take before it is given up. */
+    /** How long past its timeout a request may run before its outcome is unknown. */
     static final Duration GRACE = Duration.ofSeconds(2);
 
     private Outcomes() {}
 
-    /** A write of the session that its headers name, if they do. */
+    /** Submits the command, in a session if the request's headers name one. */
     static CompletionStage<Outcome<SuiteReply>> submitted(
             Request request,
             SuiteCommand command,
@@ -31,7 +31,7 @@ final class Outcomes {
                 .orElseGet(() -> handle.submit(command, within));
     }
 
-    /** One answer for each request, also when the actor system ends under its feet. */
+    /** Always yields a response, even if the actor system terminates meanwhile. */
     static <R> CompletionStage<Response> answered(
             CompletionStage<Outcome<R>> outcome,
             Duration within,
@@ -44,7 +44,10 @@ final class Outcomes {
                                         : Problem.of(o).response());
     }
 
-    /** Its one outcome, at the latest a moment after its time. */
+    /**
+     * The outcome, or {@code Unknown} if the stage fails or outlasts the timeout and the grace
+     * period.
+     */
     static <R> CompletableFuture<Outcome<R>> inTime(
             CompletionStage<Outcome<R>> outcome, Duration within) {
         CompletableFuture<Outcome<R>> first = new CompletableFuture<>();
@@ -55,11 +58,8 @@ final class Outcomes {
                                         ? o
                                         : new Outcome.Unknown<>("no outcome: " + failure)));
         return first.completeOnTimeout(
-                late(within), within.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    /** The outcome when the deadline passes without one. */
-    static <R> Outcome<R> late(Duration within) {
-        return new Outcome.Unknown<>("no outcome within " + within.toMillis() + " ms");
+                new Outcome.Unknown<>("no outcome within " + within.toMillis() + " ms"),
+                within.plus(GRACE).toMillis(),
+                TimeUnit.MILLISECONDS);
     }
 }

@@ -2,7 +2,6 @@ package io.ringfence.http.internal.routes;
 
 import io.ringfence.GroupHandle;
 import io.ringfence.api.Consistency;
-import io.ringfence.api.Outcome;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.internal.message.PercentEncoding;
 import io.ringfence.http.internal.message.Refusal;
@@ -14,14 +13,12 @@ import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.token.Right;
-import io.ringfence.machines.RegistryCommand;
 import io.ringfence.machines.RegistryCommand.ListKeys;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /** {@code /v1/registry} and {@code /v1/registry/KEY}; a key may contain slashes. */
 final class RegistryRoutes {
@@ -57,7 +54,7 @@ final class RegistryRoutes {
         return submit(understood, Payload.EMPTY);
     }
 
-    /** Everything is checked before the body is read, and the body before anything is submitted. */
+    /** Validates the headers before it reads the body, and the body before it submits. */
     private CompletionStage<Response> write(Request request, String encoded) {
         KeyRequests.Understood put = keys.put(PercentEncoding.decode("key", encoded), request);
         keys.checkGroup();
@@ -73,17 +70,10 @@ final class RegistryRoutes {
         String after = request.query("after").orElse("");
         int limit = Requests.number(request, "limit", LISTING);
         ListKeys list = Refusal.legal(() -> new ListKeys(prefix, after, limit));
-        return query(request, list, Answers::toList);
-    }
-
-    private CompletionStage<Response> query(
-            Request request,
-            RegistryCommand query,
-            Function<Outcome.Done<SuiteReply>, Response> answer) {
         Duration within = Requests.timeout(request, settings);
         Consistency consistency = Requests.consistency(request);
         GroupHandle<SuiteCommand, SuiteReply> handle =
                 consistency.isByReplica() ? group.handle() : group.toLeader();
-        return Outcomes.answered(handle.query(query, consistency, within), within, answer);
+        return Outcomes.answered(handle.query(list, consistency, within), within, Answers::toList);
     }
 }

@@ -1,6 +1,5 @@
 package io.ringfence.http.internal.routes;
 
-import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.protocol.InSession;
@@ -9,8 +8,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * {@code Ringfence-Session} and {@code Ringfence-Sequence}, both or neither; {@code
- * Ringfence-Acknowledged} says below which number the client has all its answers.
+ * Parses {@code Ringfence-Session} and {@code Ringfence-Sequence}, which must come together. {@code
+ * Ringfence-Acknowledged} is the sequence number below which the client has every response.
  */
 final class SessionHeaders {
     private static final String SESSION = "Ringfence-Session";
@@ -21,7 +20,7 @@ final class SessionHeaders {
 
     private SessionHeaders() {}
 
-    /** Empty when the write is of no session; whatever makes no sense is a {@link Refusal} 400. */
+    /** Empty for a write outside a session. Invalid headers throw a {@link Refusal} 400. */
     static Optional<InSession> of(Request head) {
         Optional<String> session = header(head, SESSION);
         Optional<String> sequence = header(head, SEQUENCE);
@@ -30,7 +29,7 @@ final class SessionHeaders {
             return Optional.empty();
         }
         if (session.isEmpty() || sequence.isEmpty()) {
-            throw badRequest(SESSION + " and " + SEQUENCE + " belong together");
+            throw Refusal.badRequest(SESSION + " and " + SEQUENCE + " belong together");
         }
         long below = acknowledged.map(text -> number(ACKNOWLEDGED, text)).orElse(1L);
         try {
@@ -40,23 +39,19 @@ final class SessionHeaders {
                             number(SEQUENCE, sequence.get()),
                             below));
         } catch (IllegalArgumentException e) {
-            throw badRequest(e.getMessage());
+            throw Refusal.badRequest(e.getMessage());
         }
     }
 
     private static long number(String name, String text) {
         if (NUMBER.matcher(text).matches()) return Long.parseLong(text);
-        throw badRequest(name + " is '" + text + "', which is not a number");
+        throw Refusal.badRequest(name + " is '" + text + "', which is not a number");
     }
 
-    /** Two of one name would be two opinions. */
+    /** Rejects a repeated header as ambiguous. */
     private static Optional<String> header(Request head, String name) {
         List<String> all = head.headers(name);
-        if (all.size() > 1) throw badRequest(name + " is there " + all.size() + " times");
+        if (all.size() > 1) throw Refusal.badRequest(name + " is there " + all.size() + " times");
         return all.stream().findFirst();
-    }
-
-    private static Refusal badRequest(String sentence) {
-        return new Refusal(Problem.badRequest(sentence));
     }
 }

@@ -8,10 +8,7 @@ import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
-import io.ringfence.protocol.EntryId;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/snapshot}: a snapshot on demand. */
@@ -32,13 +29,8 @@ final class SnapshotRoutes {
         Duration within = Requests.timeout(request, settings);
         // The body is ignored.
         return Outcomes.answered(
-                group.toLeader().snapshot(within), within, done -> marked(done.result()));
-    }
-
-    private static Response marked(EntryId at) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("epoch", at.epoch().value());
-        body.put("index", at.index().value());
-        return Json.response(200, body);
+                group.toLeader().snapshot(within),
+                within,
+                done -> Json.response(200, Json.entryId(done.result())));
     }
 }

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/timestamps}: takes timestamps. */
+/** {@code /v1/timestamps}: allocates timestamps. */
 final class TimestampRoutes {
     private final HttpSettings settings;
     private final OperatedGroup<SuiteCommand, SuiteReply> group;
@@ -44,8 +44,8 @@ final class TimestampRoutes {
         int count = Requests.number(request, "count", 1);
         Take take = Refusal.legal(() -> new Take(count));
         GroupHandle<SuiteCommand, SuiteReply> leader = group.toLeader();
-        // A request of a session is an entry, because it needs the same answer again. For others
-        // the leader answers from memory.
+        // A request in a session goes through the log, because a retry needs the same reply. The
+        // leader serves other requests from memory.
         CompletionStage<Outcome<SuiteReply>> outcome =
                 SessionHeaders.of(request)
                         .map(session -> leader.submit(take, session, within))
@@ -53,7 +53,7 @@ final class TimestampRoutes {
         return Outcomes.answered(outcome, within, TimestampRoutes::taken);
     }
 
-    /** A leader of an older version knows the command only, and refuses the query. */
+    /** Falls back to a command, because a leader that runs an older release rejects the query. */
     private static CompletionStage<Outcome<SuiteReply>> given(
             Take take, Duration within, GroupHandle<SuiteCommand, SuiteReply> leader) {
         return leader.query(take, within)

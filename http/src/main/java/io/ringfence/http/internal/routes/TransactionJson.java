@@ -3,7 +3,7 @@ package io.ringfence.http.internal.routes;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.api.Outcome.Done;
 import io.ringfence.http.Utf8;
-import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.machines.RegistryCommand;
 import io.ringfence.machines.RegistryCommand.Condition;
@@ -29,7 +29,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Transactions in JSON. A field that is not known is refused: it may be a check that the client
+ * Transactions in JSON. An unknown field is rejected, because it may be a check that the client
  * relies on.
  */
 final class TransactionJson {
@@ -38,7 +38,7 @@ final class TransactionJson {
 
     private TransactionJson() {}
 
-    /** The body of a request. One that makes no sense is a {@link Refusal} 400. */
+    /** Parses a request body. An invalid body throws a {@link Refusal} 400. */
     static Transaction read(JsonNode body) {
         checkFields(body, Set.of("if", "then", "else"));
         List<Check> checks = each(body, "if", TransactionJson::check);
@@ -49,7 +49,9 @@ final class TransactionJson {
 
     private static <T> List<T> each(JsonNode body, String name, Function<JsonNode, T> reading) {
         JsonNode list = body.path(name);
-        if (!list.isMissingNode() && !list.isArray()) throw refusal(name + " is not an array");
+        if (!list.isMissingNode() && !list.isArray()) {
+            throw Refusal.badRequest(name + " is not an array");
+        }
         List<T> all = new ArrayList<>();
         for (JsonNode item : list) all.add(Refusal.legal(() -> reading.apply(item)));
         return all;
@@ -70,7 +72,7 @@ final class TransactionJson {
                         ? new Check.Absent(key)
                         : new Check.Version(key, Index.of(version.longValue()));
             }
-            throw refusal("version is " + version + ", which is not a number");
+            throw Refusal.badRequest("version is " + version + ", which is not a number");
         }
         if (json.path("absent").asBoolean()) {
             checkFields(json, Set.of("key", "absent"));
@@ -93,47 +95,43 @@ final class TransactionJson {
 
     private static Payload value(JsonNode json) {
         if (json.has(VALUE) == json.has(BASE64)) {
-            throw refusal("there has to be either " + VALUE + " or " + BASE64 + " in " + json);
+            throw Refusal.badRequest(
+                    "there has to be either " + VALUE + " or " + BASE64 + " in " + json);
         }
         if (json.has(VALUE)) return Payload.wrap(Utf8.bytes(VALUE, text(json, VALUE)));
         try {
             return Payload.wrap(json.path(BASE64).binaryValue());
         } catch (IOException e) {
-            throw refusal(BASE64 + " is not valid Base64: " + e.getMessage());
+            throw Refusal.badRequest(BASE64 + " is not valid Base64: " + e.getMessage());
         }
     }
 
     private static String text(JsonNode json, String name) {
         JsonNode text = json.path(name);
         if (text.isTextual()) return text.textValue();
-        throw refusal(name + " is no text in " + json);
+        throw Refusal.badRequest(name + " is no text in " + json);
     }
 
     private static void checkFields(JsonNode json, Set<String> known) {
-        if (!json.isObject()) throw refusal("this is not a JSON object: " + json);
+        if (!json.isObject()) throw Refusal.badRequest("this is not a JSON object: " + json);
         json.fieldNames()
                 .forEachRemaining(
                         name -> {
                             if (known.contains(name)) return;
                             String fields = String.join(", ", new TreeSet<>(known));
-                            throw refusal(
+                            throw Refusal.badRequest(
                                     "'" + name + "' cannot be there, only " + fields + ": " + json);
                         });
     }
 
-    private static Refusal refusal(String sentence) {
-        return new Refusal(Problem.badRequest(sentence));
-    }
-
-    /** What became of it, with the answer to each operation that was carried out. */
+    /** The response body, with the result of each operation that was executed. */
     static Map<String, Object> answer(Transaction transaction, Done<TransactionReply> done) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("succeeded", done.result().succeeded());
         body.put(
                 "results",
                 transaction.carried(done.result()).stream().map(TransactionJson::result).toList());
-        body.put("epoch", done.at().epoch().value());
-        body.put("index", done.at().index().value());
+        body.putAll(Json.entryId(done.at()));
         return body;
     }
 

@@ -27,9 +27,9 @@ import io.ringfence.protocol.Rejection;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/transactions}: several operations on keys as one. */
+/** {@code /v1/transactions}: applies several key operations atomically. */
 final class TransactionRoutes {
-    /** In JSON a transaction may take several times as much as in its command. */
+    /** A transaction may be several times larger in JSON than as a command. */
     private static final int BODY_BYTES_MAX = 2 * 1024 * 1024;
 
     private static final String NOT_YET =
@@ -41,7 +41,7 @@ final class TransactionRoutes {
     private final Body.Limit limit;
 
     /**
-     * @param commandBytesMax the limit that whoever sends more has to know
+     * @param commandBytesMax the limit that is reported for an oversized body
      */
     TransactionRoutes(
             HttpSettings settings,
@@ -75,7 +75,7 @@ final class TransactionRoutes {
                 done -> response(transaction, done));
     }
 
-    /** Both branches count, whichever is carried out. */
+    /** The caller needs the rights for both branches, whichever is executed. */
     private static void authorize(Caller caller, Transaction transaction) {
         transaction.checks().forEach(check -> authorize(caller, check));
         transaction.then().forEach(operation -> authorize(caller, operation));
@@ -97,7 +97,7 @@ final class TransactionRoutes {
         else throw new AssertionError("no right for " + operation);
     }
 
-    /** What a group says that does not know transactions yet, for people. */
+    /** Explains the rejection of a group whose state machine version has no transactions yet. */
     private static Outcome<SuiteReply> told(Outcome<SuiteReply> outcome) {
         boolean unknown =
                 outcome instanceof Outcome.Rejected<SuiteReply> r

@@ -19,18 +19,13 @@ interface WatchFeed<C, R> {
      */
     C query(Request request);
 
-    /**
-     * What a stream starts with if its client names no position: that is the result of the query.
-     */
+    /** The start of the stream for a client that names no position. */
     String start(Outcome.Done<R> result);
 
     /** One event for each change, with its index as the id. */
     String events(List<Change<R>> changes);
 
-    /**
-     * Whether {@link #start} contains the state, so that a client that is too far behind can start
-     * again.
-     */
+    /** Whether {@link #start} contains the state, so that a lagging client can start over. */
     boolean startsWithState();
 
     /** The changes of the keys with a prefix. */

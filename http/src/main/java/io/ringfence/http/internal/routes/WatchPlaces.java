@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits how many watches there are. Each has its place from its request on, because many requests
- * can come at once. Thread-safe.
+ * Limits the number of watches. A watch takes its slot as soon as its request arrives, because many
+ * requests can arrive at once. Thread-safe.
  */
 final class WatchPlaces {
     private final int max;
@@ -20,13 +20,12 @@ final class WatchPlaces {
         return max;
     }
 
-    /** Empty when there is none left. */
+    /** Empty when all slots are taken. */
     Optional<Place> take() {
         boolean free = taken.getAndUpdate(n -> n < max ? n + 1 : n) < max;
         return free ? Optional.of(new Place()) : Optional.empty();
     }
 
-    /** The place of one watch. */
     final class Place {
         private final AtomicBoolean held = new AtomicBoolean(true);
 

@@ -22,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code /v1/watch}: streams the changes of a state machine, from an index on. It asks for more
- * changes only when the client has taken the last ones. A client that falls behind what the replica
- * keeps gets the end of the stream.
+ * {@code /v1/watch}: streams the changes of a state machine from an index. It fetches more changes
+ * only after the client has read the previous ones. The stream ends if the client falls behind the
+ * changes that the replica retains.
  */
 public final class WatchRoutes<C, R> {
     /** After this many entries that are not part of the watch, the client gets its position. */
@@ -34,7 +34,7 @@ public final class WatchRoutes<C, R> {
 
     private static final String EVENTS = "text/event-stream";
 
-    /** Those who are refused are many, and come back. */
+    /** The retry delay when all slots are taken. It is long, because many clients will retry. */
     private static final long FULL_MILLIS = 10_000;
 
     private final HttpSettings settings;
@@ -43,7 +43,7 @@ public final class WatchRoutes<C, R> {
     private final WatchPlaces places;
 
     /**
-     * @param places a watch that gets none is rejected, and leaves its connection to others
+     * @param places a watch that gets no slot is rejected, and its connection is closed
      */
     WatchRoutes(
             HttpSettings settings,
@@ -59,12 +59,12 @@ public final class WatchRoutes<C, R> {
     /**
      * The position of a stream.
      *
-     * @param next from where the client wants to know
-     * @param told the last id that it was sent
+     * @param next the first index that the client still needs
+     * @param told the last event id that was sent
      */
     private record Place(Index next, Index told) {}
 
-    /** One client's watch, at the group of the node as it is now. */
+    /** One client's watch, bound to the group's current handle. */
     private record Watch<C, R>(GroupHandle<C, R> handle, C query, WatchPlaces.Place place) {
         CompletionStage<Outcome<Changes<R>>> changes(Index from, Duration within) {
             return handle.changes(query, from, within);
@@ -101,7 +101,7 @@ public final class WatchRoutes<C, R> {
                 .with("Connection", "close");
     }
 
-    /** The response in the form after which that client comes back, if it can. */
+    /** Turns a transient error into a stream that ends, for clients that reconnect only then. */
     public static Response comesBack(Request request, Response response) {
         if (!EventSources.needStream(request, response.status())) return response;
         String seconds = response.header("Retry-After").orElse("1");
@@ -122,9 +122,7 @@ public final class WatchRoutes<C, R> {
                                         : CompletableFuture.completedFuture(response));
     }
 
-    /**
-     * Starts after everything that was written before the request arrived. A read finds that index.
-     */
+    /** Starts after every write that preceded the request. A read finds that index. */
     private CompletionStage<Response> beginNow(Watch<C, R> watch, Duration within) {
         return Outcomes.inTime(watch.handle().query(watch.query(), within), within)
                 .thenCompose(
@@ -138,10 +136,7 @@ public final class WatchRoutes<C, R> {
                         });
     }
 
-    /**
-     * After the last event that the client received; else from where the request says; else from
-     * now on.
-     */
+    /** The index after {@code Last-Event-ID}, or else {@code ?from}; empty to start now. */
     private static Optional<Index> from(Request request) {
         return request.header("Last-Event-ID")
                 .map(id -> index("Last-Event-ID", id).next())
@@ -152,12 +147,11 @@ public final class WatchRoutes<C, R> {
         try {
             return Index.of(Long.parseLong(text.trim()));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(
-                    Problem.badRequest(name + " is '" + text + "', which is not an index"));
+            throw Refusal.badRequest(name + " is '" + text + "', which is not an index");
         }
     }
 
-    /** Errors at the beginning are a status, because few clients look at an error event. */
+    /** Reports an initial error as an HTTP status, because few clients handle error events. */
     private CompletionStage<Response> begin(Watch<C, R> watch, Index from, String head) {
         return Outcomes.answered(
                 watch.changes(from, Duration.ZERO),
@@ -175,7 +169,7 @@ public final class WatchRoutes<C, R> {
         private final Watch<C, R> watch;
         private String begun;
 
-        /** Empty once the end was told. */
+        /** Empty once the end event was sent. */
         private Optional<Place> at;
 
         Telling(Watch<C, R> watch, Place first, String begun) {
@@ -216,8 +210,8 @@ public final class WatchRoutes<C, R> {
         }
 
         /**
-         * A client that watches something that seldom changes gets the position of the log, so that
-         * it does not fall behind.
+         * An idle watch is sent the log position now and then, so that it can resume without
+         * falling behind.
          */
         private String told(Place place, Changes<R> changes) {
             if (!changes.changes().isEmpty()) {

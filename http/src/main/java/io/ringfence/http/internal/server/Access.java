@@ -8,10 +8,10 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /**
- * What a route requires of its caller. Every route declares it.
+ * The permission that a route requires of its caller. Every route declares one.
  *
- * @param rights of which the caller needs one; empty for a route that needs no token
- * @param check gets the request and the name in its path, and throws a {@link Refusal}
+ * @param rights the caller needs one of these; empty for a route that needs no token
+ * @param check takes the request and the name in its path, and throws a {@link Refusal} to deny
  */
 public record Access(List<Right> rights, BiConsumer<Request, String> check) {
     /** Health, metrics, the files of the status page, and what nodes need to find each other. */
@@ -24,11 +24,7 @@ public record Access(List<Right> rights, BiConsumer<Request, String> check) {
         return to(right, (request, none) -> "");
     }
 
-    /**
-     * For the key or the lease in the path.
-     *
-     * @param what the name is called in errors
-     */
+    /** For the key or lease in the path, which errors call {@code what}. */
     public static Access toName(Right right, String what) {
         return to(right, (request, encoded) -> PercentEncoding.decode(what, encoded));
     }
@@ -44,7 +40,7 @@ public record Access(List<Right> rights, BiConsumer<Request, String> check) {
                 (request, name) -> request.caller().require(right, scope.apply(request, name)));
     }
 
-    /** For a route whose handler checks the names, or that has none. */
+    /** For a route that involves no names, or whose handler checks them. */
     public static Access toSome(Right... rights) {
         List<Right> any = List.of(rights);
         return new Access(any, (request, none) -> request.caller().requireSome(any));

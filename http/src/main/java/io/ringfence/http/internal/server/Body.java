@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The bytes of a request, read up to a limit and no further. */
+/** Reads a request body, up to a size limit. */
 public final class Body implements Request.Source {
     private static final Problem NO_MEMORY =
             Problem.rejected(429, "this node holds too many bytes for its clients")
@@ -30,14 +30,10 @@ public final class Body implements Request.Source {
         this.memory = memory;
     }
 
-    /**
-     * How much is read.
-     *
-     * @param more what is answered when there is more
-     */
+    /** The maximum size of a body, and the response to a larger one. */
     public record Limit(int bytes, Problem more) {
         /**
-         * @param what the body is, for who has to shorten it
+         * @param what names the body in the error message
          */
         public static Limit of(String what, int bytes) {
             return new Limit(bytes, tooLarge(what, bytes));

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * Keeps web pages from using a node through their visitor's browser. It applies to requests without
  * a token, because a page cannot make a browser send one.
  *
- * @param allowed the names of {@code ringfence.http.allowed-hosts}, in lower case
- * @param own the name at which the server listens
+ * @param allowed the names in {@code ringfence.http.allowed-hosts}, in lower case
+ * @param own the host name that the server listens on
  */
 public record BrowserGuard(Set<String> allowed, String own) {
     private static final String SETTING = "ringfence.http.allowed-hosts";

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Who sent a request, and which rights the request has needed. For the server's thread only. */
+/** The sender of a request, and the rights that it has used. For the server's thread only. */
 public final class Caller {
-    /** The token that the request showed, among those that were in force. */
+    /** The token that the request presented, and the tokens that were valid at the time. */
     record Credential(String secret, Token tokens) {
         @Override
         public String toString() {
@@ -32,7 +32,7 @@ public final class Caller {
         this.credential = credential;
     }
 
-    /** A client that showed no token, where none is required. */
+    /** A client without a token, where none is required. */
     static Caller anonymous(String group) {
         return new Caller(Account.ANONYMOUS, group, Optional.empty());
     }

@@ -4,9 +4,8 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * What the section {@code ringfence.http} says of connections: {@code reference.conf} tells what
- * each setting means. Earlier names of theirs are below {@code
- * ringfence.http.actor-system.akka.http.server}.
+ * The connection settings under {@code ringfence.http}, which {@code reference.conf} documents.
+ * Legacy names under {@code ringfence.http.actor-system.akka.http.server} take precedence.
  */
 public record ConnectionSettings(
         Duration idle,
@@ -18,7 +17,7 @@ public record ConnectionSettings(
         long memoryBytesMax) {
     private static final String EARLIER = "actor-system.akka.http.server.";
 
-    /** What Akka called infinite; Vert.x counts it in milliseconds, up to 24 days. */
+    /** Stands for Akka's "infinite". Vert.x takes an int of milliseconds, at most 24 days. */
     private static final Duration EVER = Duration.ofDays(20);
 
     public static ConnectionSettings of(Config config) {

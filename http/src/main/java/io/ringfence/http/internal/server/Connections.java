@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The connections of a server. When there are too many, those end that nobody has used for longest.
- * For the server's thread only.
+ * Tracks a server's connections. Over the limit, it closes those that have been idle longest. For
+ * the server's thread only.
  */
 public final class Connections {
-    /** A client may have begun to send on a connection that it used so recently. */
+    /** A client may already be sending on a connection that it used this recently. */
     private static final long IN_USE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long PAUSE_MILLIS = 100;
@@ -26,10 +26,13 @@ public final class Connections {
     private final int max;
     private final Set<HttpConnection> open = new HashSet<>();
 
-    /** Those without a request, by when the last one was answered. */
+    /** The idle connections, ordered by the time of their last response. */
     private final Map<HttpConnection, Long> unused = new LinkedHashMap<>();
 
-    /** They end at the next look. What a client sent before is read by then, and saves it. */
+    /**
+     * These close at the next check. A request already sent is read by then, and keeps its
+     * connection open.
+     */
     private final Set<HttpConnection> ending = new HashSet<>();
 
     private boolean looks;
@@ -52,14 +55,14 @@ public final class Connections {
         ending.remove(connection);
     }
 
-    /** False when its last request was answered: whatever else comes on it counts for nothing. */
+    /** Marks the connection as busy. Returns false if it is closing: then ignore the request. */
     boolean asked(HttpConnection connection) {
         unused.remove(connection);
         ending.remove(connection);
         return open.contains(connection);
     }
 
-    /** It ends with the answer that is about to be sent. */
+    /** The connection closes after the response that is about to be sent. */
     void ends(HttpConnection connection) {
         forget(connection);
     }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The tokens that are in force, which follow their file. One thread reloads, and any may read. */
+/** The valid tokens, reloaded from their file. One thread reloads, and any may read. */
 public final class CurrentTokens {
     private static final Logger LOG = LoggerFactory.getLogger(CurrentTokens.class);
 
@@ -35,8 +35,8 @@ public final class CurrentTokens {
     }
 
     /**
-     * Reads the file, and returns whether other tokens are in force now. A change applies when it
-     * was read twice, because a line that is half written has more rights than the complete line.
+     * Reads the file, and returns whether the valid tokens changed. A change applies only after it
+     * was read twice, because a half-written line grants more rights than the complete line.
      */
     public boolean reload() {
         Optional<Token> read = current.file().flatMap(this::read);

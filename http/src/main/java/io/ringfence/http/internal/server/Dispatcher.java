@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a request to its route, if its sender may use that. Called on the server's thread. */
+/** Authorizes a request and passes it to its route. Called on the server's thread. */
 public record Dispatcher(Guard guard, BrowserGuard browsers) {
     private static final Logger AUDIT = LoggerFactory.getLogger("io.ringfence.http.Audit");
 
@@ -58,10 +58,9 @@ public record Dispatcher(Guard guard, BrowserGuard browsers) {
         if (written.isEmpty()) return;
         String arrived = PercentEncoding.decode("path", GroupPaths.withinGroup(request.path()));
         if (arrived.equals(PercentEncoding.decode("path", written.get()))) return;
-        throw new Refusal(
-                Problem.badRequest(
-                        "a proxy changed the path %s into %s: configure it to pass paths unchanged"
-                                .formatted(written.get(), request.path())));
+        throw Refusal.badRequest(
+                "a proxy changed the path %s into %s: configure it to pass paths unchanged"
+                        .formatted(written.get(), request.path()));
     }
 
     private static CompletionStage<Response> routed(Request request, Found found, Source source) {

@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Ends HTTP without losing answers. While the node has no group, each response closes its
- * connection. HTTP ends only when no request has arrived for a while: a client that was refused
- * stays away for as long as {@code Retry-After} says.
+ * Shuts HTTP down without losing responses. While the node has no group, each response closes its
+ * connection. The server stops only after a quiet period without requests, since a rejected client
+ * waits as long as {@code Retry-After} says.
  */
 public final class Draining {
     public static final Duration QUIET = Duration.ofMillis(200);
@@ -21,37 +21,30 @@ public final class Draining {
         this.group = group;
     }
 
-    /** There is a request. */
     void asked() {
         lastNanos.set(System.nanoTime());
     }
 
-    /** There is an answer: whether its connection is to end with it. */
+    /** Records a response, and returns whether its connection must close. */
     boolean endsWithAnswer() {
         lastNanos.set(System.nanoTime());
         return group.up().isEmpty();
     }
 
     /**
-     * Waits until no request has come for a while; at most 3 s, for those who never rest. Ends at
-     * once when interrupted, and the thread stays so.
+     * Waits until no request has arrived for {@link #QUIET}, but at most 3 s. Returns at once when
+     * interrupted, and keeps the interrupt flag set.
      */
     public void awaitQuiet() {
+        long begun = System.nanoTime();
         try {
-            pauseUntilQuiet();
+            for (long now = begun; now - begun < AT_MOST.toNanos(); now = System.nanoTime()) {
+                long left = QUIET.toNanos() - (now - Math.max(begun, lastNanos.get()));
+                if (left <= 0) return;
+                TimeUnit.NANOSECONDS.sleep(left);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    private void pauseUntilQuiet() throws InterruptedException {
-        long begun = System.nanoTime();
-        long now = begun;
-        while (now - begun < AT_MOST.toNanos()) {
-            long left = QUIET.toNanos() - (now - Math.max(begun, lastNanos.get()));
-            if (left <= 0) return;
-            TimeUnit.NANOSECONDS.sleep(left);
-            now = System.nanoTime();
         }
     }
 }

@@ -8,7 +8,7 @@ import io.ringfence.protocol.ServingState;
 import java.util.List;
 import java.util.Optional;
 
-/** A group of a program's own. */
+/** A group that an application hosts in its own process. */
 public final class EmbeddedGroup<C, R> implements OperatedGroup<C, R> {
     private final HostedGroup<C, R> group;
     private final ServingLog log = new ServingLog();

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Gives each request its answer, and measures it. Called on the server's thread. */
+/** Handles each request, sends its response and records metrics. Called on the server's thread. */
 public final class Exchanges {
     private static final Set<String> METHODS =
             Set.of("GET", "PUT", "POST", "DELETE", "HEAD", "OPTIONS");
@@ -68,7 +68,7 @@ public final class Exchanges {
         if (!connections.asked(asked.connection())) return;
         String coding = asked.getHeader(HttpHeaders.TRANSFER_ENCODING);
         if (coding != null && !coding.equalsIgnoreCase("chunked")) {
-            // Where its body ends is not known, and so not where the next request begins.
+            // The end of the body is unknown, and so is the start of the next request.
             refuse(asked, Problem.badRequest("unsupported body encoding: " + coding));
             return;
         }
@@ -101,7 +101,10 @@ public final class Exchanges {
                 asked.remoteAddress().hostAddress(), loopback && !asked.isSSL());
     }
 
-    /** On any thread. The response counts from here on, also while it waits for the server's. */
+    /**
+     * Called on any thread. The response counts as client memory from here on, including while it
+     * waits for the server's thread.
+     */
     private void answered(Exchange exchange, Response response, Context context) {
         count(exchange, response.status());
         HttpConnection connection = exchange.asked().connection();
@@ -145,7 +148,7 @@ public final class Exchanges {
         String method = exchange.request().method();
         if (!method.equals(asked.method().name())) asked.response().putHeader(METHOD, method);
         if (response.stream().isPresent()) {
-            // Its pieces count by themselves.
+            // Each chunk is accounted for separately.
             hold.release();
             streams.add(exchange);
             abortIfRevoked(exchange);
@@ -159,7 +162,7 @@ public final class Exchanges {
                         });
     }
 
-    /** Ends the watches and backups that the tokens in force no longer allow. */
+    /** Aborts the watches and backups that the current tokens no longer allow. */
     public void abortRevoked() {
         List.copyOf(streams).forEach(this::abortIfRevoked);
     }
@@ -169,7 +172,7 @@ public final class Exchanges {
         Connections.abort(exchange.asked().connection());
     }
 
-    /** What came is no request, or none that is read. The connection ends with the answer. */
+    /** Rejects a malformed or oversized request, and closes its connection. */
     public void onInvalid(HttpServerRequest asked) {
         if (!connections.asked(asked.connection())) return;
         Throwable cause = asked.decoderResult().cause();

@@ -17,7 +17,7 @@ public final class Failures {
     public static Response response(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof Refusal refusal) return refusal.problem().response();
-        // A bug: nobody knows how far the request got.
+        // A bug, so the request may or may not have been applied.
         LOG.error("a request failed", failure);
         return new Problem(500, "unknown", failure.toString(), Map.of()).response();
     }

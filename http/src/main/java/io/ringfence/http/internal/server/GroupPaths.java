@@ -8,10 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The paths of several groups: those of each behind its name, {@code /groups/NAME/v1/status}, and
- * those of one of them also without it.
+ * Routes to one of several groups by a path prefix, as in {@code /groups/NAME/v1/status}.
  *
- * @param first its name
+ * @param first the group that serves paths without a prefix
  */
 public record GroupPaths(Map<String, Routes> groups, String first) implements Site {
     private static final Pattern GROUP = Pattern.compile("/groups/([A-Za-z0-9_-]{1,64})(/.*)?");
@@ -26,14 +25,14 @@ public record GroupPaths(Map<String, Routes> groups, String first) implements Si
         return named.group(2) == null ? Optional.of(toPage(name)) : routes.at(named.group(2));
     }
 
-    /** The files of a page are found only behind a slash. */
+    /** Redirects to a trailing slash, which the status page's relative URLs need. */
     private static Found toPage(String name) {
         Response moved = Response.withoutBody(302).with("Location", name + "/");
         Routes.Handler moves = (request, none) -> CompletableFuture.completedFuture(moved);
         return new Found(new Place("/", Map.of("GET", new Route(Access.OPEN, moves))), "", name);
     }
 
-    /** The path that a request takes within its group. */
+    /** The path without its group prefix. */
     static String withinGroup(String path) {
         Matcher named = GROUP.matcher(path);
         return named.matches() && named.group(2) != null ? named.group(2) : path;

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds out who sent a request, by its token.
+ * Authenticates a request by its bearer token.
  *
  * @param tokens empty when the node requires none
  */
@@ -41,7 +41,7 @@ public record Guard(Optional<CurrentTokens> tokens) {
         return new Caller(account, group, Optional.of(new Caller.Credential(shown, current)));
     }
 
-    /** Whether the tokens that are in force now allow what the caller has started. */
+    /** Whether the current tokens still allow the caller's request. */
     boolean stillAllows(Caller caller) {
         return tokens.isEmpty() || caller.isAllowedBy(tokens.get().get());
     }
@@ -50,7 +50,7 @@ public record Guard(Optional<CurrentTokens> tokens) {
         return new Refusal(Problem.rejected(401, detail));
     }
 
-    /** Two would be two opinions. */
+    /** Empty for a repeated header, which is ambiguous. */
     private static Optional<String> shown(List<String> credentials) {
         if (credentials.size() != 1) return Optional.empty();
         Matcher bearer = BEARER.matcher(credentials.get(0).strip());

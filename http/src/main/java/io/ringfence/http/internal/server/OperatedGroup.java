@@ -6,30 +6,25 @@ import io.ringfence.protocol.ServingState;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A group as HTTP uses it, whatever its state machine. Thread-safe.
- *
- * @param <C> commands and queries
- * @param <R> replies
- */
+/** A group as the HTTP server uses it, whatever its state machine. Thread-safe. */
 public interface OperatedGroup<C, R> {
     /**
-     * @throws Refusal 503 when there is none now
+     * @throws Refusal 503 while the node has no actor system
      */
     GroupHandle<C, R> handle();
 
     /**
      * For requests that need the leader.
      *
-     * @throws Refusal 503 also when this node does not know it yet
+     * @throws Refusal 503 while the node has no actor system, or is still joining its cluster
      */
     GroupHandle<C, R> toLeader();
 
-    /** Empty when there is none now. */
+    /** Empty while the node has no actor system. */
     Optional<GroupHandle<C, R>> up();
 
     ServingState serving();
 
-    /** How the group served since this process started, up to now. */
+    /** The recent changes of the serving state, oldest first. */
     List<ServingLog.Change> history();
 }

@@ -9,15 +9,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** A request, as its client wrote it: nothing is decoded before somebody asks for it. */
+/** An HTTP request as the client sent it. Its parts are decoded on demand. */
 public final class Request {
-    /** Where its body comes from. */
+    /** The source of the body. */
     public interface Source {
         /**
-         * Reads all of it, up to a limit. Fails with a {@link Refusal}: 413 when there is more, 408
-         * when it does not come in time. Called once, before the route's method returns.
+         * Reads the entire body. The stage fails with a {@link Refusal}: 413 if the body exceeds
+         * the limit, 408 if it does not arrive in time. Call it once, before the route's handler
+         * returns.
          *
-         * @throws Refusal 413 when the head says that there is more
+         * @throws Refusal 413 if {@code Content-Length} exceeds the limit
          */
         CompletionStage<Payload> read(Body.Limit limit, Duration within);
     }
@@ -49,7 +50,7 @@ public final class Request {
         return method;
     }
 
-    /** Whether its method changes nothing. */
+    /** Whether the method is safe (RFC 9110). */
     boolean isRead() {
         return method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");
     }
@@ -69,9 +70,9 @@ public final class Request {
     }
 
     /**
-     * The parameter of that name in the query, decoded; of several, the first.
+     * The decoded value of the first query parameter with that name.
      *
-     * @throws Refusal 400 when it is not UTF-8
+     * @throws Refusal 400 if it is not UTF-8
      */
     public Optional<String> query(String name) {
         for (int from = 0; from < query.length(); ) {
@@ -95,7 +96,7 @@ public final class Request {
         return headers.apply(name);
     }
 
-    /** The value of the header of that name; of several, the first. */
+    /** The value of the first header with that name. */
     public Optional<String> header(String name) {
         return headers(name).stream().findFirst();
     }

@@ -4,7 +4,6 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
 import io.ringfence.api.Consistency;
 import io.ringfence.http.HttpSettings;
-import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.machines.RegistryCommand.Condition;
 import io.ringfence.protocol.EntryId;
@@ -17,16 +16,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What a request says beside its body; whatever makes no sense is a {@link Refusal} 400. */
+/** Parses query parameters and headers. Invalid input throws a {@link Refusal} 400. */
 public final class Requests {
-    /** A strong entity tag that holds a version; RFC 9110 wants the quotes, people forget them. */
     private static final Pattern ENTRY_ID = Pattern.compile("(\\d{1,18})/(\\d{1,18})");
 
+    /** A strong entity tag with a version. RFC 9110 requires the quotes, but users omit them. */
     private static final Pattern VERSION = Pattern.compile("\"(\\d{1,18})\"|(\\d{1,18})");
 
     private Requests() {}
 
-    /** How long the client wants to wait: {@code ?timeout=500ms}. A number alone is in ms. */
+    /** The client's timeout, such as {@code ?timeout=500ms}. A bare number means milliseconds. */
     public static Duration timeout(Request head, HttpSettings settings) {
         return head.query("timeout")
                 .map(text -> timeout(text, settings))
@@ -38,52 +37,46 @@ public final class Requests {
         try {
             timeout = ConfigValueFactory.fromAnyRef(text).atKey("timeout").getDuration("timeout");
         } catch (ConfigException e) {
-            throw new Refusal(
-                    Problem.badRequest(
-                            "timeout is '"
-                                    + text
-                                    + "', which is not a duration such as 500ms or 5s"));
+            throw Refusal.badRequest(
+                    "timeout is '" + text + "', which is not a duration such as 500ms or 5s");
         }
         if (timeout.compareTo(Duration.ofMillis(1)) < 0
                 || timeout.compareTo(settings.timeoutMax()) > 0) {
-            throw new Refusal(
-                    Problem.badRequest(
-                            "timeout is '"
-                                    + text
-                                    + "', but must be from 1 ms to "
-                                    + settings.timeoutMax().toMillis()
-                                    + " ms"));
+            throw Refusal.badRequest(
+                    "timeout is '"
+                            + text
+                            + "', but must be from 1 ms to "
+                            + settings.timeoutMax().toMillis()
+                            + " ms");
         }
         return timeout;
     }
 
-    /** {@code ?consistency=at-least&index=I}, with {@code &epoch=E} as an earlier answer had it. */
+    /** {@code ?consistency=at-least} also takes {@code index}, and optionally {@code epoch}. */
     public static Consistency consistency(Request head) {
         String named = head.query("consistency").orElse("linearizable");
         Optional<String> index = head.query("index");
         if (named.equals("at-least")) {
             if (index.isEmpty()) {
-                throw new Refusal(
-                        Problem.badRequest(
-                                "consistency 'at-least' needs the index of an entry, as"
-                                        + " Ringfence-Index gave it: &index=I"));
+                throw Refusal.badRequest(
+                        "consistency 'at-least' needs the index of an entry, as"
+                                + " Ringfence-Index gave it: &index=I");
             }
             long epoch = head.query("epoch").map(e -> number("epoch", e)).orElse(0L);
             return atLeast(epoch, number("index", index.get()));
         }
         if (index.isPresent()) {
-            throw new Refusal(Problem.badRequest("index goes with consistency 'at-least' only"));
+            throw Refusal.badRequest("index goes with consistency 'at-least' only");
         }
         return switch (named) {
             case "linearizable" -> Consistency.LINEARIZABLE;
             case "lease" -> Consistency.LEASE;
             case "local" -> Consistency.LOCAL;
             default ->
-                    throw new Refusal(
-                            Problem.badRequest(
-                                    "unknown consistency '"
-                                            + named
-                                            + "'; use linearizable, lease, local or at-least"));
+                    throw Refusal.badRequest(
+                            "unknown consistency '"
+                                    + named
+                                    + "'; use linearizable, lease, local or at-least");
         };
     }
 
@@ -96,15 +89,13 @@ public final class Requests {
     }
 
     /**
-     * The id of an entry, as {@code EPOCH/INDEX}.
-     *
-     * @param wanted what it has to be, for who sent something else
+     * Parses {@code EPOCH/INDEX}. The error message describes the expected form as {@code wanted}.
      */
     public static EntryId entryId(String name, String text, String wanted) {
         Matcher matcher = ENTRY_ID.matcher(text);
         if (!matcher.matches()) {
             String sentence = name + " is '" + text + "', and has to be " + wanted;
-            throw new Refusal(Problem.badRequest(sentence));
+            throw Refusal.badRequest(sentence);
         }
         long epoch = Long.parseLong(matcher.group(1));
         long index = Long.parseLong(matcher.group(2));
@@ -128,14 +119,13 @@ public final class Requests {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw new Refusal(
-                    Problem.badRequest(name + " is '" + text + "', which is not a number"));
+            throw Refusal.badRequest(name + " is '" + text + "', which is not a number");
         }
     }
 
     /**
-     * {@code If-Match} with several versions, or {@code *} for any: of which the key is to have
-     * one. Empty when there is at most one.
+     * The acceptable versions if {@code If-Match} lists several, or is {@code *}. Empty if it names
+     * at most one.
      */
     public static Optional<Predicate<Index>> anyOf(Request head) {
         String tags = String.join(",", head.headers("If-Match")).strip();
@@ -147,10 +137,10 @@ public final class Requests {
     }
 
     private static Refusal contradiction() {
-        return new Refusal(Problem.badRequest("If-Match and If-None-Match exclude each other"));
+        return Refusal.badRequest("If-Match and If-None-Match exclude each other");
     }
 
-    /** {@code If-Match: "VERSION"} or {@code If-None-Match: *}. Both together are refused. */
+    /** Parses {@code If-Match: "VERSION"} or {@code If-None-Match: *}, but not both. */
     public static Condition condition(Request head) {
         Optional<String> match = head.header("If-Match");
         Optional<String> noneMatch = head.header("If-None-Match");
@@ -158,14 +148,13 @@ public final class Requests {
         if (match.isPresent()) return new Condition.IfVersion(version(match.get()));
         if (noneMatch.isEmpty()) return Condition.NONE;
         if (noneMatch.get().trim().equals("*")) return new Condition.IfAbsent();
-        throw new Refusal(
-                Problem.badRequest(
-                        "If-None-Match is '"
-                                + noneMatch.get()
-                                + "', and can only be * (there is no such key)"));
+        throw Refusal.badRequest(
+                "If-None-Match is '"
+                        + noneMatch.get()
+                        + "', and can only be * (there is no such key)");
     }
 
-    /** Whether the client already has that version, by {@code If-None-Match}. */
+    /** Whether {@code If-None-Match} says that the client already has that version. */
     public static boolean isKnown(Request head, Index version) {
         for (String tags : head.headers("If-None-Match")) {
             for (String tag : tags.split(",")) {
@@ -180,12 +169,11 @@ public final class Requests {
     private static Index version(String tag) {
         Matcher matcher = VERSION.matcher(tag.trim());
         if (!matcher.matches()) {
-            throw new Refusal(
-                    Problem.badRequest(
-                            "If-Match is '"
-                                    + tag
-                                    + "', and has to be a version in quotes, as ETag gave it, or"
-                                    + " several, or *"));
+            throw Refusal.badRequest(
+                    "If-Match is '"
+                            + tag
+                            + "', and has to be a version in quotes, as ETag gave it, or"
+                            + " several, or *");
         }
         String digits = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
         return Index.of(Long.parseLong(digits));

@@ -18,7 +18,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.OptionalLong;
 
-/** Sends answers. For the server's thread only. */
+/** Sends responses. For the server's thread only. */
 final class ResponseWriter {
     private static final DateTimeFormatter DATE =
             DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)
@@ -34,8 +34,8 @@ final class ResponseWriter {
     private String date = "";
 
     /**
-     * @param server the header of that name
-     * @param linger how long a client may go on sending a body that nobody reads
+     * @param server the value of the {@code Server} header
+     * @param linger how long a client may keep sending a body that is not read
      */
     ResponseWriter(Vertx vertx, String server, Duration linger, ClientMemory memory) {
         this.vertx = vertx;
@@ -45,8 +45,8 @@ final class ResponseWriter {
     }
 
     /**
-     * @param closes the connection ends with it
-     * @return fails when the client has gone
+     * @param closes whether to close the connection after the response
+     * @return a future that fails if the client has disconnected
      */
     Future<Void> send(HttpServerRequest asked, Response response, boolean closes) {
         HttpServerResponse out = asked.response();
@@ -64,11 +64,11 @@ final class ResponseWriter {
         for (Response.Header header : response.headers()) {
             headers.add(header.name(), header.value());
         }
-        // The answer may change at any moment, and a cache checks no token.
+        // The response may change at any moment, and a cache checks no token.
         if (!headers.contains("Cache-Control")) headers.set("Cache-Control", "no-store");
-        // As nginx understands it, and others after it: a proxy would keep a stream until its end.
+        // Keeps nginx and similar proxies from buffering a stream until its end.
         if (response.stream().isPresent()) headers.set("X-Accel-Buffering", "no");
-        // Clients tell a node's response from a proxy's by it.
+        // Lets clients distinguish a node's response from a proxy's.
         headers.set("Ringfence-Api", "1");
         if (!server.isEmpty()) headers.set("Server", server);
         headers.set("Date", date());
@@ -108,7 +108,9 @@ final class ResponseWriter {
         return Buffer.buffer(payload.toByteArray());
     }
 
-    /** A client that still sends would lose its answer if the connection ended at once. */
+    /**
+     * Lingers, because a client that is still sending would lose its response to an early close.
+     */
     private void finish(HttpServerRequest asked, boolean ends) {
         HttpConnection connection = asked.connection();
         if (asked.isEnded()) {

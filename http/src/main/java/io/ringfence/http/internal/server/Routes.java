@@ -14,24 +14,24 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What is answered at which path. Only paths without a name may be added while the server runs. */
+/** The routing table of one group. Only literal paths may be added while the server runs. */
 public final class Routes implements Site {
-    /** Any text in the place of a name; a slash in it is percent-encoded. */
+    /** A placeholder for one path segment, in which a slash is percent-encoded. */
     public static final String NAME = "{name}";
 
-    /** The same at the end of a path, with slashes as they are. */
+    /** A placeholder for the rest of the path, which may contain slashes. */
     public static final String REST = "{name...}";
 
-    /** Answers a request to one path by one method. */
+    /** Handles the requests for one method and path. */
     public interface Handler {
         /**
-         * @param name what the path has in the place of {@link #NAME}, still percent-encoded
-         * @throws Refusal when it makes no sense
+         * @param name the value of the placeholder, still percent-encoded
+         * @throws Refusal if the request is invalid
          */
         CompletionStage<Response> answer(Request request, String name);
     }
 
-    /** A path that has a name in it. */
+    /** A path with a placeholder. */
     private record Pattern(String before, String behind, boolean slashes, Place place) {
         Optional<String> nameIn(String path) {
             int end = path.length() - behind.length();
@@ -48,29 +48,29 @@ public final class Routes implements Site {
     private final List<Pattern> patterns = new ArrayList<>();
 
     /**
-     * @param group its name, to which rights refer
+     * @param group the group name that token rights refer to
      */
     public Routes(String group) {
         this.group = group;
     }
 
     /**
-     * @param path such as {@code /v1/status} or {@code /v1/leases/{name}/check}; of two that match
-     *     the first one counts
+     * @param path such as {@code /v1/status} or {@code /v1/leases/{name}/check}; the first matching
+     *     pattern wins
      */
     public Routes on(String method, String path, Access access, Handler handler) {
         return on(method, path, path, new Route(access, handler));
     }
 
     /**
-     * @param counted the name under which its requests are counted
+     * @param counted the route label in metrics
      */
     public Routes on(String method, String path, String counted, Route route) {
         place(path, counted.replace(REST, NAME)).methods().put(method, route);
         return this;
     }
 
-    /** The same for a path without a name. */
+    /** Adds a route for a literal path. */
     public Routes on(
             String method,
             String path,

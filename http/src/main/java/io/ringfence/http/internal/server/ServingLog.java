@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** Whether this node served, since its process started. Thread-safe. */
+/** The recent history of this node's serving state. Thread-safe. */
 public final class ServingLog {
     private static final int KEPT_MAX = 50;
 
@@ -15,7 +15,7 @@ public final class ServingLog {
 
     private final Deque<Change> changes = new ArrayDeque<>();
 
-    /** It is so now. */
+    /** Records the state, unless it is unchanged. */
     public synchronized void note(ServingState state) {
         if (!changes.isEmpty() && changes.getLast().state().equals(state)) return;
         changes.addLast(new Change(state, System.nanoTime()));

@@ -15,9 +15,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The ids of one caller's sessions. An entry's id can be guessed, and a session gives its stored
- * replies to any client that names it. So the id for a token with limited rights is signed for that
- * token's name. The key is a token that may do everything: all nodes have it, and the caller does
+ * Formats and parses one caller's session ids. An entry id can be guessed, and a session returns
+ * its stored replies to any client that names it. So the id for a restricted token is signed for
+ * that token's name. The key is an unrestricted token, which all nodes have and the caller does
  * not.
  *
  * @param keys the first one signs, and any one verifies; empty when ids are not signed

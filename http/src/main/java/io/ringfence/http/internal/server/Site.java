@@ -4,13 +4,13 @@ import io.ringfence.http.internal.server.Routes.Handler;
 import java.util.Map;
 import java.util.Optional;
 
-/** All that a server has, by path. */
+/** Resolves paths to routes. */
 public interface Site {
     /**
-     * What there is at a path.
+     * The routes at one path.
      *
-     * @param counted the name under which its requests are counted
-     * @param methods by which it can be asked; GET includes HEAD
+     * @param counted the route label in metrics
+     * @param methods the routes by HTTP method; GET includes HEAD
      */
     record Place(String counted, Map<String, Route> methods) {}
 
@@ -18,13 +18,11 @@ public interface Site {
     record Route(Access access, Handler handler) {}
 
     /**
-     * @param name what the path has in the place of a name
-     * @param group the name of the group that the path belongs to
+     * @param name the value of the path's placeholder
+     * @param group the group that the path belongs to
      */
     record Found(Place place, String name, String group) {}
 
-    /**
-     * @param path as it was sent
-     */
+    /** Looks up a path that is still percent-encoded. */
     Optional<Found> at(String path);
 }

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a stream. Its next piece is asked for when the client took the last one. For the server's
- * thread only.
+ * Sends a stream with backpressure: the next chunk is requested once the previous one was written.
+ * For the server's thread only.
  */
 final class StreamWriter {
     private static final Logger LOG = LoggerFactory.getLogger(StreamWriter.class);
@@ -38,8 +38,8 @@ final class StreamWriter {
     }
 
     /**
-     * @param context of the server's thread
-     * @return fails when the client has gone
+     * @param context the context of the server's thread
+     * @return a future that fails if the client has disconnected
      */
     static Future<Void> send(
             Context context, HttpServerRequest asked, Response.Stream stream, ClientMemory memory) {
@@ -50,14 +50,16 @@ final class StreamWriter {
     }
 
     /**
-     * @param failure null after the last piece
+     * @param failure null after the last chunk
      */
     private void ended(Throwable failure) {
         boolean first = failure == null ? sent.tryComplete() : sent.tryFail(failure);
         if (first) stream.ended();
     }
 
-    /** A piece counts from the moment it exists, also while it waits for the server's thread. */
+    /**
+     * A chunk counts as client memory at once, including while it waits for the server's thread.
+     */
     private void next() {
         stream.next()
                 .thenApply(part -> part.map(this::hold))
@@ -78,7 +80,7 @@ final class StreamWriter {
         if (sent.future().isComplete()) return;
         LOG.error("a stream failed", failure);
         ended(failure);
-        // Half an answer must not look like a whole one.
+        // A truncated response must not look complete.
         out.reset();
     }
 

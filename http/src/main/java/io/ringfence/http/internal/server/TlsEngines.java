@@ -11,8 +11,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * Gives Vert.x an engine of {@link ServerTls} for each connection. Its own options have a
- * certificate in force for as long as a client resumes its session.
+ * Gives Vert.x an engine from {@link ServerTls} for each connection. With Vert.x's own options, a
+ * replaced certificate would stay in use for as long as a client resumes its TLS session.
  */
 public final class TlsEngines extends SSLEngineOptions {
     private final ServerTls tls;

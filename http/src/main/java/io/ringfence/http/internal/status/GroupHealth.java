@@ -15,10 +15,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * How a group is, as one node sees it.
+ * The health of a group, as one node sees it.
  *
- * @param summary a sentence for people
- * @param missing the voters that do not answer, or do not count now. Learners are never among them
+ * @param summary a human-readable sentence
+ * @param missing the voters that are unresponsive or cannot vote; never a learner
  */
 record GroupHealth(State state, String summary, List<String> missing) {
     /** From good to bad. */
@@ -40,16 +40,16 @@ record GroupHealth(State state, String summary, List<String> missing) {
         }
     }
 
-    /** A replica that said nothing new for so long hangs. */
+    /** A replica whose status is older than this is considered unresponsive. */
     private static final long SILENT_MILLIS = 5_000;
 
-    /** The others are without a group, or are being rebuilt. */
+    /** In any other role a replica has no group, or is being rebuilt. */
     private static final Set<ReplicaRole> SOUND =
             Set.of(ReplicaRole.LEADER, ReplicaRole.FOLLOWER, ReplicaRole.LEARNER);
 
     /**
-     * @param replicas all, as this node knows them
-     * @param serving what this node knows of the leader
+     * @param replicas all replicas that this node knows
+     * @param serving this node's view of the leader
      */
     static GroupHealth of(List<ReplicaStatus> replicas, ServingState serving) {
         if (serving instanceof ServingState.Poisoned s) {
@@ -88,7 +88,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
         return new GroupHealth(state, summary, missing);
     }
 
-    /** Replicas that store and vote, but cannot apply what they store. */
+    /** Replicas that store entries and vote, but cannot apply the entries. */
     private static List<String> halted(List<ReplicaStatus> replicas) {
         return replicas.stream()
                 .filter(each -> each.rules().flatMap(RulesStatus::halted).isPresent())
@@ -113,7 +113,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
         return new GroupHealth(State.NOT_SERVING, "Not serving: " + s.reason(), missing);
     }
 
-    /** The newest that any replica which answers knows of. */
+    /** The newest membership, preferring those that reachable replicas report. */
     static Optional<NamedMembers> members(List<ReplicaStatus> replicas) {
         Comparator<ReplicaStatus> byAnswer = Comparator.comparing(ReplicaStatus::reachable);
         return replicas.stream()
@@ -122,7 +122,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
                 .flatMap(ReplicaStatus::members);
     }
 
-    /** Of each of these sets a majority is needed: while the voters change there are two. */
+    /** The voter sets that each need a majority: two during joint consensus, otherwise one. */
     private static List<Set<ReplicaId>> majorities(Members members) {
         return members.areChanging()
                 ? List.of(members.voters().keySet(), members.before().keySet())
@@ -141,7 +141,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
         return answers && SOUND.contains(each.replicaRole());
     }
 
-    /** How many more may fail; negative without a majority. */
+    /** How many more voters may fail; negative without a majority. */
     private static int spare(Set<ReplicaId> voters, Set<ReplicaId> sound) {
         int there = (int) voters.stream().filter(sound::contains).count();
         return there - (voters.size() / 2 + 1);

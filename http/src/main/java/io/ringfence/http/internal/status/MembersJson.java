@@ -1,5 +1,6 @@
 package io.ringfence.http.internal.status;
 
+import io.ringfence.http.internal.message.Json;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
@@ -21,8 +22,7 @@ public final class MembersJson {
         List<Map<String, Object>> learners = new ArrayList<>();
         members.learners().forEach((replica, aim) -> learners.add(learner(replica, aim)));
         json.put("learners", learners);
-        json.put("epoch", named.at().epoch().value());
-        json.put("index", named.at().index().value());
+        json.putAll(Json.entryId(named.at()));
         return json;
     }
 

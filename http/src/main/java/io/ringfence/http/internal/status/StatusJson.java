@@ -8,9 +8,9 @@ import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.RulesStatus;
 import io.ringfence.SnapshotFailure;
+import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.server.ServingLog;
 import io.ringfence.outbox.OutboxStatus;
-import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
 import java.util.ArrayList;
@@ -20,12 +20,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Statuses as JSON; the names are promises to scripts and dashboards. */
+/** Statuses as JSON. Scripts and dashboards depend on the field names. */
 public final class StatusJson {
     private StatusJson() {}
 
     /**
-     * @param serving what the node that answers knows of the leader
+     * @param serving the responding node's view of the leader
      */
     public static Map<String, Object> of(List<ReplicaStatus> replicas, ServingState serving) {
         Map<String, Object> json = new LinkedHashMap<>();
@@ -45,7 +45,7 @@ public final class StatusJson {
         return json;
     }
 
-    /** With how long ago each state began. */
+    /** The serving states, each with how long ago it began. */
     public static List<Map<String, Object>> history(
             List<ServingLog.Change> changes, long nowNanos) {
         List<Map<String, Object>> json = new ArrayList<>();
@@ -66,10 +66,10 @@ public final class StatusJson {
         json.put("role", s.role());
         json.put("term", s.term());
         json.put("vote", s.vote().orElse(null));
-        json.put("last", of(s.last()));
+        json.put("last", Json.entryId(s.last()));
         json.put("commitIndex", s.commitIndex());
         json.put("appliedIndex", s.appliedIndex());
-        json.put("snapshot", of(s.snapshot()));
+        json.put("snapshot", Json.entryId(s.snapshot()));
         json.put("snapshotFailure", s.snapshotFailure().map(StatusJson::of).orElse(null));
         json.put("digest", s.digest().isEmpty() ? null : s.digest());
         json.put("retainedFrom", s.retainedFrom());
@@ -110,7 +110,7 @@ public final class StatusJson {
         json.put("name", outbox.name());
         json.put("events", outbox.events());
         json.put("bytes", outbox.bytes());
-        json.put("oldest", outbox.oldest().map(StatusJson::of).orElse(null));
+        json.put("oldest", outbox.oldest().map(Json::entryId).orElse(null));
         json.put("ageMillis", outbox.ageMillis());
         json.put("handled", outbox.handled());
         json.put("failures", outbox.failures());
@@ -128,14 +128,14 @@ public final class StatusJson {
 
     private static Map<String, Object> of(SnapshotFailure failure) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("at", of(failure.at()));
+        json.put("at", Json.entryId(failure.at()));
         json.put("reason", failure.reason());
         return json;
     }
 
     private static Map<String, Object> of(Resync resync) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("snapshot", of(resync.snapshot()));
+        json.put("snapshot", Json.entryId(resync.snapshot()));
         json.put("source", resync.source().name());
         json.put("storedBytes", resync.storedBytes());
         json.put("bytes", resync.bytes());
@@ -187,13 +187,6 @@ public final class StatusJson {
         json.put("halted", rules.halted().orElse(null));
         json.put("knownFormat", rules.knownFormat());
         json.put("format", rules.format());
-        return json;
-    }
-
-    public static Map<String, Object> of(EntryId id) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("epoch", id.epoch().value());
-        json.put("index", id.index().value());
         return json;
     }
 

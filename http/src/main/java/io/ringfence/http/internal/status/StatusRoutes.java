@@ -25,7 +25,7 @@ public final class StatusRoutes {
     private final List<String> names;
 
     /**
-     * @param names of all groups here
+     * @param names all groups on this server
      */
     public StatusRoutes(OperatedGroup<?, ?> group, List<String> names) {
         this.group = group;
@@ -82,8 +82,7 @@ public final class StatusRoutes {
     }
 
     /**
-     * A node is alive unless only a new process would help. Waiting for others is no reason to
-     * restart.
+     * Liveness fails only if a restart would help. Waiting for other nodes is no reason to restart.
      */
     private CompletionStage<Response> alive() {
         if (group.serving() instanceof ServingState.Poisoned s) {
@@ -92,7 +91,7 @@ public final class StatusRoutes {
         return answer(Json.response(200, Map.of("alive", true)));
     }
 
-    /** Whether the node can be counted on: it serves, and the next one may be taken away. */
+    /** Readiness: the node serves, and a rolling restart may take the next node down. */
     private CompletionStage<Response> ready() {
         if (!(group.serving() instanceof ServingState.Serving serving)) return serving();
         return inTime(group.handle().status().thenApply(status -> ready(serving, status)));
@@ -112,7 +111,7 @@ public final class StatusRoutes {
         return Json.response(200, body);
     }
 
-    /** Whether requests are answered here, be it by other nodes. */
+    /** Whether this node can serve requests, if only by forwarding them. */
     private CompletionStage<Response> serving() {
         ServingState serving = group.serving();
         if (serving instanceof ServingState.Serving s) return answer(served(s));

@@ -2,11 +2,7 @@ package io.ringfence.http.internal.token;
 
 import java.util.List;
 
-/**
- * The name and the rights of a token.
- *
- * @param unrestricted whether it may do everything, in every group
- */
+/** The name and the rights of a token. An unrestricted token has every right in every group. */
 public record Account(String name, boolean unrestricted, List<Grant> grants) {
     /** For the clients of a node that requires no token. */
     public static final Account ANONYMOUS = unrestricted("anonymous");

@@ -25,7 +25,7 @@ public enum Right {
         return this != TIMESTAMPS && this != STATUS && this != OPERATE;
     }
 
-    /** As a token file has it. */
+    /** The name in a token file. */
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -11,17 +11,15 @@ public record TokenLine(String secret, Account account) {
     private static final String ALL = "all";
 
     /**
-     * A token that may do everything.
-     *
-     * @throws IllegalArgumentException when no header can carry it
+     * @throws IllegalArgumentException if the secret is not a valid bearer token
      */
     public static TokenLine unrestricted(String secret, String name) {
         return new TokenLine(checked(secret), Account.unrestricted(name));
     }
 
     /**
-     * @param number of the line, which names a token without a name
-     * @throws IllegalArgumentException with a message that quotes nothing of the line
+     * @param number the line number, which identifies an unnamed token
+     * @throws IllegalArgumentException with a message that quotes nothing from the line
      */
     public static TokenLine parse(String line, int number) {
         List<String> words = List.of(line.split("\\s+"));
