@@ -56,16 +56,46 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Starts the group's leader on this node when it is the node's turn ({@link Candidacy}), or when
- * the leader elsewhere has made room. Every node has one. It is what Akka's singleton manager is to
- * a singleton, and asks no membership: the votes of the replicas decide which leader serves.
+ * Starts the group's leader on this node when the node's staggered election timeout expires ({@link
+ * Candidacy}), or when another leader hands over. Runs on every node. It resembles Akka's singleton
+ * manager, but the votes of the replicas, not the cluster membership, decide which leader serves.
  */
 public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransferMessage> {
     private record Look() implements LeadershipTransferMessage {}
 
     private record Ended(ActorRef<?> leader) implements LeadershipTransferMessage {}
 
-    /** How often the time is looked at in the time for which a leader may be silent. */
+    /** What this node knows about the last leader that its replica followed. */
+    private enum LeaderStatus {
+        /** Only the silence timeout can tell that it is gone. Also the initial status. */
+        PRESUMED_ALIVE,
+        /** Its node was reported lost, or it ran on this node and has stopped. */
+        LOST,
+        /** Death watch reported that it stopped. Other replicas may still consider it alive. */
+        STOPPED,
+        /** It stopped, and a candidate on this node has since yielded to a rival. */
+        REPLACED;
+
+        /** Whether an election is needed without waiting for the silence timeout. */
+        boolean isLost() {
+            return this == LOST || this == STOPPED;
+        }
+
+        boolean hasStopped() {
+            return this == STOPPED || this == REPLACED;
+        }
+
+        LeaderStatus afterLoss() {
+            return hasStopped() ? STOPPED : LOST;
+        }
+
+        /** The rival may be the last leader itself, if the report of its loss was wrong. */
+        LeaderStatus afterYielding() {
+            return hasStopped() ? REPLACED : PRESUMED_ALIVE;
+        }
+    }
+
+    /** The number of checks per silence timeout. */
     private static final int LOOKS = 4;
 
     private final GroupContext shared;
@@ -79,30 +109,27 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     private final List<CompletableFuture<Done>> leaving = new ArrayList<>();
     private Optional<Candidacy> candidacy = Optional.empty();
 
-    /** The leader that the replica follows, or did last. */
+    /** The leader that the replica follows, or followed last. */
     private Optional<LeaderHeard> heard = Optional.empty();
 
-    private boolean leaderLost;
+    private LeaderStatus lastLeaderStatus = LeaderStatus.PRESUMED_ALIVE;
 
-    /** It has stopped. Replicas elsewhere may take it for alive a little longer. */
-    private Optional<LeaderId> ended = Optional.empty();
-
-    /** A replica that begins anew forgets that it heard one. */
+    /** The last contact with a leader. Kept here because a restarted replica forgets it. */
     private long heardAtMillis;
 
     private Optional<FailoverTimeline.Loss> loss = Optional.empty();
     private Optional<ActorRef<LeaderMessage>> leader = Optional.empty();
+
+    /** Whether the last leader started here stepped down because its replica is unhealthy. */
     private boolean unfit;
 
-    /** The last entry of a replica that was not fit for a leader. */
+    /** The replica's last entry at that time. A later write shows that it is healthy again. */
     private EntryId unfitSince = EntryId.ZERO;
 
+    /** Once set, this node starts no more leaders. */
     private boolean leaves;
 
-    /**
-     * @param replica on this node
-     * @param group is told when the leader here fails for good
-     */
+    /** Permanent failures of the leader are reported to {@code group}. */
     public static Behavior<LeadershipTransferMessage> create(
             GroupContext shared,
             ActorRef<ReplicaMessage> replica,
@@ -159,23 +186,25 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                 .build();
     }
 
-    /** While a leader is heard, time passes slowly. */
+    /** Checks every tick during an election or a transfer, and less often otherwise. */
     private Behavior<LeadershipTransferMessage> onCheck() {
         transfers.onTime(published(), mayLead() ? heardElsewhere() : Optional.empty());
-        // What the lost leader had sent may be read only now, and would count as its voice.
-        if (leaderLost) tellReplica(heard.orElseThrow().id().replica());
+        // Late messages from the lost leader would otherwise count as heartbeats.
+        if (lastLeaderStatus.isLost()) {
+            tellReplica(heard.orElseThrow().id().replica());
+        }
         Optional<Candidacy.Sight> sight = sight();
         if (leader.isEmpty() && !leaves && sight.isPresent()) look(sight.get());
         boolean calm =
                 leader.isPresent()
-                        ? !leaderLost
+                        ? !lastLeaderStatus.isLost()
                         : candidacy.filter(c -> c.missingSinceMillis().isEmpty()).isPresent();
         boolean slow = (calm || !mayLead()) && !transfers.isBusy();
         timers.startSingleTimer(new Look(), slow ? untilSilence() : shared.settings().tick());
         return this;
     }
 
-    /** Often enough to notice a pause of this process, and once the leader was silent for long. */
+    /** Short enough to detect a pause of this process, and never past the silence timeout. */
     private Duration untilSilence() {
         long left = heardAtMillis + times.silence() - shared.timers().nowMillis();
         long pause = times.silence() / LOOKS;
@@ -189,10 +218,13 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         Candidacy now = candidacy.orElseGet(() -> Candidacy.begin(times, sight)).on(sight);
         if (now.unfit() && hasWritten()) now = now.wrote();
         candidacy = Optional.of(now);
-        if (now.isDue(sight) && mayLead()) start(ended);
+        if (now.isDue(sight) && mayLead()) {
+            boolean stopped = lastLeaderStatus.hasStopped();
+            start(stopped ? heard.map(LeaderHeard::id) : Optional.empty());
+        }
     }
 
-    /** A snapshot tells nothing: a disk may have room for the one, and not for the other. */
+    /** Only entries count: a disk may have room for a snapshot, but not for the log. */
     private boolean hasWritten() {
         Log log = shared.published().replica().orElseThrow().state().log();
         return log.size() > 0 && !log.lastId().equals(unfitSince);
@@ -202,7 +234,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         replica.tell(new ReplicaMessage.Tell(new LeaderNodeLost(lost)));
     }
 
-    /** Empty until the replica has recovered. */
+    /** Empty until the replica has replayed its journal. */
     private Optional<Candidacy.Sight> sight() {
         return shared.published().replica().map(this::sight);
     }
@@ -210,11 +242,13 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     private Candidacy.Sight sight(PublishedState.View view) {
         Local.Tick now = shared.timers().tick();
         VolatileState volatileState = view.volatileState();
-        boolean heardAny = (heard.isPresent() || volatileState.leader().isPresent()) && !leaderLost;
+        boolean heardAny =
+                (heard.isPresent() || volatileState.leader().isPresent())
+                        && !lastLeaderStatus.isLost();
         heardAtMillis = Math.max(heardAtMillis, volatileState.heardAtMillis());
         boolean founded = view.state().founding().isPresent();
         GroupNodes groupNodes = GroupNodes.of(getContext().getSystem(), shared);
-        // Nodes of earlier versions take no turns.
+        // Nodes of earlier releases take no part in the staggered timeouts.
         Set<ReplicaId> away = new TreeSet<>(shared.members().voters());
         away.removeAll(groupNodes.successors());
         return new Candidacy.Sight(
@@ -233,7 +267,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                 founded);
     }
 
-    /** Only voters that remember their votes lead, on a node that others know. */
+    /** Only a voter that is not recovering may lead, and only once its node is a member. */
     private boolean mayLead() {
         if (reader || !shared.members().voters().contains(shared.replica())) return false;
         return shared.published().replica().isPresent() && !isRecovering() && isMember();
@@ -277,8 +311,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     private Behavior<LeadershipTransferMessage> onHeard(LeaderHeard m) {
         Optional<ActorRef<LeaderMessage>> before = heard.map(LeaderHeard::leader);
         heard = Optional.of(m);
-        leaderLost = false;
-        ended = Optional.empty();
+        lastLeaderStatus = LeaderStatus.PRESUMED_ALIVE;
         heardAtMillis = shared.timers().nowMillis();
         loss = Optional.empty();
         if (leader.equals(Optional.of(m.leader()))) return this;
@@ -286,7 +319,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
             before.ifPresent(others::unwatch);
             others.watch(m.leader());
         }
-        // A candidate here may be about to replace that one.
+        // A candidate on this node may be about to replace that leader.
         boolean ahead = shared.published().isLeaderAheadOf(m.term());
         if (!ahead) leader.ifPresent(own -> own.tell(new LeaderMessage.Stop()));
         return this;
@@ -298,8 +331,10 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         boolean led = heard.filter(known -> known.id().replica().equals(m.replica())).isPresent();
         if (!led || leader.isPresent()) return this;
         long now = shared.timers().nowMillis();
-        if (!leaderLost) loss = Optional.of(new FailoverTimeline.Loss(m.replica().name(), now));
-        leaderLost = true;
+        if (!lastLeaderStatus.isLost()) {
+            loss = Optional.of(new FailoverTimeline.Loss(m.replica().name(), now));
+        }
+        lastLeaderStatus = lastLeaderStatus.afterLoss();
         candidacy = candidacy.map(c -> c.lost(now));
         return onCheck();
     }
@@ -312,25 +347,25 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     private Behavior<LeadershipTransferMessage> onOtherEnded(ActorRef<?> other) {
         Optional<LeaderHeard> stopped = heard.filter(known -> known.leader().equals(other));
         if (stopped.isEmpty() || leader.filter(other::equals).isPresent()) return this;
-        leaderLost = true;
+        lastLeaderStatus = LeaderStatus.STOPPED;
         tellReplica(stopped.get().id().replica());
         long now = shared.timers().nowMillis();
-        ended = Optional.of(stopped.get().id());
         boolean asked = asksSuccessor(stopped.get());
         candidacy = candidacy.map(c -> asked ? c.stopped(now) : c.lost(now));
         return onCheck();
     }
 
-    /** Earlier versions have their leader in a singleton, and ask nobody to take over. */
+    /** Earlier releases run their leader in a singleton, and name no successor. */
     private static boolean asksSuccessor(LeaderHeard stopped) {
         return stopped.leader().path().parent().name().equals(GroupNodes.SUCCESSION);
     }
 
     private Behavior<LeadershipTransferMessage> onLeaderEnded() {
-        // What it said to the replica here does not count as a voice either. If it ended because
-        // another is alive, whoever said that this one's process had ended was wrong.
+        // The last messages of this node's own leader must not count as heartbeats either. A
+        // candidate that stopped although its replica is healthy has yielded to a rival.
         boolean own = heard.filter(known -> leader.equals(Optional.of(known.leader()))).isPresent();
-        leaderLost = own || (leaderLost && unfit);
+        if (own) lastLeaderStatus = lastLeaderStatus.afterLoss();
+        else if (!unfit) lastLeaderStatus = lastLeaderStatus.afterYielding();
         leader = Optional.empty();
         Optional<Candidacy.Sight> sight = sight();
         if (sight.isPresent()) {
@@ -342,8 +377,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                                     : before.endedInVain(sight.get()));
             if (own && !unfit) candidacy = candidacy.map(c -> c.resigned(sight.get()));
         }
-        leaving.forEach(waiting -> waiting.complete(Done.getInstance()));
-        leaving.clear();
+        completeLeaveRequests();
         return onCheck();
     }
 
@@ -393,7 +427,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     private Optional<ReplicaId> heardElsewhere() {
-        return leader.isPresent() || leaderLost
+        return leader.isPresent() || lastLeaderStatus.isLost()
                 ? Optional.empty()
                 : heard.map(known -> known.id().replica());
     }
@@ -410,8 +444,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
 
     private Behavior<LeadershipTransferMessage> onStays(Stays m) {
         getContext().getLog().info("the leader stays at {}: {}", shared.replica(), m.reason());
-        leaving.forEach(waiting -> waiting.complete(Done.getInstance()));
-        leaving.clear();
+        completeLeaveRequests();
         return this;
     }
 
@@ -432,8 +465,12 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
 
     private Behavior<LeadershipTransferMessage> onEnd(String reason) {
         transfers.giveUp(reason);
+        completeLeaveRequests();
+        return this;
+    }
+
+    private void completeLeaveRequests() {
         leaving.forEach(waiting -> waiting.complete(Done.getInstance()));
         leaving.clear();
-        return this;
     }
 }
