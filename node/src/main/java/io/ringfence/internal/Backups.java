@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Waits until this node's replica has a snapshot, and has it read. */
+/** Waits until this node's replica has a recent enough snapshot, and opens it as a backup. */
 record Backups(ActorSystem<?> system, GroupContext shared, ActorRef<ReplicaMessage> replica) {
     private static final Duration LOOK = Duration.ofMillis(50);
 
@@ -53,7 +53,7 @@ record Backups(ActorSystem<?> system, GroupContext shared, ActorRef<ReplicaMessa
                 : shared.replica() + " does not have the state of the group: ask another node";
     }
 
-    /** Empty while the replica is rebuilt, or is in no group. */
+    /** Empty while the replica is recovering or uninitialized. */
     private Optional<ReplicaState> whole() {
         return shared.published()
                 .replica()

@@ -67,7 +67,7 @@ import java.util.function.Function;
 
 /** The parent of one group's actors on one node. */
 public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
-    /** Services know this name: {@link ClientWire#pathOf}. */
+    /** Clients address the gateway by this actor name: see {@link ClientWire#pathOf}. */
     private static final String DOOR = "door";
 
     private static final String WATCHERS = "watchers";
@@ -76,20 +76,16 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     private final HostedGroups hosted;
     private boolean ended;
 
-    // No node goes back to an older version.
+    // Replicas whose release can close sessions. Never shrinks, because nodes are not downgraded.
     private final Set<ReplicaId> endSessions = new HashSet<>();
     private final Refs refs;
 
-    /**
-     * What the groups of a node have in common.
-     *
-     * @param data of all replicas here
-     */
+    /** State that all groups of a node share. */
     record Node(DataOwnership data, HostedGroups hosted) {}
 
     /**
-     * @param storage for each time that this process owns the data
-     * @param sole ends the ownership when another node runs the same replica
+     * @param storage called each time that this process acquires ownership of the data
+     * @param sole withholds responses while another node may run the same replica
      */
     static Behavior<GroupActorMessage> create(
             GroupContext shared,
@@ -172,7 +168,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                 context.messageAdapter(ClusterEvent.MemberEvent.class, GroupActor::told);
         subscriptions.tell(Subscribe.create(members.narrow(), ClusterEvent.MemberDowned.class));
         subscriptions.tell(Subscribe.create(members.narrow(), ClusterEvent.MemberRemoved.class));
-        // Nobody becomes Up while another member is unreachable.
+        // No member becomes Up while another member is unreachable.
         subscriptions.tell(Subscribe.create(members.narrow(), ClusterEvent.MemberJoined.class));
         subscriptions.tell(Subscribe.create(members.narrow(), ClusterEvent.MemberWeaklyUp.class));
         subscriptions.tell(Subscribe.create(members.narrow(), ClusterEvent.MemberUp.class));
@@ -209,7 +205,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         return this;
     }
 
-    /** Nobody here need wait for a leader there. */
+    /** Spares the local actors the wait for a leader on the lost node to time out. */
     private Behavior<GroupActorMessage> onMemberLost(MemberLost m) {
         RingfenceConfig.replicaOf(m.member().getRoles())
                 .map(LeadershipTransferMessage.NodeLost::new)
@@ -230,7 +226,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     private Behavior<GroupActorMessage> onLeaderHeard(LeaderHeard m) {
         refs.leadership()
                 .tell(new LeadershipTransferMessage.LeaderHeard(m.id(), m.term(), m.leader()));
-        // The node's start is over, and the first failover may come at any time.
+        // The node has finished starting, and the first failover may come at any time.
         LeaderWarmup.startOnce(getContext(), shared);
         return this;
     }
@@ -249,12 +245,12 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         return this;
     }
 
-    /** A database that is away comes back; bytes that are no event never become one. */
+    /** A transient failure, such as a database outage, is retried. Corrupt data is fatal. */
     private Behavior<GroupActorMessage> onRecoveryFailed(RecoveryFailed m) {
         return PermanentFailure.is(m.cause()) ? poison(m.cause()) : this;
     }
 
-    /** An operator's mistake, which only an operator can mend. */
+    /** Stops the replica for a misconfiguration that only an operator can fix. */
     private Behavior<GroupActorMessage> refuse(String cause) {
         if (isEnding()) return this;
         getContext().getLog().error("{}", cause);
@@ -272,7 +268,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         return ended || shutdown.getShutdownReason().isPresent();
     }
 
-    /** A permanent error: another node leads. */
+    /** Stops the replica after a permanent error, so that another node can lead. */
     private Behavior<GroupActorMessage> poison(Throwable cause) {
         getContext()
                 .getLog()
@@ -285,14 +281,14 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     }
 
     /**
-     * Nothing more is served from this replica. Clients on this node still reach the leader
-     * elsewhere if the actor system goes on.
+     * Stops serving from this replica. If the actor system keeps running, clients on this node can
+     * still reach a leader on another node.
      */
     private Behavior<GroupActorMessage> end(CoordinatedShutdown.Reason reason, String cause) {
         if (ended) return this;
         ended = true;
         boolean goesOn = hosted.ended(shared.group(), reason);
-        // Who was removed on purpose has not failed, and its node ends in a moment.
+        // A removed replica has not failed, so it is not reported if its node is about to stop.
         if (goesOn || reason instanceof Poisoned) {
             refs.router().tell(new RouterMessage.Poison(cause));
         }
@@ -314,7 +310,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         getContext().pipeToSelf(done, (moved, failure) -> new LeaderMoved(last));
     }
 
-    /** One that could not move ends, and the replica after it. */
+    /** Stops a leader that could not hand over, and then the replica. */
     private Behavior<GroupActorMessage> onLeaderMoved(LeaderMoved m) {
         if (!m.last()) {
             leave(true);

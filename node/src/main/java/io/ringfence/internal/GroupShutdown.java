@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What a group does in the phases of Akka's coordinated shutdown. */
+/** Registers the tasks of a group with Akka's coordinated shutdown. */
 final class GroupShutdown {
-    /** A group that nobody leads holds up no node that ends for longer. */
+    /** Limits how long a group without a leader delays the shutdown. */
     private static final Duration LAST_OUTCOMES = Duration.ofSeconds(2);
 
-    /** Nor does a successor that fails, or whose node ends too. */
+    /** Limits the wait for a successor, which may fail or be shutting down too. */
     private static final Duration TAKEOVER = Duration.ofMillis(500);
 
     private final CoordinatedShutdown shutdown;
@@ -33,7 +33,7 @@ final class GroupShutdown {
         this.router = router;
     }
 
-    /** Watches go to another node at once, and not only when this one has ended. */
+    /** Ends watches early, so that their clients switch to another node at once. */
     void endWatches(ActorRef<WatchersMessage> watchers) {
         add(
                 CoordinatedShutdown.PhaseBeforeServiceUnbind(),
@@ -44,13 +44,13 @@ final class GroupShutdown {
                 });
     }
 
-    /** First it moves, so that nobody misses it; one that could not ends with the node. */
+    /** Transfers leadership first. If that fails, the leader stops when the node exits. */
     void moveLeader(ActorRef<LeadershipTransferMessage> leadership) {
         add(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leader", () -> move(leadership));
         add(CoordinatedShutdown.PhaseClusterExiting(), "leader", () -> leave(leadership, true));
     }
 
-    /** The next leader may have the requests of this node's clients, and answers them here. */
+    /** Waits for the outcomes of local clients' requests, which the next leader may hold. */
     void awaitOutcomes() {
         add(
                 CoordinatedShutdown.PhaseServiceRequestsDone(),
@@ -59,8 +59,8 @@ final class GroupShutdown {
     }
 
     /**
-     * A member that leaves makes work for all others. So the successor is elected first, and
-     * answers the requests that waited for it.
+     * A leaving member causes work on all other nodes. So this waits until the successor is
+     * elected, and has responded to the requests that were waiting for it.
      */
     private CompletionStage<Done> move(ActorRef<LeadershipTransferMessage> leadership) {
         boolean leads = shared.published().fence().isPresent();

@@ -59,7 +59,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     private static final Duration BUSY = Duration.ofMinutes(1);
     private static final String STOPS = "this node stops";
 
-    /** The actor's name. Group names have no dot, so no group's actors have such a name. */
+    /** Actor name prefix. Group names contain no dot, so it cannot clash with a group's actor. */
     private static final String FACE = "ringfence.group-";
 
     private final ActorSystem<?> system;
@@ -219,7 +219,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
             return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
         }
         Duration limit = Requester.bounded(within);
-        // This node may be one of those that leave, and the transfer continues without it.
+        // This node may be leaving, in which case the transfer continues without it.
         return this.<LeadershipTransferMessage, LeadershipTransferMessage.Transferred>ask(
                         refs.leadership(),
                         replyTo ->
@@ -248,7 +248,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
         return ask(refs.status(), StatusMessage.ReportAll::new, patience());
     }
 
-    /** Fails when this node ends, because nobody answers then, and Akka's timers no longer run. */
+    /** Fails on termination of the actor system, because neither a reply nor a timeout follows. */
     private <M, A> CompletableFuture<A> ask(
             ActorRef<M> of, Function<ActorRef<A>, M> question, Duration within) {
         CompletableFuture<A> answer =

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The part of {@link LocalGroupHandle} that is about outboxes. */
+/** The outbox operations of {@link LocalGroupHandle}. */
 final class LocalOutboxes<C, R> {
     private final GroupContext shared;
     private final StateMachine<?, C, R> machine;
@@ -69,7 +69,7 @@ final class LocalOutboxes<C, R> {
         };
     }
 
-    /** The read waits for a leader, and for the leader's replica to be up to date. */
+    /** Reads the members first, which waits for a leader whose replica is up to date. */
     static CompletionStage<Outcome<List<OutboxStatus>>> status(
             GroupHandle<?, ?> group, Duration within) {
         return group.members(within)
@@ -104,7 +104,7 @@ final class LocalOutboxes<C, R> {
         return new Outcome.Done<>(outboxes, leader.get().last());
     }
 
-    /** A leader that reports the outbox also knows the request. */
+    /** Checks the status first: a leader that reports the outbox also supports this request. */
     CompletionStage<Outcome<EntryId>> skip(
             GroupHandle<?, ?> group, String outbox, EntryId upTo, Duration within) {
         long end = System.nanoTime() + Requester.bounded(within).toNanos();

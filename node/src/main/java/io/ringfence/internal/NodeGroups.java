@@ -60,11 +60,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The groups of one node. */
+/** Starts the groups of one node, and holds what they share. */
 public final class NodeGroups {
     private static final Duration START = Duration.ofSeconds(10);
 
-    /** For all actors on the way of a write: see {@code ringfence.dispatcher}. */
+    /** The dispatcher of all actors on the write path. */
     private static final Props THREADS = DispatcherSelector.fromConfig("ringfence.dispatcher");
 
     private final ActorSystem<?> system;
@@ -92,7 +92,7 @@ public final class NodeGroups {
         if (!settings.clockOffset().isZero()) {
             system.log().warn("the clock is shifted by {}, for a test", settings.clockOffset());
         }
-        // Before anybody who waits for the end creates another actor system.
+        // Runs before code that awaits the termination can create the next actor system.
         Adapter.toClassic(system).registerOnTermination(meterFactory::end);
     }
 
@@ -228,7 +228,7 @@ public final class NodeGroups {
                 AskPattern.<GroupActorMessage, GroupActorMessage.Refs>ask(
                                 parent, GroupActorMessage.Parts::new, START, system.scheduler())
                         .toCompletableFuture();
-        // Its clock ends with it, and no timeout would fire.
+        // The scheduler stops with the actor system, so the ask would never time out.
         system.getWhenTerminated()
                 .thenAccept(
                         done ->

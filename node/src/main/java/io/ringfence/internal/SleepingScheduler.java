@@ -21,10 +21,11 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Akka's timers, on a thread that sleeps until the next timer is due. Akka's own scheduler wakes up
- * a hundred times a second, even when idle. Like there, a timer fires at the first tick after its
- * time, so timers that are due between two ticks share one wake-up. Periodic timers fire at beats
- * of a few ticks each: the first may be up to a beat late, and the period is kept from then on.
+ * An Akka scheduler whose thread sleeps until the next timer is due. Akka's default scheduler wakes
+ * up a hundred times a second, even when idle. In both, a timer fires at the first tick after its
+ * deadline, so timers that are due between two ticks share one wake-up. Periodic timers are aligned
+ * to beats of a few ticks each: the first run may be up to a beat late, and later runs keep the
+ * period.
  */
 public final class SleepingScheduler extends AbstractScheduler implements Closeable {
     private static final int BEAT_TICKS = 5;
@@ -53,9 +54,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
         return (double) TimeUnit.SECONDS.toNanos(1) / tickNanos;
     }
 
-    /**
-     * @throws IllegalStateException when the actor system has ended
-     */
+    /** Throws {@link IllegalStateException} if the actor system has terminated. */
     @Override
     public Cancellable scheduleOnce(
             FiniteDuration delay, Runnable task, ExecutionContext executor) {
@@ -75,7 +74,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
         return new Repeated(task, delay.toNanos(), false, executor).begin(initialDelay.toNanos());
     }
 
-    /** At a fixed rate: what was late is made good. */
+    /** Schedules at a fixed rate: missed runs are caught up. */
     @Override
     @Deprecated
     public Cancellable schedule(
@@ -86,7 +85,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
         return new Repeated(task, interval.toNanos(), true, executor).begin(initialDelay.toNanos());
     }
 
-    /** Since this scheduler started. */
+    /** The time since this scheduler started. */
     private long nowNanos() {
         return nanoTime.getAsLong() - originNanos;
     }
@@ -106,13 +105,13 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
         if (timer.isCancelled()) timer.waits.cancel(false);
     }
 
-    /** Akka knows it by its cause, and is silent about it. */
+    /** Akka recognizes this exception by its cause, and does not log it. */
     private static IllegalStateException ended() {
         String sentence = "the timers of this actor system have ended";
         return new IllegalStateException(sentence, new SchedulerException(sentence));
     }
 
-    /** Akka's own shutdown tasks, which end its dispatchers, run now. */
+    /** Runs Akka's pending shutdown tasks, which stop its dispatchers. */
     @Override
     public void close() {
         clock.shutdownNow();
@@ -157,7 +156,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
         public boolean cancel() {
             if (!state.compareAndSet(State.WAITS, State.CANCELLED)) return false;
             if (task instanceof TaskRunOnClose) onClose.remove(this);
-            // Otherwise it is being scheduled, and start() removes it.
+            // If null, the timer is still being scheduled, and start() removes it.
             if (waits != null) waits.cancel(false);
             return true;
         }
@@ -168,7 +167,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
         }
     }
 
-    /** A task that is done again and again, until it is cancelled or throws. */
+    /** A periodic task, which runs until it is cancelled or throws. */
     private final class Repeated implements Runnable, Cancellable {
         private final Runnable task;
         private final long intervalNanos;
@@ -215,7 +214,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
                         late && !catchesUp ? atBeat(now + intervalNanos) : dueNanos + intervalNanos;
                 startNext();
             } catch (SchedulerException | IllegalStateException e) {
-                // Its actor has ended, or the actor system has.
+                // The task's actor has stopped, or the actor system has terminated.
                 if (!isEnd(e)) throw e;
             }
         }

@@ -1,5 +1,5 @@
 /**
- * The actors that carry out what the rules of {@link io.ringfence.protocol} decide.
+ * The actors that execute the decisions of the rules in {@link io.ringfence.protocol}.
  *
  * <p>Every node has an actor {@code /system/ringfence-GROUP} for each group ({@link
  * io.ringfence.internal.GroupActor}), and below it:
@@ -8,19 +8,20 @@
  *   <li>{@code replica}: persists events, and then acts ({@code ReplicaActor}).
  *   <li>{@code router}: sends the requests of this node's clients to the leader, and returns their
  *       outcomes ({@code RouterActor}).
- *   <li>{@code reader}: answers reads from this node's replica.
+ *   <li>{@code reader}: serves reads from this node's replica.
  *   <li>{@code watchers}: serves watches.
- *   <li>{@code door}: accepts the requests of services that host no replica.
+ *   <li>{@code door}: the gateway for clients whose nodes host no replica.
  *   <li>{@code status}: collects the status of all replicas.
- *   <li>{@code succession}: starts the leader on this node, as its child, when it is the node's
- *       turn or another node hands over ({@code LeaderManagerActor}).
- *   <li>{@code duplicate}: finds a second node with the same replica.
+ *   <li>{@code succession}: starts the leader as its child, when this node's election timeout
+ *       expires or another node hands over ({@code LeaderManagerActor}).
+ *   <li>{@code duplicate}: detects a second node that runs the same replica.
  * </ul>
  *
  * <p>The votes of the replicas decide which leader ({@code LeaderActor}) serves. Nodes find one
  * another's actors by the roles of the cluster's members ({@code GroupNodes}). {@code
- * ProcessProbes} runs once on every node, and tells when another one's process has ended. {@code
- * DowningActor} does too, and downs members that a quorum of the voters cannot reach.
+ * ProcessProbes} runs once on every node, and reports when another node's process has exited.
+ * {@code DowningActor} also runs once per node, and downs members that a quorum of the voters
+ * cannot reach.
  *
  * <p>Read the packages in this order: {@code message}, {@code context}, {@code membership}, {@code
  * replica}, {@code leader}, {@code request}. {@code docs/internals/architecture.md} follows a write

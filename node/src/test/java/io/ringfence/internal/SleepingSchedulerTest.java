@@ -59,7 +59,7 @@ class SleepingSchedulerTest {
             return placeholder;
         }
 
-        /** Time passes, and no task runs. */
+        /** Advances the clock without running tasks. */
         void pause(long millis) {
             nanos += ofMillis(millis).toNanos();
         }
@@ -95,7 +95,7 @@ class SleepingSchedulerTest {
     }
 
     @Test
-    void whatIsDueAtOnceDoesNotWait() {
+    void aTaskWithoutDelayRunsAtOnce() {
         scheduler.scheduleOnce(Duration.ZERO, this::record, here);
         assertThat(millis).containsExactly(0L);
     }
@@ -160,7 +160,7 @@ class SleepingSchedulerTest {
     }
 
     @Test
-    void aRepeatedTaskOfAnActorThatEndedEnds() {
+    void aPeriodicTaskStopsWithItsActor() {
         Runnable task =
                 () -> {
                     record();
@@ -172,7 +172,7 @@ class SleepingSchedulerTest {
     }
 
     @Test
-    void atTheEndOnlyWhatAkkaWantsDoneIsDone() {
+    void closeRunsOnlyAkkasShutdownTasks() {
         List<String> done = new ArrayList<>();
         scheduler.scheduleOnce(HOUR, () -> done.add("plain"), here);
         scheduler.scheduleOnce(HOUR, (Scheduler.TaskRunOnClose) () -> done.add("on close"), here);
@@ -187,15 +187,15 @@ class SleepingSchedulerTest {
     }
 
     @Test
-    void whatIsRepeatedRarelyBeginsInTimeToo() {
+    void aTaskWithALongIntervalStartsOnTime() {
         scheduler.scheduleWithFixedDelay(ofMillis(30), HOUR, this::record, here);
         clock.pass(1_000);
         assertThat(millis).containsExactly(50L);
     }
 
-    /** Those of one interval, whenever they began, wake the process together. */
+    /** Tasks with the same interval share wake-ups, whenever they were started. */
     @Test
-    void whatIsRepeatedIsDoneAtTheSameTimes() {
+    void periodicTasksAreAligned() {
         for (int i = 0; i < 3; i++) {
             clock.pass(11);
             scheduler.scheduleWithFixedDelay(ofMillis(50), ofMillis(50), this::record, here);

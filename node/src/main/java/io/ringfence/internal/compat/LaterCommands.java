@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Commands that replicas of an earlier version refuse. A leader marks them once it saw every member
- * on a later one, and only then a group begins to carry them out. Thread-safe.
+ * Gates commands that replicas of earlier releases reject. The leader marks such a command once it
+ * has seen every member on a later release, and only then does the group execute it. Thread-safe.
  */
 public final class LaterCommands {
     private final boolean transacts;
@@ -21,7 +21,7 @@ public final class LaterCommands {
         this.transacts = transacts;
     }
 
-    /** Of a machine that has no such commands. */
+    /** For a state machine without such commands. */
     public static LaterCommands none() {
         return new LaterCommands(false);
     }
@@ -30,12 +30,12 @@ public final class LaterCommands {
         return new LaterCommands(Suite.isMachine(machine));
     }
 
-    /** The replica runs on a version that knows them. No node goes back to an earlier one. */
+    /** Records that the replica's release supports these commands. Nodes are not downgraded. */
     public void isKnownTo(ReplicaId replica) {
         seen.add(replica);
     }
 
-    /** The command as it is to be appended. */
+    /** Returns the command to append, marked if all members support it. */
     public Payload marked(Payload command, Supplier<? extends Collection<ReplicaId>> members) {
         boolean later = transacts && Suite.isTransaction(command);
         boolean known = later && seen.containsAll(members.get());

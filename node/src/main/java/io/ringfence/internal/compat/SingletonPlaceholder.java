@@ -16,7 +16,7 @@ import scala.Option;
  * singleton over when it leaves, and would wait for a long time if no node took it.
  */
 public final class SingletonPlaceholder {
-    /** To Akka, none means the downing provider's. */
+    /** Not zero, for which Akka would use the downing provider's removal margin. */
     private static final Duration AT_ONCE = Duration.ofMillis(1);
 
     private static final Duration HAND_OVER_AGAIN = Duration.ofMillis(200);
@@ -36,8 +36,8 @@ public final class SingletonPlaceholder {
     }
 
     /**
-     * Nobody waits for this singleton, and it takes no lease, whatever the application's wait for
-     * and take: two of them are harmless, and a node that leaves would be kept from it.
+     * Ignores the application's removal margin and lease for singletons. Two placeholders at once
+     * are harmless, and waiting would delay a leaving node.
      */
     private static ClusterSingletonSettings leaderSettings(ActorSystem<?> system) {
         ClusterSingletonSettings all = ClusterSingletonSettings.create(system);

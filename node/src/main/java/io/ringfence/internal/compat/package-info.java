@@ -1,5 +1,5 @@
 /**
  * Code that only a rolling upgrade from earlier builds needs. The architecture page says when it
- * can go.
+ * can be removed.
  */
 package io.ringfence.internal.compat;

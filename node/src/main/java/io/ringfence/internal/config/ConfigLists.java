@@ -12,9 +12,10 @@ public final class ConfigLists {
     private ConfigLists() {}
 
     /**
-     * A list that came as numbered system properties ({@code -Dakka.cluster.seed-nodes.0=...})
-     * stays numbered, and loses no number: Akka compares it with those properties, and refuses
-     * another form. The last value stands for the numbers that are over.
+     * Sets the list at {@code path}. A list given as numbered system properties ({@code
+     * -Dakka.cluster.seed-nodes.0=...}) stays numbered and keeps all its indexes, because Akka
+     * compares it with those properties and rejects any other form. Surplus indexes repeat the last
+     * value.
      */
     public static Config with(Config config, String path, List<String> values) {
         if (values.isEmpty() || !(config.getValue(path) instanceof ConfigObject numbered)) {

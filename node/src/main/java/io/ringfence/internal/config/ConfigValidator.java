@@ -11,14 +11,11 @@ import io.ringfence.protocol.Follower;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Refuses settings at the start that look harmless and lose a guarantee, or keep a group from
- * working. Each refusal says why.
- */
+/** Finds settings that look harmless, but would break a guarantee or keep a group from working. */
 public final class ConfigValidator {
     private static final String CHUNK = "ringfence.chunk-store.chunk-bytes";
 
-    /** A lease is renewed at ticks, a few times in its length. */
+    /** The shortest read lease, in ticks. A lease is renewed on ticks, several times per lease. */
     private static final int LEASE_TICKS = 10;
 
     private final Config config;
@@ -28,11 +25,7 @@ public final class ConfigValidator {
         this.config = config;
     }
 
-    /**
-     * A sentence for each, with what to do.
-     *
-     * @param config of the actor system that is to be made
-     */
+    /** Returns one message for each problem in an actor system's configuration, with the remedy. */
     public static List<String> in(Config config) {
         ConfigValidator configValidator = new ConfigValidator(config);
         configValidator.cluster();
@@ -117,7 +110,7 @@ public final class ConfigValidator {
                         .formatted(lease, LEASE_TICKS * tick, Follower.Times.LEASE_MILLIS_MAX));
     }
 
-    /** Artery says nothing when it drops a message that is too large. */
+    /** Artery silently drops a message that is too large. */
     private void frame() {
         Settings settings = Settings.of(config);
         fits("ringfence.leader.batch-size", settings.leader().batchBytesMax());
@@ -125,7 +118,7 @@ public final class ConfigValidator {
         fits("ringfence.reply-size", settings.replyBytesMax());
     }
 
-    /** Found when a replica reads its snapshot, it would keep it from its state. */
+    /** Otherwise a bad setting would only show when a replica fails to load its snapshot. */
     private void chunkStore() {
         try {
             ChunkStores.of(config);

@@ -6,16 +6,16 @@ import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.leader.Candidacy;
 import java.time.Duration;
 
-/** The timeouts by which nodes take turns to start a leader. */
+/** The staggered election timeouts, after which nodes start a leader. */
 public final class ElectionTimes {
-    /** How long each node has its turn. A healthy candidate sends its first pre-vote within it. */
+    /** The stagger between nodes. A healthy candidate sends its first pre-vote within it. */
     private static final Duration TURN = Duration.ofMillis(200);
 
     private ElectionTimes() {}
 
     /**
-     * Replicas count a leader as alive for the time of an election, and say so when one that is to
-     * follow asks them. So nobody misses it before.
+     * The silence timeout is at least the election timeout: for that long, replicas consider a
+     * leader alive and say so in pre-vote responses, so an earlier campaign would fail.
      */
     public static Candidacy.Times of(Config config) {
         LeaderSettings settings = Settings.of(config).leader();

@@ -8,7 +8,7 @@ import io.ringfence.persistence.Journal;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 
-/** Refuses a group that cannot work on this node. A line says why, and what to do. */
+/** Rejects a group that cannot work on this node. */
 public final class GroupValidator {
     private final Group<?, ?, ?> group;
     private final ReplicaId replica;
@@ -18,11 +18,7 @@ public final class GroupValidator {
         this.replica = replica;
     }
 
-    /**
-     * @param roster of the group, as that replica founds or joins it
-     * @param config of the actor system
-     * @throws IllegalArgumentException with the first reason
-     */
+    /** Throws {@link IllegalArgumentException} for the first problem found. */
     public static void check(
             Group<?, ?, ?> group, Roster roster, ReplicaId replica, Config config) {
         GroupValidator validator = new GroupValidator(group, replica);
@@ -57,7 +53,7 @@ public final class GroupValidator {
         throw new IllegalArgumentException("the group " + group.name() + " has no " + what);
     }
 
-    /** Without it the replica's actor would fail again and again. */
+    /** Without a journal, the replica's actor would restart forever. */
     private void journal(Config config) {
         if (Journal.pluginIn(config, group.name(), replica).isPresent()) return;
         throw new IllegalArgumentException(

@@ -7,19 +7,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The settings of a replica that is a guest in the cluster of an application. It fits in there, and
- * not the other way round.
+ * Adapts the settings of a guest replica to the application's actor system, which keeps its own.
  */
 public final class GuestConfig {
     public static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
 
-    /** The size of a message around its content. */
+    /** The bytes reserved in a frame for everything but the payload. */
     public static final int ENVELOPE_BYTES = 64 * 1024;
 
-    /** With smaller frames nothing works, and {@code ConfigValidator} says so. */
+    /** The smallest usable size limit. {@code ConfigValidator} rejects frames too small for it. */
     private static final long BYTES_MIN = 32 * 1024;
 
-    /** What nodes send one another, each with its largest size. */
+    /** The settings that limit the size of messages between nodes. */
     private static final List<String> SIZES =
             List.of(
                     "ringfence.leader.batch-size",
@@ -29,16 +28,12 @@ public final class GuestConfig {
 
     private GuestConfig() {}
 
-    /** Whether the actor system keeps the application's settings of Akka. */
+    /** Whether the actor system keeps the application's Akka settings. */
     public static boolean isGuest(Config config) {
         return config.getString("ringfence.actor-system").equals("guest");
     }
 
-    /**
-     * The usual sizes, or what fits into a frame if that is less.
-     *
-     * @param all settings, resolved, as far as the application and the libraries have them
-     */
+    /** Returns the size limits of a resolved configuration, each capped to fit into a frame. */
     public static Config sizes(Config all) {
         long room = Math.max(BYTES_MIN, all.getBytes(FRAME) - ENVELOPE_BYTES);
         Map<String, Object> sizes = new LinkedHashMap<>();

@@ -63,7 +63,7 @@ public final class Heap {
         return maxBytes;
     }
 
-    /** What the last collection left free. All of the heap before the first. */
+    /** The bytes free after the last collection; the entire heap before the first one. */
     public long freeBytes() {
         return Math.max(0, maxBytes - usedBytes);
     }
@@ -75,7 +75,7 @@ public final class Heap {
         return collected > 0 ? collected : runtime.totalMemory() - runtime.freeMemory();
     }
 
-    /** Tells the listener the bytes in use after each collection, for as long as the JVM runs. */
+    /** Passes the bytes in use to the listener after each collection, until the JVM exits. */
     public void onCollected(LongConsumer listener) {
         listeners.add(listener);
     }

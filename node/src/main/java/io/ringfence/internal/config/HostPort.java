@@ -3,7 +3,7 @@ package io.ringfence.internal.config;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where a node listens. */
+/** The address at which a node listens. */
 public record HostPort(String host, int port) {
     private static final Pattern FORM =
             Pattern.compile("([A-Za-z0-9_.-]+|\\[[0-9A-Fa-f:.]+]):(\\d{1,5})");
@@ -14,13 +14,11 @@ public record HostPort(String host, int port) {
             throw new IllegalArgumentException(
                     "a port is from 1 to " + PORT_MAX + ", but was " + port);
         }
-        // Before a port, an IPv6 address is in brackets.
+        // An IPv6 address needs brackets when a port follows.
         if (host.contains(":") && !host.startsWith("[")) host = "[" + host + "]";
     }
 
-    /**
-     * @throws IllegalArgumentException with a sentence for people when it is not {@code HOST:PORT}
-     */
+    /** Throws {@link IllegalArgumentException} unless the text is {@code HOST:PORT}. */
     public static HostPort parse(String text) {
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {

@@ -5,7 +5,7 @@ import io.ringfence.Group;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 
-/** With whom a replica founds its group, as its node is configured. */
+/** Derives the initial voters of a replica's group from the node's configuration. */
 public final class Rosters {
     /** See {@code RingfenceConfig.ROLE}. */
     public static final String ROLE = "ringfence";
@@ -15,12 +15,12 @@ public final class Rosters {
 
     private Rosters() {}
 
-    /** Whether the replica may join a group whose voters are others. */
+    /** Whether the replica may join a group of which it is not an initial voter. */
     public static boolean mayJoin(Config config) {
         return isOn(config, JOIN) || isReader(config);
     }
 
-    /** Whether the replica is only read from: it never votes, and no leader is placed there. */
+    /** Whether the replica is read-only: it never votes, and its node never leads. */
     public static boolean isReader(Config config) {
         return isOn(config, READER);
     }
@@ -30,9 +30,10 @@ public final class Rosters {
     }
 
     /**
-     * Without voters for a replica that is not one of them: it founds nothing.
+     * Returns the roster. It has no voters if the replica joins the group instead of bootstrapping
+     * it.
      *
-     * @throws IllegalArgumentException when the group's description is none
+     * @throws IllegalArgumentException when the group's definition is invalid
      */
     public static Roster of(Group<?, ?, ?> group, ReplicaId replica, Config config) {
         boolean founds = group.voters().contains(replica.name()) && !isReader(config);

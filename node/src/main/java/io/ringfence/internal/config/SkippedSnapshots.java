@@ -11,10 +11,10 @@ public final class SkippedSnapshots {
     private static final String SETTING = "ringfence.snapshots.skip";
     private static final long BUSY_MILLIS = 10_000;
 
-    /** The entries between two snapshots take at most one such part of the heap. */
+    /** The entries between two snapshots take at most the heap size divided by this. */
     private static final int HEAP_PART = 4;
 
-    /** While the heap is short, only positions by entries are skipped. */
+    /** When the heap is low, only snapshots that are due by entry count are skipped. */
     private static final SnapshotSkipping SHORT_OF_HEAP = new SnapshotSkipping(0, BUSY_MILLIS);
 
     private final SnapshotSkipping atMost;
@@ -28,17 +28,12 @@ public final class SkippedSnapshots {
         this.freeBytes = freeBytes;
     }
 
-    /**
-     * @param config of the actor system
-     */
     public static SkippedSnapshots of(Config config) {
         Heap heap = Heap.ofThisJvm();
         return new SkippedSnapshots(config, heap.maxBytes(), heap::freeBytes);
     }
 
-    /**
-     * @throws com.typesafe.config.ConfigException when the setting is invalid
-     */
+    /** Throws {@link ConfigException} if the setting is invalid. */
     public static boolean isOn(Config config) {
         String value = config.getString(SETTING);
         if (value.equals("on") || value.equals("true")) return true;
@@ -52,12 +47,12 @@ public final class SkippedSnapshots {
                 && config.getBytes("ringfence.snapshots.every-size") >= standard.everyBytes();
     }
 
-    /** What is skipped while the heap has room. */
+    /** The skipping policy while enough heap is free. */
     public SnapshotSkipping atMost() {
         return atMost;
     }
 
-    /** What is skipped with the room that the last garbage collection left. */
+    /** The skipping policy for the heap that was free after the last garbage collection. */
     public SnapshotSkipping now() {
         return freeBytes.getAsLong() < atMost.spacingBytesMax() ? SHORT_OF_HEAP : atMost;
     }

@@ -18,17 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the ownership of a node's data again after it was lost. Each time another process may have
- * written meanwhile, so its replicas have to read their journals again. Thread-safe.
+ * Reacquires ownership of a node's data after it was lost. Another process may have written in
+ * between, so the node's replicas must then replay their journals. Thread-safe.
  */
 public final class DataOwnership {
     private static final Logger LOG = LoggerFactory.getLogger(DataOwnership.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /**
-     * The ownership from when it was taken to when it is lost.
+     * One period of ownership.
      *
-     * @param over completes with the reason then, when {@link #held} has the next one
+     * @param over completes with the cause of the loss, after {@link #held} has moved on to the
+     *     next period
      */
     public record Held(Ownership ownership, CompletableFuture<String> over) {}
 
@@ -46,7 +47,7 @@ public final class DataOwnership {
         begin(current, OwnershipSetup.of(system));
     }
 
-    /** Fails when another process has the data, and the application's actor system goes on. */
+    /** Fails if another process owns the data and this node is a guest, which keeps running. */
     public CompletionStage<Held> held() {
         return current;
     }
@@ -68,7 +69,7 @@ public final class DataOwnership {
         else CoordinatedShutdown.get(system).runAll(new OwnershipLost(cause));
     }
 
-    /** The session of a process that was killed lingers for a while. */
+    /** The database session of a killed process lingers for a while. */
     private Duration patience() {
         return system.settings().config().getDuration("ringfence.session-lock.wait");
     }
@@ -98,14 +99,14 @@ public final class DataOwnership {
                 .execute(() -> takeAgain(next, taking, giveUpNanos));
     }
 
-    /** It may be so for hours. */
+    /** Logs only changes, because the same error may persist for hours. */
     private void tell(String hindrance) {
         if (hindrance.equals(told)) return;
         told = hindrance;
         LOG.warn("{}; trying every {} s", hindrance, PAUSE.toSeconds());
     }
 
-    /** The program finds the same when it begins anew, and says so to its operator. */
+    /** After the shutdown, the next start runs into the same conflict and reports it. */
     private void giveUp(CompletableFuture<Held> next, ReplicaTaken taken) {
         boolean guest = GuestConfig.isGuest(system.settings().config());
         if (guest) next.completeExceptionally(taken);

@@ -7,8 +7,8 @@ import java.util.Set;
 /** Describes an exception, such as one that a state machine threw, in one line. */
 public final class ExceptionText {
     /**
-     * Exceptions that the JVM throws itself. Compiled code may leave their message out, at a
-     * different time on each replica.
+     * Exceptions that the JVM throws itself. JIT-compiled code may omit their message, starting at
+     * a different time on each replica.
      */
     private static final Set<Class<?>> OF_THE_JVM =
             Set.of(
@@ -21,12 +21,12 @@ public final class ExceptionText {
 
     private ExceptionText() {}
 
-    /** A sentence for people. */
+    /** A human-readable message. */
     public static String plainly(Throwable e) {
         return FailureText.message(e);
     }
 
-    /** Why the leader refuses a command that its codec cannot read. */
+    /** The reason for rejecting a command that the leader's codec cannot decode. */
     public static String unreadable(Throwable e) {
         if (FailureText.isProgrammingError(e)) return FailureText.of(e);
         return "the release on the leader's node cannot read this command ("
@@ -34,19 +34,19 @@ public final class ExceptionText {
                 + "). If a later one can, send it again once all nodes run that";
     }
 
-    /** The same on every replica, if what the machine itself says is. */
+    /** A text that is equal on all replicas, if the state machine's own messages are. */
     public static String steadily(Throwable e) {
         return OF_THE_JVM.contains(e.getClass()) ? e.getClass().getName() : plainly(e);
     }
 
     /**
-     * What a session remembers of an exception. Replicas compare digests of these texts, so the
-     * text of a data format must never change.
+     * The text that a session stores for an exception. Replicas compare digests of these texts, so
+     * the text for a given data format must never change.
      */
     public static String remembered(Throwable e, int format) {
         // Builds that know only the first format fail on anything but a RuntimeException.
         if (format == DataFormat.FIRST && e instanceof RuntimeException) return steadily(e);
-        // The messages of these differ from one JDK to the next.
+        // The messages of these exceptions differ between JDK versions.
         if (FailureText.isProgrammingError(e)) return FailureText.ERROR + e.getClass().getName();
         return FailureText.of(e);
     }

@@ -37,7 +37,7 @@ public record GroupContext(
         this(roster, settings, timers, published, metrics, decisions, false);
     }
 
-    /** Of a group whose commands nobody reads. */
+    /** For a group whose leader does not decode commands. */
     public GroupContext(
             Roster roster,
             Settings settings,
@@ -47,7 +47,7 @@ public record GroupContext(
         this(roster, settings, timers, published, metrics, LeaderDecisions.none());
     }
 
-    /** A group whose only voter has the name of this node's replica. */
+    /** A warm-up group, whose only voter is named like this node's replica. */
     public static GroupContext ofWarmup(Settings settings) {
         return new GroupContext(
                 Roster.of("warm-up", settings.replica().name()),
@@ -72,9 +72,6 @@ public record GroupContext(
         return roster.group();
     }
 
-    /**
-     * @param config of the actor system
-     */
     public LeaderRules leaderRules(Config config) {
         return LeaderRules.of(
                 settings.snapshots(),
@@ -83,28 +80,28 @@ public record GroupContext(
                 decisions.given());
     }
 
-    /** The replica on this node has decided on an answer: see {@link Candidates#after}. */
+    /** Records a response of the local replica: see {@link Candidates#after}. */
     public void answers(Response answer, boolean sent) {
         long timeoutMillis = settings.leader().electionTimeoutMillis();
         published.candidates(
                 published.candidates().after(answer, sent, timers.nowMillis(), timeoutMillis));
     }
 
-    /** The leader on this node is in that state now. */
+    /** Publishes the state of the leader on this node. */
     public void leads(LeaderState state) {
         published.leader(Optional.of(state));
         decisions.follow(state);
         metrics.leader().leads(state);
     }
 
-    /** No leader is on this node. */
+    /** Publishes that this node has no leader. */
     public void leadsNoMore() {
         decisions.forget();
         published.leader(Optional.empty());
         metrics.leader().leadsNoMore();
     }
 
-    /** The leader on this node serves after another was lost. */
+    /** Records a completed failover to this node. */
     public void failedOver(Failover last) {
         published.lastFailover(last);
         metrics.leader().failedOver(last);

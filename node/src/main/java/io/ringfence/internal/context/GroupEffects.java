@@ -32,9 +32,7 @@ public final class GroupEffects {
     private final EffectsMetrics metrics;
     private volatile PendingEffects applied = PendingEffects.NONE;
 
-    /**
-     * @param outboxBytesMax an outbox of that size takes no further events
-     */
+    /** An outbox that has reached {@code outboxBytesMax} accepts no further events. */
     public GroupEffects(
             MeterFactory meterFactory, Tags tags, LongSupplier wallMillis, long outboxBytesMax) {
         this.wallMillis = wallMillis;
@@ -57,7 +55,7 @@ public final class GroupEffects {
     }
 
     /** Called by the replica's thread. */
-    @SuppressWarnings("ReferenceEquality") // the very same object is meant
+    @SuppressWarnings("ReferenceEquality") // compares identity on purpose
     public void applied(PendingEffects now) {
         if (now == applied) return;
         metrics.register(now.outboxes().keySet());
@@ -89,7 +87,7 @@ public final class GroupEffects {
         return applied.outbox(outbox).contains(event);
     }
 
-    /** Waits until the outbox contains events after that one, and returns them. */
+    /** Waits until the outbox contains events after the given one, and returns them. */
     public synchronized OutboxQueue awaitEvents(String outbox, EventId after)
             throws InterruptedException {
         OutboxQueue queue = applied.outbox(outbox).after(after);
@@ -100,7 +98,7 @@ public final class GroupEffects {
         return queue;
     }
 
-    /** Waits for that long, unless the event leaves the outbox first. True if it has left. */
+    /** Waits until the event leaves the outbox. Returns false on timeout. */
     public synchronized boolean awaitRemoval(String outbox, EventId event, Duration atMost)
             throws InterruptedException {
         long end = System.nanoTime() + atMost.toNanos();
@@ -112,9 +110,7 @@ public final class GroupEffects {
         return true;
     }
 
-    /**
-     * @param count of failures in a row
-     */
+    /** Records the last error, and the number of consecutive failures. */
     public void failed(String outbox, int count, String error) {
         failures.put(outbox, new Failure(count, error));
         metrics.deliveryFailed(outbox);

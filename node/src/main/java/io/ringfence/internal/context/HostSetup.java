@@ -5,16 +5,13 @@ import akka.actor.typed.ActorSystem;
 import io.ringfence.persistence.Ownership;
 import java.util.Optional;
 
-/**
- * What the program that runs the actor systems of a node tells each of them, beside the
- * configuration.
- */
+/** What the host of a node passes to each of its actor systems, besides the configuration. */
 public final class HostSetup extends Setup {
-    /** Takes the ownership of the replicas' data again. Asks the database, and waits for nobody. */
+    /** Reacquires ownership of the data from the database, without waiting for another owner. */
     public interface Taking {
         /**
-         * @throws io.ringfence.persistence.ReplicaTaken when another process has it
-         * @throws io.ringfence.persistence.StartupException when it is not to be had now
+         * @throws io.ringfence.persistence.ReplicaTaken when another process owns the data
+         * @throws io.ringfence.persistence.StartupException when ownership cannot be acquired now
          */
         Ownership take() throws InterruptedException;
     }
@@ -23,17 +20,14 @@ public final class HostSetup extends Setup {
     private final Ownership ownership;
     private final Taking taking;
 
-    /**
-     * @param groups how many will be started
-     * @param ownership that the process has now
-     */
+    /** Takes the number of groups that will be started, and the current ownership. */
     public HostSetup(int groups, Ownership ownership, Taking taking) {
         this.groups = groups;
         this.ownership = ownership;
         this.taking = taking;
     }
 
-    /** Empty when the program created the actor system by itself. */
+    /** Empty when the application created the actor system itself. */
     public static Optional<HostSetup> of(ActorSystem<?> system) {
         return system.settings().setup().get(HostSetup.class);
     }

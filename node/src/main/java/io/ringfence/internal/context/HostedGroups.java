@@ -7,8 +7,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The groups with a replica on this node. One whose replica has ended for good leaves the others
- * alone. With the last one the actor system ends, unless it is the application's. Thread-safe.
+ * The groups with a replica on this node. A replica that stops permanently does not affect the
+ * others. When the last one stops, the actor system terminates, unless it is the application's.
+ * Thread-safe.
  */
 public final class HostedGroups {
     private final ActorSystem<?> system;
@@ -33,10 +34,10 @@ public final class HostedGroups {
     }
 
     /**
-     * The replica of that group can do no more here.
+     * Records that the group's replica has stopped permanently.
      *
-     * @param reason for the end of the actor system, if there is nothing else in it
-     * @return whether the actor system goes on
+     * @param reason for the shutdown, if this was the last replica
+     * @return whether the actor system keeps running
      */
     public synchronized boolean ended(String group, CoordinatedShutdown.Reason reason) {
         ended.add(group);

@@ -22,7 +22,7 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
         return published.replica().map(PublishedState.View::state);
     }
 
-    /** Those that the last entries of the log name; empty while this replica is of no group. */
+    /** The latest membership in the log; empty while this replica is uninitialized. */
     public Optional<Members> named() {
         return state().flatMap(
                         s ->
@@ -32,13 +32,13 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
                                                         s.log().memberHistory().members(founding)));
     }
 
-    /** Whether the group has other members than it was founded with. */
+    /** Whether the membership has changed since the bootstrap. */
     public boolean haveChanged() {
         return state().flatMap(s -> s.founding().flatMap(s.log().memberHistory()::namedMembers))
                 .isPresent();
     }
 
-    /** The replicas that founded the group, or are to found it. Some may have been removed. */
+    /** The initial voters. Some may have been removed since. */
     public SortedSet<ReplicaId> founders() {
         SortedSet<ReplicaId> founders = new TreeSet<>(roster.voters());
         Optional<Founding> founding = state().flatMap(ReplicaState::founding);
@@ -47,8 +47,8 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
     }
 
     /**
-     * The replicas that vote, and while these change also those before. Of a group that is not
-     * known yet, those that found it.
+     * The voters, including the outgoing ones during a membership change. While this replica is
+     * uninitialized, the initial voters.
      */
     public SortedSet<ReplicaId> voters() {
         Optional<Members> named = named();
@@ -58,14 +58,14 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
         return voters;
     }
 
-    /** All that receive the log, and this replica. */
+    /** All voters and learners, and this replica. */
     public SortedSet<ReplicaId> replicas() {
         SortedSet<ReplicaId> replicas = named().map(Members::all).orElseGet(this::voters);
         replicas.add(replica);
         return replicas;
     }
 
-    /** Why this replica is no member any more; empty when no committed entry removed it. */
+    /** Why this replica is no longer a member; empty unless a committed entry removed it. */
     public Optional<String> removal() {
         return published.replica().flatMap(this::removal);
     }
@@ -74,7 +74,7 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
         return removal(view.state(), view.volatileState()).map(this::removed);
     }
 
-    /** The committed entry that removed a replica; empty while it is a member, or to become one. */
+    /** The committed entry that removed a replica; empty while it is a member or is joining. */
     static Optional<EntryId> removal(ReplicaState s, VolatileState volatileState) {
         if (s.founding().isEmpty()) return Optional.empty();
         Index commit = s.commitIndex().max(volatileState.commitIndex());
@@ -86,7 +86,7 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
                 .map(NamedMembers::at);
     }
 
-    /** A sentence for people. */
+    /** The message that tells the operator of the removal. */
     public String removed(EntryId by) {
         String sentence =
                 "%s was removed from the group %s, by entry %s at the latest. To bring it back,"

@@ -20,9 +20,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /**
- * How the leader on this node decides on commands, and the states that it computes meanwhile for
- * the state machine of the local replica: if both applied the events, the two would soon share
- * nothing, and need twice the memory. Thread-safe.
+ * Defines how the leader on this node decides on commands, and passes its speculative states to the
+ * local replica's state machine. If both applied the events separately, their states would soon
+ * share no objects, and need twice the memory. Thread-safe.
  */
 public final class LeaderDecisions {
     private record Computed(EntryId at, DecidingState<?> state) {}
@@ -50,7 +50,7 @@ public final class LeaderDecisions {
         this.errors = errors;
     }
 
-    /** Of a group whose commands nobody reads. */
+    /** For a group whose leader does not decode commands. */
     public static LeaderDecisions none() {
         return new LeaderDecisions(
                 0,
@@ -91,8 +91,8 @@ public final class LeaderDecisions {
     }
 
     /**
-     * The data format that the status shows as the highest. That of timers and outboxes is not
-     * awaited by a group that uses neither.
+     * The highest data format, as shown in the status. A group that uses neither timers nor
+     * outboxes does not wait for the format that they need.
      *
      * @param active the data format of the replica's log
      */
@@ -109,7 +109,7 @@ public final class LeaderDecisions {
         return effects;
     }
 
-    /** The version of the state machine's rules that this release knows. */
+    /** The state machine version of this release. */
     public int version() {
         return version;
     }
@@ -119,12 +119,12 @@ public final class LeaderDecisions {
         return errors;
     }
 
-    /** Empty when the leader decides by a state, which the local replica's machine hands over. */
+    /** Empty if the leader decides on a state, which it gets from the local replica instead. */
     public Optional<StateAhead> given() {
         return given;
     }
 
-    /** After a step of the leader on this node. */
+    /** Called after each step of the leader on this node. */
     void follow(LeaderState leader) {
         if (!leader.phase().replicates()) {
             forget();
@@ -132,7 +132,7 @@ public final class LeaderDecisions {
         }
         Replication r = leader.replication().orElseThrow();
         EntryId last = r.log().lastId();
-        // What is committed may be applied already.
+        // A committed entry may already have been applied.
         if (!last.index().isAfter(r.commitIndex())) return;
         r.ahead().ifPresent(state -> offer(last, state));
     }
@@ -143,12 +143,12 @@ public final class LeaderDecisions {
         computed.set(new Computed(at, decided));
     }
 
-    /** The leader ended, and with it what is not committed. */
+    /** Drops the offered state, which may be uncommitted, when the leader stops leading. */
     void forget() {
         computed.set(null);
     }
 
-    /** The state that the leader computed after that entry, if it is offered just now. */
+    /** The state that the leader computed after the given entry, if that is currently offered. */
     public Optional<DecidingState<?>> after(EntryId applied) {
         Computed next = computed.get();
         if (next == null || next.at().index().isAfter(applied.index())) return Optional.empty();
@@ -158,8 +158,8 @@ public final class LeaderDecisions {
     }
 
     /**
-     * Refuses a command that this release cannot read, instead of appending it. A replica of a
-     * later release could read it, and would come to another state.
+     * Rejects a command that this release cannot decode, instead of appending it. A replica of a
+     * later release might decode it, and its state would diverge.
      *
      * @param codecs one for each data format
      */
@@ -175,7 +175,7 @@ public final class LeaderDecisions {
 
         @Override
         public Decided decide(Entry command, int version, int format) {
-            // Before that, replicas may be there that do not know a refusal.
+            // Until a version is active, some replicas may not support rejection entries.
             if (version == 0) return new Decided(command, this);
             Content.Command c = (Content.Command) command.content();
             try {

@@ -4,14 +4,11 @@ import io.ringfence.persistence.CorruptRecord;
 import io.ringfence.persistence.snapshot.DiskDamage;
 import io.ringfence.protocol.Invariants;
 
-/** Tells errors that a retry cannot fix from those that it may fix. */
+/** Distinguishes errors that a retry cannot fix from transient ones. */
 public final class PermanentFailure {
     private PermanentFailure() {}
 
-    /**
-     * True of broken invariants, of bytes that are no event, of damaged files of the database, and
-     * of errors of the machine.
-     */
+    /** True for violated invariants, corrupt records, damaged database files and any Error. */
     public static boolean is(Throwable failure) {
         if (DiskDamage.causes(failure)) return true;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

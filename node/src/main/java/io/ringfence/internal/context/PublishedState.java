@@ -49,7 +49,7 @@ public final class PublishedState {
         return laterCommands;
     }
 
-    /** Empty until it has recovered. */
+    /** Empty until the replica has replayed its journal. */
     public Optional<View> replica() {
         return replica;
     }
@@ -60,7 +60,7 @@ public final class PublishedState {
         if (halts) onHalt.run();
     }
 
-    /** The candidates that the replica has answered. */
+    /** The candidates that the replica has responded to. */
     public Candidates candidates() {
         return candidates;
     }
@@ -108,7 +108,7 @@ public final class PublishedState {
         return leader.map(LeaderState::phase);
     }
 
-    /** Whether that one is ahead of the leader of {@code other}; false without one. */
+    /** Whether the leader on this node is ahead of the leader of that term; false without one. */
     public boolean isLeaderAheadOf(Term other) {
         return leader.filter(own -> own.isAheadOf(other)).isPresent();
     }
@@ -117,10 +117,7 @@ public final class PublishedState {
         leader = now;
     }
 
-    /**
-     * The first entry of the epoch in which the leader on this node serves; empty while it does
-     * not.
-     */
+    /** The no-op entry of the leader on this node; empty unless that leader is serving. */
     public Optional<EntryId> fence() {
         return fence;
     }
@@ -130,12 +127,12 @@ public final class PublishedState {
         fenceListeners.forEach(Runnable::run);
     }
 
-    /** They are called when {@link #fence()} may have changed, and must not block. */
+    /** Listeners are called when {@link #fence()} may have changed, and must not block. */
     public List<Runnable> fenceListeners() {
         return fenceListeners;
     }
 
-    /** Whether every replica was seen on a node whose version can end sessions early. */
+    /** Whether every replica has been seen on a release that can close sessions. */
     public boolean allEndSessions() {
         return allEndSessions;
     }
@@ -144,7 +141,7 @@ public final class PublishedState {
         allEndSessions = true;
     }
 
-    /** The last one that ended with a leader on this node. */
+    /** The last failover to this node. */
     Optional<Failover> lastFailover() {
         return lastFailover;
     }

@@ -29,9 +29,6 @@ public final class ReplicaStatusMapper {
     private final String node;
     private final ThisProcess process;
 
-    /**
-     * @param node this node's address
-     */
     public ReplicaStatusMapper(GroupContext shared, String node, ThisProcess process) {
         this.shared = shared;
         this.node = node;
@@ -97,7 +94,7 @@ public final class ReplicaStatusMapper {
         return new NamedMembers(s.log().memberHistory().members(founding), at);
     }
 
-    /** Enough to tell two apart by eye. */
+    /** A prefix that is long enough to compare digests by eye. */
     private static String shortened(Digest digest) {
         return digest.hex().substring(0, Math.min(DIGEST_DIGITS, digest.hex().length()));
     }
@@ -142,7 +139,7 @@ public final class ReplicaStatusMapper {
                 s.effects());
     }
 
-    /** For a replica that this node never heard from. */
+    /** The status of a replica that has never reported to this node. */
     public ReplicaStatus unknown(ReplicaId replica) {
         boolean own = replica.equals(shared.replica());
         return new ReplicaStatus(

@@ -16,7 +16,7 @@ public final class RuleLog {
 
     public static void decided(
             Logger logger, Object who, List<Message> messages, LeaderDecision decision) {
-        // Time passes often, and mostly means nothing.
+        // Ticks are frequent, and most have no effect.
         if (messages.get(0) instanceof Local.Tick && decision.actions().isEmpty()) return;
         if (!logger.isDebugEnabled()) return;
         messages.forEach(m -> logger.debug("{} receives {}", who, MessageLines.message(m)));

@@ -2,7 +2,7 @@ package io.ringfence.internal.context;
 
 import io.ringfence.protocol.ServingState;
 
-/** A serving state in words, for the log and for clients. */
+/** Describes a serving state, for the log and for clients. */
 public final class ServingText {
     private ServingText() {}
 

@@ -13,10 +13,11 @@ import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
 
-/** Gauges over {@link PublishedState}. They are computed when somebody reads them. */
+/** Gauges over {@link PublishedState}, computed on each read. */
 public final class StateGauges {
     private final MeterFactory meterFactory;
     private final Tags tags;
@@ -160,16 +161,12 @@ public final class StateGauges {
         return published.phase().map(Labels::of).orElse("");
     }
 
-    private interface Word {
-        String now();
-    }
-
-    private void oneOf(String name, String label, String value, Word word) {
+    private void oneOf(String name, String label, String value, Supplier<String> current) {
         meterFactory.gauge(
                 name,
                 tags.and(label, value),
                 "1 for the " + label + " that it is in, 0 for the others.",
-                () -> word.now().equals(value) ? 1 : 0);
+                () -> current.get().equals(value) ? 1 : 0);
     }
 
     private void of(String name, String description, ToDoubleFunction<PublishedState.View> value) {
@@ -185,7 +182,7 @@ public final class StateGauges {
                         .description(description));
     }
 
-    /** 0 until the replica has recovered. */
+    /** 0 until the replica has replayed its journal. */
     private double value(ToDoubleFunction<PublishedState.View> value) {
         return published.replica().map(value::applyAsDouble).orElse(0.0);
     }

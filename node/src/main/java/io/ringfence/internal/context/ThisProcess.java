@@ -10,17 +10,14 @@ import java.util.function.Predicate;
 /**
  * This node's process, for the status pages of all nodes.
  *
- * @param directory whose disk is shown
- * @param page the address of its own page
+ * @param directory selects the disk whose usage is shown
+ * @param page the URL of this node's status page
  */
 public record ThisProcess(Optional<String> directory, Optional<String> page) {
     private static final String VERSION =
             Optional.ofNullable(ThisProcess.class.getPackage().getImplementationVersion())
                     .orElse("");
 
-    /**
-     * @param config of the actor system
-     */
     public static ThisProcess of(Config config) {
         return new ThisProcess(
                 given(config, "ringfence.status.directory"),

@@ -4,11 +4,11 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 
 /**
- * The timer of an actor's rules. It fires each tick while something is in progress, and otherwise
- * only as often as a leader must be heard. An actor that gets a message between two firings looks
- * at the clock first.
+ * The timer that drives an actor's rules. It fires every tick while work is in flight, and
+ * otherwise only at the heartbeat interval. An actor that receives a message in between updates the
+ * time of its rules first.
  *
- * @param <C> what the actor takes
+ * @param <C> the actor's message type
  */
 public final class Ticks<C> {
     private final TimerScheduler<C> timers;
@@ -24,20 +24,20 @@ public final class Ticks<C> {
         this.beat = Duration.ofMillis(shared.settings().leader().heartbeatMillis());
     }
 
-    /** After a start or a restart, which ended the timers. */
+    /** Call after each start of the actor, because a restart cancels its timers. */
     public void begin() {
         calm = false;
         timers.startTimerWithFixedDelay(wake, tick);
     }
 
-    /** After each tick: whether nothing is under way. */
+    /** Call after each tick, to adjust the interval. */
     public void passed(boolean nothingInFlight) {
         if (calm == nothingInFlight) return;
         calm = nothingInFlight;
         timers.startTimerWithFixedDelay(wake, calm ? beat : tick);
     }
 
-    /** Whether the rules would decide by a time that is no more. */
+    /** Whether the time known to the rules is at least one tick old. */
     public boolean isOld(long thenMillis, long nowMillis) {
         return nowMillis - thenMillis >= tick.toMillis();
     }

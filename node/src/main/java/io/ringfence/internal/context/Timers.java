@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * several at once.
  */
 public interface Timers {
-    /** Time and chance now. */
+    /** The current time, with fresh random bits. */
     Local.Tick tick();
 
     /** The monotonic clock alone, in milliseconds. */
@@ -21,23 +21,22 @@ public interface Timers {
         return tick().wallMillis();
     }
 
-    /** A read by lease, to be looked at now. */
+    /** A lease read, stamped with the current time. */
     default Local.LeaseRead leaseRead(long request) {
         Local.Tick now = tick();
         return new Local.LeaseRead(request, now.nowMillis(), now.wallMillis());
     }
 
-    /** This machine's clocks, the monotonic one from now on, and its source of random numbers. */
+    /** The system's clocks and random numbers. The monotonic clock starts at zero. */
     static Timers system() {
         return new OfTheSystem();
     }
 
-    /** The same timers with a wall clock that is ahead by this much, or behind if negative. */
+    /** These timers with the wall clock shifted forwards, or backwards if negative. */
     default Timers withWallAhead(Duration by) {
         return by.isZero() ? this : new Shifted(this, by.toMillis());
     }
 
-    /** See {@link #withWallAhead}. */
     record Shifted(Timers right, long aheadMillis) implements Timers {
         @Override
         public Local.Tick tick() {
@@ -52,7 +51,6 @@ public interface Timers {
         }
     }
 
-    /** See {@link #system}. */
     final class OfTheSystem implements Timers {
         private final SecureRandom random = new SecureRandom();
         private final long origin = System.nanoTime();

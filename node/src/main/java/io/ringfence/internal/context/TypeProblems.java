@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * Keeps a new group from starting with types whose values cannot be stored. A group that has data
  * starts in any case.
  *
- * <p>An empty replica of several cannot tell at its start whether its group is new, or whether its
- * disk was wiped. It starts, and fails when a leader asks it to bootstrap the group.
+ * <p>In a group of several replicas, an empty replica cannot tell at startup whether the group is
+ * new or its disk was wiped. It starts, and fails when a leader asks it to bootstrap the group.
  */
 public final class TypeProblems {
     private static final Logger LOG = LoggerFactory.getLogger(TypeProblems.class);
@@ -40,7 +40,7 @@ public final class TypeProblems {
         }
     }
 
-    /** Why a new group does not start with that state machine; empty when it does. */
+    /** Why a new group cannot start with this state machine; empty if it can. */
     public static Optional<String> refusal(String group, StateMachine<?, ?, ?> machine) {
         List<String> problems = of(machine);
         if (problems.isEmpty()) return Optional.empty();

@@ -9,9 +9,7 @@ final class Backoff {
 
     private Backoff() {}
 
-    /**
-     * @param failures in a row, from 1
-     */
+    /** The pause after this many consecutive failures, at least one. */
     static Duration after(int failures) {
         Duration pause = FIRST.multipliedBy(1L << Math.min(failures - 1, 10));
         return pause.compareTo(LONGEST) < 0 ? pause : LONGEST;

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one task in each epoch that this node leads. A run starts only when the one before has
- * returned. There is no thread while the node does not lead.
+ * Runs a task once in each epoch that this node leads. A run starts only after the previous run has
+ * returned. No thread exists while the node does not lead.
  */
 public final class LeaderTaskRunner implements Registration {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTaskRunner.class);
@@ -53,9 +53,7 @@ public final class LeaderTaskRunner implements Registration {
         this.published = published;
     }
 
-    /**
-     * @param name for the thread and the log
-     */
+    /** The name appears in the thread's name and in the log. */
     public static Registration start(String name, LeaderTask task, PublishedState published) {
         LeaderTaskRunner runner =
                 new LeaderTaskRunner(name, Objects.requireNonNull(task, "task"), published);
@@ -91,9 +89,9 @@ public final class LeaderTaskRunner implements Registration {
         }
     }
 
-    /** Null when the thread is to end. */
+    /** Returns null when the thread should exit. */
     private synchronized Epoch next() {
-        // An interrupt was meant for the run before.
+        // A pending interrupt was meant for the previous run.
         Thread.interrupted();
         if (wanted == null || wanted.equals(started)) {
             thread = null;

@@ -38,7 +38,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private static final long BATCH_BYTES_MAX = 4 << 20;
     private static final Duration WITHIN = Duration.ofSeconds(10);
 
-    /** Calls without a command share an acknowledgement for at most this long. */
+    /** Handler calls that return no command share one acknowledgement, for at most this long. */
     private static final long UNACKNOWLEDGED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final GroupContext shared;
@@ -47,7 +47,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private final Outbox<E, C> outbox;
     private final Requester<C, ?> requester;
 
-    // Of the current run.
+    // State of the current run.
     private EventId acknowledged;
     private int batchEvents;
     private int failures;
@@ -195,9 +195,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                 failures == 0 ? thrown : null);
     }
 
-    /**
-     * @param thrown is logged with its stack trace; may be null
-     */
+    /** Logs the failure and backs off. {@code thrown} may be null, to omit the stack trace. */
     private void pause(EventId event, String why, Throwable thrown) throws InterruptedException {
         failures++;
         effects.failed(outbox.name(), failures, why);

@@ -12,23 +12,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Collects the answers that a leader gives while it handles one message, and sends them as one
- * message for each router.
- */
+/** Collects a leader's responses while it handles a message, and sends one batch per router. */
 final class AnswerBatches {
     private final Map<ActorRef<RouterMessage>, List<RouterMessage.Settled>> waiting =
             new LinkedHashMap<>();
 
-    /** Routers on other nodes that take several answers in one message; older versions do not. */
+    /** Remote routers that accept batched responses. Earlier releases do not. */
     private final Set<ActorRef<RouterMessage>> takers = new HashSet<>();
 
-    /** That router can take several outcomes in one message. */
     void together(ActorRef<RouterMessage> router) {
         takers.add(router);
     }
 
-    /** Routers get outcomes one by one until they ask again. */
+    /** Remote routers get single responses until they announce support for batches again. */
     void forgetTakers() {
         takers.clear();
     }

@@ -29,13 +29,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Gives leaders of this node to others until all have about as many ({@link Balance}): after a
- * start, and when nodes come or go. Then a leader stays where it is, also where an operator moves
- * it. A node that was unreachable gets leaders again once it has been reachable for a while. Every
- * node that has several groups has one.
+ * Transfers leadership from this node to others until all nodes lead about equally many groups
+ * ({@link Balance}). It runs after a start, and when nodes join or leave. In between, leaders stay
+ * where they are, even after a manual transfer. A node that was unreachable becomes a target again
+ * once it has been reachable for a while. The actor is idle on a node with only one group.
  */
 public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
-    /** The messages of this actor. */
     public sealed interface Command {}
 
     /** A group that was started on this node. */
@@ -51,10 +50,10 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
 
     private record Look() implements Command {}
 
-    /** A leader has moved by then, and this node has heard of it. */
+    /** Long enough for a transfer to complete, and for this node to learn of it. */
     private static final Duration LOOK = Duration.ofMillis(250);
 
-    /** While something cannot move, such as to a replica that recovers. */
+    /** The interval while transfers make no progress, for example to a recovering replica. */
     private static final Duration LATER = Duration.ofSeconds(5);
 
     /** Each pause of a node costs an election for each of its leaders, and pauses recur. */
@@ -73,9 +72,7 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         return create(STEADY);
     }
 
-    /**
-     * @param steady for how long a node that was unreachable gets no leader
-     */
+    /** A node that was unreachable gets no leader for the duration {@code steady}. */
     static Behavior<Command> create(Duration steady) {
         return Behaviors.supervise(
                         Behaviors.<Command>setup(
@@ -93,7 +90,7 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         this.timers = timers;
         this.steady = steady;
         GroupNodes.tellChanges(context, new Changed());
-        // The later adapter takes precedence, for the subscription above.
+        // This adapter is registered later, so it overrides the one above for its event type.
         context.messageAdapter(ReachableMember.class, event -> new Resumed(event.member()));
     }
 
@@ -140,7 +137,7 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         GroupContext any = groups.get(groups.firstKey()).shared();
         Set<ReplicaId> nodes = targets(any);
         if (allLead) Balance.next(any.replica(), leaders, nodes, last).ifPresent(this::give);
-        // While another node has the most leaders, this one may be the next that gives.
+        // While another node has the most leaders, this node may be the next to transfer one.
         boolean settled = allLead && Balance.isEven(leaders, nodes);
         if (!settled) timers.startSingleTimer(new Look(), looks < LOOKS_MAX ? LOOK : LATER);
         return this;
@@ -155,7 +152,7 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         return nodes;
     }
 
-    /** Empty while none serves, as far as this node knows. */
+    /** Empty while no leader is serving, as far as this node knows. */
     private static Optional<ReplicaId> leader(Started group) {
         PublishedState published = group.shared().published();
         if (!(published.serving() instanceof ServingState.Serving)) return Optional.empty();

@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The orderly end of a leader that moves to another node. It is over once every accepted request
- * was answered, and every reachable node's router has confirmed that none of its requests is still
- * on the way. A request that arrived later would have an unknown outcome.
+ * Tracks the graceful stop of a leader. The drain is complete once every accepted request has its
+ * outcome, and the router of every reachable node has confirmed that it has no more requests in
+ * flight. A request that arrived later would have an unknown outcome.
  */
 final class Drain {
     private final Set<ReplicaId> unheard = new TreeSet<>();
@@ -23,7 +23,7 @@ final class Drain {
         return begun;
     }
 
-    /** Nodes that left, or that cannot be reached, are not waited for. */
+    /** Stops waiting for nodes that have left or are unreachable. */
     void changed(GroupNodes groupNodes) {
         unheard.retainAll(groupNodes.reachable());
     }

@@ -11,9 +11,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records when a leader reached each phase on its way to serve. */
+/** Records when a new leader completed each phase before it served. */
 final class FailoverTimeline {
-    /** The last leader's node was lost, as this node noticed at that time. */
+    /** The loss of the previous leader's node, and when this node detected it. */
     record Loss(String replica, long detectedAtMillis) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderActor.class);
@@ -21,9 +21,7 @@ final class FailoverTimeline {
     private final Map<Phase, Long> at = new EnumMap<>(Phase.class);
     private Optional<Loss> loss;
 
-    /**
-     * @param loss that the leader starts after; empty when the last one moved, or there was none
-     */
+    /** The loss is empty after a leadership transfer, or if there was no previous leader. */
     FailoverTimeline(Optional<Loss> loss, long startedAtMillis) {
         this.loss = loss;
         at.put(Phase.STARTED, startedAtMillis);
@@ -34,7 +32,7 @@ final class FailoverTimeline {
         return new FailoverTimeline(loss, shared.timers().nowMillis());
     }
 
-    /** A phase that is skipped ends together with the one before. */
+    /** Records the end of all earlier phases, including skipped ones. */
     void entered(LeaderPhase phase, long nowMillis) {
         switch (phase) {
             case WAITING, PROBING -> at.keySet().removeIf(p -> p.compareTo(Phase.STARTED) > 0);
@@ -52,7 +50,7 @@ final class FailoverTimeline {
         }
     }
 
-    /** It serves now, and shows what the time went to if that was since the loss of a leader. */
+    /** Called when the leader serves. After a failover, publishes and logs the timeline. */
     void note(LeaderState leader, GroupContext shared) {
         Optional<Failover> failover = after(leader.term().value(), shared.timers().nowMillis());
         if (failover.isEmpty()) return;
@@ -64,7 +62,7 @@ final class FailoverTimeline {
         if (!shared.warmup()) LOG.info("{} serves: {}", leader.id(), phases);
     }
 
-    /** What the time since the loss went to; told once. */
+    /** The timeline since the loss. Only the first call returns it. */
     Optional<Failover> after(long epoch, long nowMillis) {
         Optional<Loss> since = loss;
         loss = Optional.empty();

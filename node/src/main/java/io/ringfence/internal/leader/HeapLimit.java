@@ -10,20 +10,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses writes before the heap is full, since an {@code OutOfMemoryError} ends the node. It looks
- * at what remains in use after a garbage collection. Until a later one finds room, it accepts only
- * a few writes after each pause: they may delete something, and the next collection may be far off.
+ * Rejects writes before the heap is full, because an {@code OutOfMemoryError} stops the node. It
+ * checks the heap in use after a garbage collection. Until a later collection frees enough, it
+ * alternates between pausing and accepting a few writes: these may delete data, and the next
+ * collection may be far off.
  */
 final class HeapLimit {
-    /** G1 needs the tenth that is left to collect at all. */
+    /** G1 needs the remaining tenth to collect at all. */
     private static final double FULL = 0.9;
 
     private static final long HOLDS_MILLIS = 1_000;
 
-    /** The writes between two pauses take one such part of the heap. */
+    /** The writes between two pauses may take the heap size divided by this. */
     private static final long PARTS = 1_000;
 
-    /** Roughly what an entry takes in memory beside its command. */
+    /** The approximate memory overhead of an entry, excluding its command. */
     private static final long ENTRY_BYTES = 256;
 
     private static final long LOGGED_EVERY_MILLIS = 60_000;
@@ -40,9 +41,7 @@ final class HeapLimit {
     private long allowedBytes;
     private long loggedAt;
 
-    /**
-     * @param millis of a clock that only goes forwards
-     */
+    /** The clock {@code millis} must be monotonic. */
     HeapLimit(long maxBytes, LongSupplier millis) {
         this.maxBytes = maxBytes;
         this.millis = millis;
@@ -60,7 +59,7 @@ final class HeapLimit {
         return heapLimit;
     }
 
-    /** So much is in use after a collection. */
+    /** Called after each garbage collection. */
     synchronized void collected(long usedBytes) {
         full = usedBytes >= FULL * maxBytes;
         if (!full) return;
@@ -76,7 +75,7 @@ final class HeapLimit {
                 maxBytes / MIB);
     }
 
-    /** Reads need room only for a moment, and snapshots free memory. */
+    /** Only writes are limited: reads need memory only briefly, and snapshots free memory. */
     boolean refuses(LeaderMessage request) {
         if (!full) return false;
         if (request instanceof LeaderMessage.Submit write) return !accepts(write.command().size());
@@ -98,7 +97,6 @@ final class HeapLimit {
         allowedBytes = maxBytes / PARTS;
     }
 
-    /** The outcome of a refused write. */
     static Outcome<Payload> refused() {
         return REFUSED;
     }

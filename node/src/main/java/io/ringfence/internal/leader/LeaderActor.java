@@ -68,12 +68,12 @@ import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
 /**
- * The actor of a group's leader, a singleton that {@link LeaderManagerActor} starts. It carries out
- * what {@link LeaderRules} decides. It ends when another leader is alive, or after it made room for
- * one. After an exception it restarts in place ({@link LeaderSupervisor}).
+ * The leader of a group, started by {@link LeaderManagerActor}. It executes the decisions of {@link
+ * LeaderRules}. It stops when another leader is alive, or after it has stepped down. After an
+ * exception it restarts in place ({@link LeaderSupervisor}).
  */
 public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
-    /** After this time the leader repeats its news, and then at this interval. */
+    /** The delay before the serving state is announced for the second time. */
     private static final long RETELL_MILLIS = 1_000;
 
     private static final long RETELL_AGAIN_MILLIS = 2_000;
@@ -103,7 +103,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private boolean makesRoom;
     private final ActorRef<ClusterEvent.CurrentClusterState> membership;
     private GroupNodes groupNodes;
-    // The last epoch that a quorum granted to us: what we say carries no other.
+    // The last epoch that a quorum granted to this leader. Announcements carry no other term.
     private Term epoch = Term.ZERO;
     private long toldAtMillis;
     private long retellMillis = RETELL_MILLIS;
@@ -112,9 +112,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private final LeaderTicks ticks;
     private final HeapLimit heapLimit = HeapLimit.ofThisJvm();
 
-    /**
-     * @param resigned the leader that made room for this one, if one did
-     */
+    /** {@code resigned} is the leader that stepped down in favour of this one, if any. */
     static Behavior<LeaderMessage> create(
             GroupContext shared,
             Siblings siblings,
@@ -201,9 +199,9 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         return decide(Collections.singletonList(message));
     }
 
-    /** Decides on messages that arrived together. The entries that they append leave together. */
+    /** Decides on messages that arrived together, so their entries are replicated together. */
     private Behavior<LeaderMessage> decide(List<Message> told) {
-        // Who gives way only refuses what is still on its way here, and never campaigns again.
+        // A leader that steps down only rejects requests still in flight, and never campaigns.
         if (makesRoom) return drained();
         shared.published().candidates().end(state, told.get(0)).ifPresent(this::perform);
         if (ends) return drained();
@@ -256,7 +254,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private void send(ReplicaId to, Message message) {
-        // It is sent again until it is answered, or the founding is given up.
+        // Safe to drop: it is resent until the replica responds, or the bootstrap is abandoned.
         if (message instanceof Message.Found
                 && ReachabilityState.of(getContext().getSystem()).isFoundingHeld()) return;
         ReplicaMessage.Deliver envelope =
@@ -287,7 +285,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         if (serving instanceof ServingState.Serving) timeline.note(state, shared);
     }
 
-    /** A leader that moves takes no more requests. Routers need not find that out by asking. */
+    /** A draining leader announces that it is not serving, so routers stop sending to it. */
     private void tellServing(ServingState serving) {
         toldAtMillis = state.clock().nowMillis();
         retellMillis = RETELL_MILLIS;
@@ -298,7 +296,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         groupNodes.all().forEach(node -> node.router().tell(told));
     }
 
-    /** The replica here is not fit for a leader. The best of the others is asked at once. */
+    /** Steps down because the local replica is unhealthy. The best successor starts at once. */
     private void handOver(String reason) {
         logger().warn("{} hands over: {}", state.id(), reason);
         manager.tell(new LeadershipTransferMessage.Unfit());
@@ -318,7 +316,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         return take(m.requests());
     }
 
-    /** Has the rules decide on them under numbers of ours. */
+    /** Numbers the requests, and passes them to the rules. */
     private Behavior<LeaderMessage> take(List<LeaderMessage> all) {
         List<Message> messages = new ArrayList<>(all.size());
         for (LeaderMessage request : all) {
@@ -331,7 +329,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         return messages.isEmpty() ? drained() : decide(messages);
     }
 
-    /** The answer follows when {@code Serving} of the new epoch is published. */
+    /** The response is sent when the new epoch is published as {@code Serving}. */
     private Behavior<LeaderMessage> onPromote(Promote m) {
         Requests.Asker asker = new Requests.Asker(m.id(), m.replyTo());
         if (drain.begun() || shared.published().fence().isEmpty()) return refuse(asker);
@@ -365,7 +363,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
             drain();
             return drained();
         }
-        // Whoever wants to lead asks again.
+        // The node that wants to lead repeats its request.
         if (m.to().isPresent()) return this;
         String why = NoSuccessor.reason(state, shared, groupNodes);
         manager.tell(new LeadershipTransferMessage.Stays(why));
@@ -433,7 +431,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         timers.startSingleTimer(new DrainEnds(), shared.settings().drain());
     }
 
-    /** If that is for good nothing accepted can be answered; the group's actor says why. */
+    /** After a permanent failure no accepted request can complete. GroupActor logs the cause. */
     private Behavior<LeaderMessage> onLocalReplicaFailed(Failure failure) {
         decide(new Local.LocalReplicaFailed(failure));
         if (failure instanceof Failure.Permanent f) requests.abandonAll(f.cause());
@@ -445,7 +443,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         return drained();
     }
 
-    /** After each message: what was answered leaves, and a leader that moves may be done. */
+    /** Called after each message: flushes the responses, and stops if the drain is complete. */
     private Behavior<LeaderMessage> drained() {
         answers.send();
         if (ends) return stopped();

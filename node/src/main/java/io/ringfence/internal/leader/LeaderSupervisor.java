@@ -13,7 +13,7 @@ import io.ringfence.protocol.Failure;
 
 /**
  * Handles exceptions of a leader's actor. After a permanent error the node leaves the cluster, so
- * that another node can lead. After any other error the actor restarts and begins by probing.
+ * that another node can lead. After any other error the actor restarts, beginning with a pre-vote.
  */
 final class LeaderSupervisor extends BehaviorInterceptor<LeaderMessage, LeaderMessage> {
     private final ActorRef<GroupActorMessage> group;
@@ -38,15 +38,15 @@ final class LeaderSupervisor extends BehaviorInterceptor<LeaderMessage, LeaderMe
         try {
             return target.apply(context, message);
         } catch (RuntimeException | Error e) {
-            // Akka itself handles a JVM that is broken.
+            // Akka itself handles fatal JVM errors.
             if (e instanceof VirtualMachineError || !PermanentFailure.is(e)) throw e;
             return poison(context.asJava().getSelf(), e);
         }
     }
 
-    /** The leader's state is as before the message: rules change nothing on the way to an error. */
+    /** The leader's state is unchanged, because rules that throw have no side effects. */
     private Behavior<LeaderMessage> poison(ActorRef<LeaderMessage> leader, Throwable e) {
-        // The failure rule itself failed. The node leaves all the same.
+        // Handling the first failure failed too. The node still leaves.
         if (poisoned) return Behaviors.stopped();
         poisoned = true;
         leader.tell(new LeaderMessage.LocalReplicaFailed(new Failure.Permanent(e.toString())));

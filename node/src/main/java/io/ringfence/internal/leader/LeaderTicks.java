@@ -19,7 +19,7 @@ import java.util.OptionalLong;
 
 /** Decides when a leader's rules get a tick: regularly, to send a commit index, and for timers. */
 final class LeaderTicks {
-    /** How long replicas wait for a commit index when no entries bring it. */
+    /** The longest delay of a new commit index when no append carries it. */
     private static final Duration FLUSH = Duration.ofMillis(10);
 
     /** Akka's scheduler rejects delays of some months. */
@@ -38,7 +38,7 @@ final class LeaderTicks {
         regular.begin();
     }
 
-    /** Those messages, after a tick if the time of the rules is out of date. */
+    /** Returns the messages, preceded by a tick if the time known to the rules is stale. */
     List<Message> inTime(LeaderState state, List<Message> told) {
         boolean old = regular.isOld(state.clock().nowMillis(), clock.nowMillis());
         if (!old || told.get(0) instanceof Local.Tick) return told;
@@ -49,7 +49,7 @@ final class LeaderTicks {
     }
 
     /**
-     * After each step of the rules.
+     * Schedules the next ticks. Called after each step of the rules.
      *
      * @param draining whether the leader hands over: its successor must be able to catch up
      */

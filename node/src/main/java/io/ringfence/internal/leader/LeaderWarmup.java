@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs a failover in memory, once in the life of a JVM. A takeover needs some hundred classes that
- * a follower has not loaded, and loading them takes longer than the election itself.
+ * Runs a failover in memory, once per JVM. A takeover needs some hundred classes that a follower
+ * has not loaded, and loading them takes longer than the election itself.
  *
  * <p>After {@link RulesWarmup}, this actor starts a {@link LeaderActor} of a group of one, and
  * plays its replica, its manager and a router. Nothing is written, logged, or sent to another node.
@@ -41,10 +41,7 @@ public final class LeaderWarmup extends AbstractBehavior<Object> {
     private final ActorRef<LeaderMessage> leader;
     private final ActorRef<RouterMessage> outcomes;
 
-    /**
-     * Starts the warm-up as a child of that actor, on another thread, unless that was done. A sole
-     * voter needs none.
-     */
+    /** Starts the warm-up once, as a child on another thread. A sole voter needs none. */
     public static void startOnce(ActorContext<?> parent, GroupContext group) {
         boolean alone = group.members().voters().equals(Set.of(group.replica()));
         if (alone || STARTED.getAndSet(true)) return;
@@ -53,9 +50,7 @@ public final class LeaderWarmup extends AbstractBehavior<Object> {
                 DispatcherSelector.blocking());
     }
 
-    /**
-     * @param outcomes gets those of the commands that the leader is given
-     */
+    /** Sends the outcomes of the warm-up commands to {@code outcomes}. */
     static Behavior<Object> create(Settings settings, ActorRef<RouterMessage> outcomes) {
         return Behaviors.setup(
                 context -> {
@@ -90,7 +85,7 @@ public final class LeaderWarmup extends AbstractBehavior<Object> {
                 .onMessage(ReplicaMessage.Deliver.class, m -> onDeliver(m.message()))
                 .onMessage(ReplicaMessage.ReportResults.class, m -> onServing())
                 .onMessage(RouterMessage.SettledAll.class, this::onSettled)
-                // What the leader tells its manager needs no reaction.
+                // Messages to the manager need no reaction.
                 .onAnyMessage(m -> this)
                 .onSignal(Terminated.class, m -> Behaviors.stopped())
                 .build();

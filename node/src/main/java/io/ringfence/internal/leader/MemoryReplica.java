@@ -27,7 +27,7 @@ final class MemoryReplica {
         on(new Local.Start(id.name()));
     }
 
-    /** The answers to a leader's message. Both are encoded and decoded, as between nodes. */
+    /** Returns the responses to a leader's message. Both are serialized, as between nodes. */
     List<Response> deliver(Message message) {
         return on(copy(message)).stream().map(answer -> (Response) copy(answer)).toList();
     }
@@ -36,7 +36,7 @@ final class MemoryReplica {
         return MessageCodec.decode(MessageCodec.encode(message));
     }
 
-    /** Handles a message of the replica's own node. */
+    /** Handles a local message, without serialization. */
     List<Response> on(Message message) {
         Decision decision = rules.on(state, volatileState, message);
         state = ReplicaRules.fold(state, decision.events());

@@ -8,7 +8,7 @@ import io.ringfence.protocol.leader.Successors;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Says to people why a leader cannot move. */
+/** Explains to the operator why leadership cannot be transferred. */
 final class NoSuccessor {
     private NoSuccessor() {}
 

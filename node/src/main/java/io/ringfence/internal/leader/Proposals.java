@@ -13,9 +13,7 @@ import io.ringfence.protocol.message.Message;
 final class Proposals {
     private Proposals() {}
 
-    /**
-     * @param number by which the leader knows the request
-     */
+    /** {@code number} identifies the request within the leader. */
     static Message of(LeaderMessage request, long number, GroupContext shared) {
         if (request instanceof LeaderMessage.Submit m) {
             Payload command =
@@ -34,13 +32,13 @@ final class Proposals {
                     ? new Local.Read(number)
                     : MembersFormat.change(number, m.change());
         }
-        // Every version that can change members can end sessions.
+        // Every release that can change the membership can also close sessions.
         boolean known = shared.published().allEndSessions() || shared.members().haveChanged();
         if (request instanceof LeaderMessage.OpenSession) {
             return new Local.OpenSession(number, shared.settings().sessions(), known);
         }
         if (request instanceof LeaderMessage.Query m && m.closes()) {
-            // Until every replica knows such entries, the session ends by its time to live.
+            // Until every replica supports such entries, the session expires by its TTL instead.
             return known
                     ? new Local.CloseSession(number, SessionFormat.toClose(m.query()))
                     : new Local.Read(number);

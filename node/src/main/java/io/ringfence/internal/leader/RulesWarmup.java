@@ -65,7 +65,7 @@ final class RulesWarmup {
         say(new Local.Tick(now, now, 0));
     }
 
-    /** Gives the message to the leader, and then all answers that follow from it. */
+    /** Passes the message to the leader, followed by all responses that it causes. */
     private void say(Message message) {
         inbox.add(message);
         while (!inbox.isEmpty()) decide(inbox.remove());

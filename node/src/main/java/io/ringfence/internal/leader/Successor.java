@@ -10,14 +10,14 @@ import io.ringfence.protocol.leader.Replication;
 import io.ringfence.protocol.leader.Successors;
 import java.util.Optional;
 
-/** The replica whose node leads after this leader, once that is to move. */
+/** Chooses and notifies the target of a leadership transfer. */
 final class Successor {
-    /** When the leader replicated last: what it knows of the others. */
+    /** The leader's last state while replicating, which contains the followers' progress. */
     private LeaderState replicating;
 
     private Optional<ReplicaId> chosen = Optional.empty();
 
-    /** Who was asked for while it lacked entries, and up to where it had them. */
+    /** The last requested target that was lagging. The next field is its match index. */
     private Optional<ReplicaId> lagging = Optional.empty();
 
     private Index had = Index.ZERO;
@@ -30,20 +30,19 @@ final class Successor {
         if (state.phase().replicates()) replicating = state;
     }
 
-    /** Empty until one was chosen. */
     Optional<ReplicaId> chosen() {
         return chosen;
     }
 
-    /** Chooses the one that lacks the least. False when nobody could lead. */
+    /** Chooses the most up-to-date voter. Returns false if none can lead. */
     boolean chooseBest(GroupNodes groupNodes) {
         chosen = Successors.best(replicating, groupNodes.successors());
         return chosen.isPresent();
     }
 
     /**
-     * Chooses that one, if it could lead now. Nobody is served while the leader waits for it, so
-     * one that lacks committed entries must have written some since it was asked for last.
+     * Chooses the given replica, if it can lead now. No requests are served while it catches up, so
+     * a replica that lacks committed entries must have made progress since it was last requested.
      */
     boolean choose(ReplicaId to, GroupNodes groupNodes) {
         boolean able = groupNodes.successors().contains(to);
@@ -56,7 +55,7 @@ final class Successor {
     private boolean writes(ReplicaId to, Replication replication) {
         Index match = replication.progress().get(to).match();
         if (!match.isBefore(replication.commitIndex())) return true;
-        // A stream that was just opened does not say yet what the replica has.
+        // The match index of a newly opened stream is not known yet.
         if (match.equals(Index.ZERO)) return false;
         boolean known = lagging.equals(Optional.of(to));
         boolean wrote = known && match.isAfter(had);
@@ -65,13 +64,13 @@ final class Successor {
         return wrote;
     }
 
-    /** Whether it lacks entries that it can still get from this leader. */
+    /** Whether the successor lacks entries that this leader can still send. */
     boolean isAwaited(LeaderState state) {
         return state.phase().replicates()
                 && chosen.filter(to -> !Successors.hasWholeLog(state, to)).isPresent();
     }
 
-    /** Its node starts a leader at once. It is told once. */
+    /** Tells the successor's node, only once, to start a leader immediately. */
     void tell(LeaderId from, GroupNodes groupNodes) {
         chosen.flatMap(groupNodes::node)
                 .ifPresent(node -> node.leadership().tell(new TakeOver(from)));

@@ -17,11 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The requests to have this node lead, until it does or their time is over. */
+/** The pending requests to transfer leadership to this node, until it leads or they time out. */
 final class Transfers {
     private record Asker(ActorRef<Transferred> replyTo, long deadlineMillis) {}
 
-    /** A request may be lost, or the leader may not be ready to move. */
+    /** A request may be lost, or the leader may not be ready to step down. */
     private static final long ASK_AGAIN_MILLIS = 500;
 
     private final GroupContext shared;
@@ -38,14 +38,14 @@ final class Transfers {
         return !askers.isEmpty();
     }
 
-    /** For this node. */
+    /** Adds a request whose target is this node. */
     void add(Transfer m) {
         long now = shared.timers().nowMillis();
         if (askers.isEmpty()) askedAtMillis = now - ASK_AGAIN_MILLIS;
         askers.add(new Asker(m.replyTo(), now + m.withinMillis()));
     }
 
-    /** For another node, which asks the leader itself. */
+    /** Forwards a request to its target node, which contacts the leader itself. */
     void forward(Transfer m) {
         GroupNodes groupNodes = GroupNodes.of(system, shared);
         if (!groupNodes.reachable().contains(m.to())) {
@@ -75,8 +75,8 @@ final class Transfers {
     }
 
     /**
-     * @param leads the first entry of the leader here, if it serves
-     * @param elsewhere the replica on the node of the leader that is heard
+     * @param leads the no-op entry of the leader on this node, if it is serving
+     * @param elsewhere the local replica of a live leader on another node
      */
     void onTime(Optional<EntryId> leads, Optional<ReplicaId> elsewhere) {
         if (askers.isEmpty()) return;

@@ -1,2 +1,2 @@
-/** The group's leader, and the requests that it has in hand. */
+/** The leader of a group: its start, its pending requests, and leadership transfer. */
 package io.ringfence.internal.leader;

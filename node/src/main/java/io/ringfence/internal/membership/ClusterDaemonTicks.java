@@ -7,12 +7,12 @@ import akka.cluster.InternalClusterAction.LeaderActionsTick$;
 import akka.cluster.InternalClusterAction.ReapUnreachableTick$;
 
 /**
- * Makes Akka's cluster daemon do its periodic work at once: detect unreachable members, gossip, and
- * let members join or remove them. By itself it does that every two seconds here, which is enough
- * while nothing changes.
+ * Triggers the periodic tasks of Akka's cluster daemon early: detecting unreachable members,
+ * gossip, and admitting or removing members. With Ringfence's settings the daemon runs them every
+ * two seconds, which is enough while nothing changes.
  *
- * <p>These messages are not of Akka's public API. One that it does not know would be lost, and its
- * own rounds do the same later.
+ * <p>These messages are not public API. If Akka ignored one, its own timers would do the same work
+ * later.
  */
 final class ClusterDaemonTicks {
     private final ActorRef daemon;
@@ -24,7 +24,7 @@ final class ClusterDaemonTicks {
         this.self = self;
     }
 
-    /** One round. It gossips in every other one, and in the rest only what is urgent. */
+    /** Runs one round. Rounds alternate between regular gossip and urgent gossip only. */
     void next() {
         daemon.tell(ReapUnreachableTick$.MODULE$, self);
         gossips = !gossips;

@@ -25,11 +25,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Downs members that a quorum of the voters cannot reach: at once if the process has ended, and
+ * Downs members that a quorum of the voters cannot reach: at once if the process has exited, and
  * otherwise after a margin, because no leader waits for a downing (ADR 0015). Each voter's node
  * reports to the others which members it cannot reach. A node that sees no quorum stays in the
- * cluster and downs nobody while others may have a quorum; its groups do not serve. Akka starts
- * this actor on every node that may vote, at the same path.
+ * cluster, and downs no member while the others may have a quorum; its groups do not serve. Akka
+ * starts this actor on every node that may vote, at the same path.
  */
 public final class DowningActor extends AbstractActorWithTimers {
     private enum Timer {
@@ -37,10 +37,10 @@ public final class DowningActor extends AbstractActorWithTimers {
         ROUND
     }
 
-    /** After a change: by then all members have seen it. */
+    /** The time within which all members see a membership change. */
     private static final long SETTLES_MILLIS = 2_000;
 
-    /** Joining may take long, and a member that is leaving is still one. */
+    /** Joining may take long, and a leaving member is still a member. */
     private static final Set<MemberStatus> WATCHED =
             Set.of(
                     MemberStatus.joining(),
@@ -76,7 +76,7 @@ public final class DowningActor extends AbstractActorWithTimers {
         Config config = all.getConfig("ringfence");
         this.replica = ReplicaId.of(config.getString("replica"));
         this.look = config.getDuration("downing.interval");
-        // Twice between two heartbeats: it sees that one is late long before it is overdue.
+        // Two checks per heartbeat interval notice a late heartbeat long before it is overdue.
         String interval = "akka.cluster.failure-detector.heartbeat-interval";
         this.idleInterval = longer(look, all.getDuration(interval).dividedBy(2));
         this.round = config.getDuration("downing.round");
@@ -143,7 +143,7 @@ public final class DowningActor extends AbstractActorWithTimers {
         getTimers().startSingleTimer(Timer.LOOK, Timer.LOOK, calm ? idleInterval : look);
     }
 
-    /** Checks often from now on, until nothing is wrong. */
+    /** Switches to frequent checks, until all members are reachable again. */
     private void beware() {
         if (calm) getTimers().startSingleTimer(Timer.LOOK, Timer.LOOK, look);
         calm = false;
@@ -204,10 +204,7 @@ public final class DowningActor extends AbstractActorWithTimers {
         return reachability.isGone(member.address().toString()) || !isHeard(member);
     }
 
-    /**
-     * By its heartbeats alone. What others report must not come back as this node's own
-     * observation.
-     */
+    /** Judges by heartbeats alone, so that other nodes' reports are not echoed as this node's. */
     private boolean isHeard(Member member) {
         boolean available = cluster.failureDetector().isAvailable(member.address());
         return available && !reachability.isSilent(member.address().toString());
@@ -221,7 +218,7 @@ public final class DowningActor extends AbstractActorWithTimers {
         UnreachableReport report =
                 new UnreachableReport(cluster.selfUniqueAddress(), List.copyOf(unreached));
         for (Member member : members.values()) {
-            // Also a member that is down, whose node may have restarted: see JoinBlockers.
+            // Includes downed members, whose nodes may have restarted: see JoinBlockers.
             boolean reached = !isSelf(member) && !unreached.contains(member.uniqueAddress());
             if (reached && member.hasRole(RingfenceConfig.ROLE)) {
                 tell(member.uniqueAddress(), report);
@@ -295,7 +292,7 @@ public final class DowningActor extends AbstractActorWithTimers {
         cluster.down(member.address());
     }
 
-    /** Without the downed ones. */
+    /** Excludes downed members. */
     private Set<ReplicaId> votersAmong(Predicate<UniqueAddress> those) {
         return members.values().stream()
                 .filter(member -> !member.status().equals(MemberStatus.down()))
@@ -368,7 +365,7 @@ public final class DowningActor extends AbstractActorWithTimers {
         changed();
     }
 
-    /** As members see each other. */
+    /** Tracks Akka's cluster-wide view, as opposed to this node's own observations. */
     private void onReachability(ClusterEvent.ReachabilityEvent event) {
         if (event instanceof ClusterEvent.UnreachableMember) {
             unreachable.add(event.member().uniqueAddress());
@@ -395,7 +392,7 @@ public final class DowningActor extends AbstractActorWithTimers {
         reachability.forget(member.address().toString());
     }
 
-    /** The others downed this node, so it ends its actor system and starts another one. */
+    /** The others downed this node, so it terminates its actor system and starts a new one. */
     private void onQuarantined(ThisActorSystemQuarantinedEvent m) {
         UniqueAddress by =
                 UniqueAddress.apply(m.remoteAddress().address(), m.remoteAddress().uid());

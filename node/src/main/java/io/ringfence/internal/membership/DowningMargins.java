@@ -20,8 +20,8 @@ final class DowningMargins<M> {
     private long graceEndMillis;
 
     /**
-     * @param lateMillis a longer time between two updates is a pause of this process
-     * @param graceMillis for which no time counts after such a pause
+     * @param lateMillis a longer gap between two updates counts as a pause of this process
+     * @param graceMillis how long the margins stay frozen after such a pause
      */
     DowningMargins(long lateMillis, long graceMillis) {
         this.lateMillis = lateMillis;
@@ -30,7 +30,7 @@ final class DowningMargins<M> {
 
     /**
      * @param missed the members that no voter is known to reach; all others start from zero again
-     * @param condemned those of them that a quorum cannot reach now
+     * @param condemned the subset that a quorum cannot reach now
      */
     void update(Set<M> missed, Set<M> condemned, long nowMillis) {
         if (nowMillis - updatedAtMillis > lateMillis) graceEndMillis = nowMillis + graceMillis;

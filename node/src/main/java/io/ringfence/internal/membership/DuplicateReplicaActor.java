@@ -26,14 +26,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds another node that runs the same replica, started from a copy of its data. While both run,
- * neither answers a leader. The one that joined later stops, and logs both addresses. A replica
- * that has moved is not a duplicate, because nothing answers at its old address.
+ * Detects another node that runs the same replica, started from a copy of its data. While both run,
+ * neither responds to a leader. The node that joined later stops, and logs both addresses. A
+ * replica that has moved is not a duplicate, because nothing responds at its old address.
  */
 public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateReplicaActor.Command> {
     public sealed interface Command {}
 
-    /** Something about the members is different. */
+    /** The membership or the reachability has changed. */
     private enum Changed implements Command {
         INSTANCE
     }
@@ -49,9 +49,8 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
     private final ActorRef<CurrentClusterState> members;
     private final ReachabilityState reachability;
 
-    /** Those that have responded, those that were silent, and those that are being asked. */
+    // Possible duplicates that have responded, have timed out, or have a request in flight.
     private final Set<UniqueAddress> alive = new HashSet<>();
-
     private final Set<UniqueAddress> silent = new HashSet<>();
     private final Set<UniqueAddress> asked = new HashSet<>();
 
@@ -107,7 +106,7 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
         m.state().getMembers().forEach(all::add);
         if (!all.contains(self)) return this;
         all.removeIf(member -> !mayBeThisReplica(member, m.state()));
-        // A member that was silent may only be slow, so it is asked until it responds or is gone.
+        // An unresponsive member may only be slow, so it is polled until it responds or is gone.
         all.stream().filter(member -> !alive.contains(member.uniqueAddress())).forEach(this::ask);
         Optional<Member> other =
                 all.stream().filter(member -> !silent.contains(member.uniqueAddress())).findAny();
@@ -148,7 +147,7 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
                         new Asked(other, failure == null));
     }
 
-    /** It gives its place to this one, and is gone in a moment. */
+    /** A leaving duplicate is about to be gone, so this node need not stop. */
     private static boolean isLeaving(Member member) {
         return member.status().equals(MemberStatus.leaving())
                 || member.status().equals(MemberStatus.exiting());

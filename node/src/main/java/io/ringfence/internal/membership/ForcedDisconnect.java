@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes connections that keep an actor system from ending. Artery waits without a limit for the
- * other side to close (akka-core #30326), so a node could not release its port while a node that it
- * talked to is paused.
+ * Closes connections that keep an actor system from terminating. Artery waits indefinitely for the
+ * other side to close (akka-core #30326), so a node could not release its port while a peer is
+ * paused.
  */
 public final class ForcedDisconnect {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedDisconnect.class);
@@ -22,7 +22,7 @@ public final class ForcedDisconnect {
     /** Artery's own flush takes up to 1 s (akka.remote.artery.advanced.shutdown-flush-timeout). */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-    /** Every open connection of the actor system's has an actor there. */
+    /** Each open TCP connection has an actor at this path. */
     private static final String CONNECTIONS = "/system/IO-TCP/selectors/*/*";
 
     private ForcedDisconnect() {}
@@ -43,7 +43,7 @@ public final class ForcedDisconnect {
                         });
     }
 
-    /** Runs only while the actor system has not ended: its scheduler ends with it. */
+    /** Runs only if the actor system has not terminated, because its scheduler stops with it. */
     private static void cutConnections(ActorSystem<?> system) {
         LOG.warn(
                 "the actor system has not ended within {} s, because a node that it "

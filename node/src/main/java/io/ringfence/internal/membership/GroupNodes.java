@@ -70,7 +70,7 @@ public final class GroupNodes {
         this.leaving = leaving;
     }
 
-    /** Tells an actor whenever who is where in the cluster changes. */
+    /** Sends the message to the actor whenever the membership or the reachability changes. */
     public static <C> void tellChanges(ActorContext<C> context, C message) {
         ActorRef<ClusterEvent.ClusterDomainEvent> self =
                 context.messageAdapter(ClusterEvent.ClusterDomainEvent.class, event -> message);
@@ -93,7 +93,7 @@ public final class GroupNodes {
         return "ringfence-" + group;
     }
 
-    /** From a moment ago, for frequent callers. */
+    /** Uses {@code Cluster.state}, which is cheap but may be slightly stale. */
     public static GroupNodes of(ActorSystem<?> system, GroupContext shared) {
         return of(Cluster.get(system).state(), system, shared);
     }
@@ -127,7 +127,7 @@ public final class GroupNodes {
         return new GroupNodes(nodes, reachable, alive, successors, leaving);
     }
 
-    /** Those that founded the group, its members, and those that wait to be added. */
+    /** The initial voters, the current members, and the replicas that are waiting to be added. */
     private static Set<ReplicaId> wanted(CurrentClusterState state, GroupContext shared) {
         if (shared.warmup()) return Set.of();
         Set<ReplicaId> wanted = new TreeSet<>(shared.members().founders());
@@ -140,8 +140,8 @@ public final class GroupNodes {
     }
 
     /**
-     * A replica that came back on another node stands twice among the members until its old one is
-     * removed: the reachable one is meant, and of two such the one that joined later.
+     * A replica that has moved to another node appears twice until its old member is removed.
+     * Prefers the reachable member, and then the one that joined later.
      */
     private static Optional<Member> memberOf(
             ReplicaId replica, Iterable<Member> members, Set<Member> unreachable) {
@@ -166,15 +166,15 @@ public final class GroupNodes {
     }
 
     /**
-     * How far it has come since it joined. Only members that were {@code Up} have an age, and while
-     * one is unreachable nobody gets there.
+     * Orders members by join progress. Only members that have been {@code Up} have an age, and no
+     * member becomes {@code Up} while another is unreachable.
      */
     private static int stage(Member member) {
         if (member.status().equals(MemberStatus.joining())) return 0;
         return member.status().equals(MemberStatus.weaklyUp()) ? 1 : 2;
     }
 
-    /** The actor at that node that reports the status of its replica. */
+    /** The status actor of the group on the node at that address. */
     static ActorRef<StatusMessage> statusAt(
             Address address, ActorSystem<?> system, GroupContext shared) {
         return node(ActorRefResolver.get(system), address.toString(), shared).status();
@@ -194,9 +194,7 @@ public final class GroupNodes {
         return Optional.ofNullable(nodes.get(replica));
     }
 
-    /**
-     * The replicas whose nodes are in the cluster, and whose processes are not known to be gone.
-     */
+    /** The replicas whose nodes are members, unless their processes are known to have exited. */
     public SortedSet<ReplicaId> replicas() {
         return new TreeSet<>(alive);
     }
@@ -206,20 +204,16 @@ public final class GroupNodes {
         return leaving;
     }
 
-    /**
-     * The replicas whose nodes can take over from a leader. Nodes that are leaving cannot, and
-     * neither can earlier versions.
-     */
+    /** The replicas whose nodes can take over: reachable, not leaving, and of a recent release. */
     public Set<ReplicaId> successors() {
         return successors;
     }
 
-    /** The replicas whose nodes are reachable. */
     public Set<ReplicaId> reachable() {
         return reachable;
     }
 
-    /** All but that replica's. */
+    /** All nodes except that of the given replica. */
     public List<Node> others(ReplicaId replica) {
         Map<ReplicaId, Node> others = new HashMap<>(nodes);
         others.remove(replica);

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Finds the members that keep a restarted node out of the cluster. Akka admits the node only after
- * it has removed the previous member at that address, and removes nobody while a member is
+ * it has removed the previous member at that address, and removes no member while another is
  * unreachable. A node that is not a member has no heartbeats, so it pings the members that the
  * voters report as unreachable.
  */
@@ -20,9 +20,7 @@ final class JoinBlockers {
     private final long timeoutMillis;
     private final Map<String, Long> unansweredSinceMillis = new HashMap<>();
 
-    /**
-     * @param context of the downing actor, whose parent exists on every member
-     */
+    /** Takes the context of the downing actor, whose parent exists on every member. */
     JoinBlockers(ActorContext context, long timeoutMillis) {
         this.context = context;
         this.timeoutMillis = timeoutMillis;

@@ -11,10 +11,9 @@ import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Refuses nodes whose settings would break the group: other snapshot positions, since replicas
- * compare digests at equal positions; another length of read leases; other voters. Akka asks it on
- * the joining node and on the node that lets it join. Nodes without a replica may have any
- * settings.
+ * Rejects joining nodes whose settings would break the group: different snapshot positions
+ * (replicas compare digests at equal positions), read lease or voters. Akka calls it on both the
+ * joining and the admitting node. Nodes without a replica may have any settings.
  */
 public final class JoinConfigChecker extends JoinConfigCompatChecker {
     private static final String REPLICA = "ringfence.replica";
@@ -22,9 +21,7 @@ public final class JoinConfigChecker extends JoinConfigCompatChecker {
     /** The voters of {@code ./ringfence}. Applications name the voters of their groups in code. */
     private static final String VOTERS = "ringfence.voters";
 
-    /**
-     * Nodes with Akka's sharding compare this setting, also with nodes that do not use sharding.
-     */
+    /** Nodes with Cluster Sharding compare this setting, even with nodes that do not use it. */
     private static final String SHARDING = "akka.cluster.sharding.state-store-mode";
 
     private static final List<String> EQUAL =
@@ -58,7 +55,7 @@ public final class JoinConfigChecker extends JoinConfigCompatChecker {
         return different.isEmpty() ? Valid$.MODULE$ : new Invalid(seq(different));
     }
 
-    /** A node of another version may know no such setting. */
+    /** A node of another release may not have the setting. */
     private static boolean isSaid(Config config, String key) {
         return config.hasPath(key) && !text(config, key).isEmpty();
     }

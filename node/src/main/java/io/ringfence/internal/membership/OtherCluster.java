@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds out whether nodes that are not members here belong to another cluster. A node that does not
- * answer counts as being in none.
+ * Finds out whether nodes outside this cluster belong to another one. An unresponsive node is
+ * assumed to belong to none.
  */
 public final class OtherCluster {
     private static final Duration ANSWER = Duration.ofSeconds(1);
@@ -24,7 +24,7 @@ public final class OtherCluster {
     private final ActorSystem<?> system;
 
     /**
-     * What one node reported about the groups that it was asked for.
+     * What one node reported about the requested groups.
      *
      * @param statuses of its replicas; none for a group that it does not host
      * @param complete whether it responded for every group
@@ -47,11 +47,7 @@ public final class OtherCluster {
         this.system = system;
     }
 
-    /**
-     * What each of the nodes reports about its replicas of these groups. Blocks.
-     *
-     * @param nodes as {@code HOST:PORT}
-     */
+    /** Requests the status of these groups from each node ({@code HOST:PORT}). Blocks. */
     public Map<String, Response> ask(List<String> nodes, List<String> groups) {
         Map<String, List<CompletableFuture<Optional<ReplicaStatus>>>> asked = new LinkedHashMap<>();
         for (String node : nodes) {

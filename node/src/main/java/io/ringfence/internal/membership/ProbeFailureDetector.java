@@ -5,15 +5,15 @@ import akka.remote.PhiAccrualFailureDetector;
 import com.typesafe.config.Config;
 
 /**
- * Akka's failure detector, with two more sources. A process whose socket has closed and refuses a
- * new connection is unavailable, whatever its last heartbeats said ({@link ProcessProbe}). A node
+ * Akka's failure detector with two more inputs. A process that has closed its socket and refuses a
+ * new connection is unavailable, regardless of its last heartbeats ({@link ProcessProbe}). A node
  * whose heartbeats are overdue only here is available, because the other voters reach it: otherwise
- * one broken link would stop all membership changes.
+ * one broken link would block all membership changes.
  */
 public final class ProbeFailureDetector extends PhiAccrualFailureDetector {
     private final ReachabilityState reachability;
 
-    /** A late heartbeat: one in five comes later still. */
+    /** The phi above which a heartbeat counts as late. One heartbeat in five exceeds it. */
     private static final double DOUBT = 0.1;
 
     /** Called by Akka, once for each address. */
@@ -22,7 +22,7 @@ public final class ProbeFailureDetector extends PhiAccrualFailureDetector {
         this.reachability = ReachabilityState.of(stream);
     }
 
-    /** Akka tells the address by a field, after the constructor. */
+    /** Akka tells the detector its address through a field, after the constructor has run. */
     @Override
     public boolean isAvailable() {
         boolean heard = super.isAvailable();

@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An idle TCP connection to another node's port, which shows at once that a process has ended: the
- * operating system closes its sockets. A closed connection alone means nothing. Only when a new
- * connection is refused, too, has the process ended.
+ * An idle TCP connection to another node's port. It detects the exit of a process at once, because
+ * the operating system closes the sockets of that process. A closed connection alone proves
+ * nothing: the process counts as exited only when a new connection is refused too.
  */
 final class ProcessProbe extends AbstractActorWithTimers {
-    /** The process at that address has ended. */
+    /** The process at the address has exited. */
     record Gone(Address address) {}
 
-    /** Somebody listens there again. */
+    /** A process listens at the address again. */
     record Back(Address address) {}
 
     private enum Timer {
@@ -41,15 +41,13 @@ final class ProcessProbe extends AbstractActorWithTimers {
     private final Address address;
     private final ActorRef listener;
     private final Optional<InetSocketAddress> from;
-    // The address of the first connection. Looking the name up again might take long.
+    // Resolved by the first connection, because another DNS lookup might be slow.
     private InetSocketAddress to;
     private Duration pause = Duration.ZERO;
     private boolean stood;
     private boolean gone;
 
-    /**
-     * @param listener receives {@link Gone} and {@link Back}
-     */
+    /** The listener receives {@link Gone} and {@link Back}. */
     static Props props(Address address, ActorRef listener) {
         return Props.create(ProcessProbe.class, () -> new ProcessProbe(address, listener));
     }
@@ -113,12 +111,12 @@ final class ProcessProbe extends AbstractActorWithTimers {
         reconnect();
     }
 
-    /** Akka reports a timeout with a subclass of its own. It proves nothing. */
+    /** Akka reports a timeout, which proves nothing, as a subclass of ConnectException. */
     private static boolean isRefusal(Tcp.CommandFailed m) {
         return m.cause().exists(cause -> cause.getClass().equals(ConnectException.class));
     }
 
-    /** At once after a line that held, and then ever less often. */
+    /** Reconnects at once after a stable connection, and with exponential backoff otherwise. */
     private void reconnect() {
         getTimers().cancel(Timer.STEADY);
         if (pause.isZero()) connect();

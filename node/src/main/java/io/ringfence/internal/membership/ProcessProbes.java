@@ -16,15 +16,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Probes the processes of all members that host a replica, whatever provider downs members. It
- * tells the event stream when one ends, and when somebody listens there again. One runs in each
- * actor system.
+ * Probes the processes of all members that host a replica, with any downing provider. Publishes to
+ * the event stream when a process exits, and when its address accepts connections again. Runs once
+ * per actor system.
  */
 public final class ProcessProbes extends AbstractActor {
-    /** The process of that member has ended. */
+    /** The member's process has exited. */
     public record Ended(Member member) {}
 
-    /** Somebody listens again where that member's process had ended. */
+    /** A process listens again at the address of a member whose process had exited. */
     public record Returned(Member member) {}
 
     private record Probed(Member member, ActorRef probe) {}
@@ -35,7 +35,7 @@ public final class ProcessProbes extends AbstractActor {
             ReachabilityState.of(getContext().getSystem().eventStream());
     private final Map<Address, Probed> probes = new HashMap<>();
 
-    /** Starts it, unless that was done. */
+    /** Starts the actor, unless it was started before. */
     public static void start(ActorSystem system) {
         ExtendedActorSystem all = (ExtendedActorSystem) system;
         if (!ReachabilityState.of(system.eventStream()).beginsToProbe()) return;
@@ -77,7 +77,7 @@ public final class ProcessProbes extends AbstractActor {
         return getContext().actorOf(ProcessProbe.props(address, getSelf()));
     }
 
-    /** Another node at that address is another process, and gets its own probe. */
+    /** A later member at the same address is another process, and gets its own probe. */
     private void forget(Member member) {
         Probed known = probes.get(member.address());
         if (known == null || !known.member().uniqueAddress().equals(member.uniqueAddress())) return;
@@ -86,10 +86,7 @@ public final class ProcessProbes extends AbstractActor {
         reachability.notGone(member.address().toString());
     }
 
-    /**
-     * A probe of a node that is no longer a member would be taken for the next node at that
-     * address.
-     */
+    /** A report from a removed member's probe must not count for the next node at its address. */
     private boolean isLate(Address address) {
         Probed known = probes.get(address);
         return known == null || !known.probe().equals(getSender());

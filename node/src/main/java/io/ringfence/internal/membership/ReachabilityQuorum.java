@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which members a quorum of the voters cannot reach, from what each voter reported
- * recently. Time comes in with every call.
+ * Decides which members a quorum of the voters cannot reach, from each voter's recent report. The
+ * caller supplies the time.
  *
  * @param <M> a member of the cluster
  */
@@ -20,13 +20,10 @@ final class ReachabilityQuorum<M> {
     private final long freshMillis;
     private final Map<ReplicaId, Word<M>> words = new HashMap<>();
 
-    /** What the voter at that member reported. */
+    /** The report of the voter on the member {@code at}. */
     private record Word<M>(M at, Set<M> unreached, long atMillis) {}
 
-    /**
-     * @param self the voter on this node
-     * @param freshMillis how long a report counts
-     */
+    /** Reports expire after {@code ttlMillis}. */
     ReachabilityQuorum(ReplicaId self, long freshMillis) {
         this.self = self;
         this.freshMillis = freshMillis;
@@ -38,9 +35,9 @@ final class ReachabilityQuorum<M> {
     }
 
     /**
-     * Members that this voter and a majority of the voters cannot reach. Only voters count that
-     * this one reaches, and that reach it. So after a pause of all nodes nobody is downed, and a
-     * node that misses all others counts only for itself.
+     * Members that neither this voter nor a majority of the voters can reach. A report counts only
+     * if its voter and this one reach each other. So no member is downed after a pause of all
+     * nodes, and an isolated node has only its own vote.
      */
     Set<M> condemned(Set<ReplicaId> voters, long nowMillis) {
         Set<M> condemned = new HashSet<>();
@@ -57,8 +54,8 @@ final class ReachabilityQuorum<M> {
     }
 
     /**
-     * Members that this voter cannot reach, but another voter can, which is connected in both
-     * directions. A link is cut, and no node is dead. Never includes {@link #condemned} members.
+     * Members that this voter cannot reach, but that a voter connected to it in both directions
+     * can: a link is down, not a node. Never includes {@link #condemned} members.
      */
     Set<M> vouchedFor(Set<ReplicaId> voters, long nowMillis) {
         Set<M> vouchedFor = new HashSet<>();
@@ -76,7 +73,7 @@ final class ReachabilityQuorum<M> {
 
     /**
      * Whether neither the reachable nor the unreachable voters are a majority, because the rest was
-     * downed. Nobody could agree on anything then, and Akka lets nobody join while a member is
+     * downed. No quorum could agree on a downing then, and Akka admits no node while a member is
      * unreachable.
      */
     boolean isQuorumLost(Set<ReplicaId> voters, Set<ReplicaId> reached, Set<ReplicaId> missed) {
@@ -84,7 +81,7 @@ final class ReachabilityQuorum<M> {
         return voters.contains(self) && reached.size() < quorum && missed.size() < quorum;
     }
 
-    /** Whether any of the voters cannot reach somebody. */
+    /** Whether any voter reports an unreachable member. */
     boolean isAnybodyMissed(Set<ReplicaId> voters, long nowMillis) {
         for (ReplicaId voter : voters) {
             Word<M> word = words.get(voter);

@@ -19,11 +19,11 @@ import java.util.function.Supplier;
 
 /**
  * State that the parts of failure detection share within one actor system: the voters, the
- * processes that have ended, the nodes that are silent only here, and whether a group may be
- * founded. Thread-safe.
+ * processes that have exited, the nodes that only this node cannot reach, and whether a group may
+ * be bootstrapped. Thread-safe.
  */
 public final class ReachabilityState {
-    /** Akka gives a failure detector nothing of its actor system but the event stream. */
+    /** Keyed by event stream, the only part of its actor system that a failure detector gets. */
     private static final Map<EventStream, ReachabilityState> ALL = new WeakHashMap<>();
 
     private final Timers timers = Timers.system();
@@ -55,7 +55,7 @@ public final class ReachabilityState {
         return timers;
     }
 
-    /** Whether {@link ProcessProbes} is to be started: true once. */
+    /** True for the first call only, whose caller starts {@link ProcessProbes}. */
     boolean beginsToProbe() {
         return !probes.getAndSet(true);
     }
@@ -68,9 +68,9 @@ public final class ReachabilityState {
     }
 
     /**
-     * @param voters tells those of today
-     * @param founding tells whether the group is still to be founded, as far as this node knows
-     * @param served tells whether this node hears a leader that serves
+     * @param voters supplies the current voters
+     * @param founding whether the group still needs a bootstrap, as far as this node knows
+     * @param served whether this node knows of a serving leader
      */
     public void addGroup(
             String name,
@@ -87,19 +87,18 @@ public final class ReachabilityState {
         return servings.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
-    /** Whether a group that was started on this node is still to be founded. */
     public boolean isFounding() {
         return !foundingGroups().isEmpty();
     }
 
-    /** The names of the groups on this node that are still to be founded. */
+    /** The names of the groups on this node that still need a bootstrap. */
     public List<String> foundingGroups() {
         return foundings.keySet().stream()
                 .filter(name -> foundings.get(name).getAsBoolean())
                 .toList();
     }
 
-    /** Whether no group may be founded now, because it may exist in another cluster. */
+    /** Whether bootstrapping is suspended, because a group may exist in another cluster. */
     public boolean isFoundingHeld() {
         return foundingHeld;
     }
@@ -108,7 +107,7 @@ public final class ReachabilityState {
         foundingHeld = held;
     }
 
-    /** Whether the process at that address was there, and is no more, as far as is known. */
+    /** Whether the process at that address is known to have exited. */
     public boolean isGone(String address) {
         return gone.contains(address);
     }
@@ -117,7 +116,7 @@ public final class ReachabilityState {
         gone.add(address);
     }
 
-    /** Whether heartbeats of that address are overdue, whatever other nodes say. */
+    /** Whether heartbeats from that address are overdue, regardless of other nodes' reports. */
     boolean isSilent(String address) {
         return silent.contains(address);
     }
@@ -138,7 +137,7 @@ public final class ReachabilityState {
         return taken;
     }
 
-    /** Whether heartbeats of that address are so late that they may soon be overdue. */
+    /** Whether heartbeats from that address are late, and may soon be overdue. */
     boolean isSuspected(String address) {
         return suspected.contains(address);
     }
@@ -148,7 +147,7 @@ public final class ReachabilityState {
         else suspected.remove(address);
     }
 
-    /** Whether another voter reaches that address, which this node may have a cut link to. */
+    /** Whether another voter reaches that address, although this node may not. */
     boolean isVouchedFor(String address) {
         return vouchedFor.contains(address);
     }
@@ -165,7 +164,7 @@ public final class ReachabilityState {
         heard.remove(address);
     }
 
-    /** The next actor system starts anew. */
+    /** Clears the observations when the downing actor starts. */
     void noneSilent() {
         silent.clear();
         suspected.clear();

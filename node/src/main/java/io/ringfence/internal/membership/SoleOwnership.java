@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Withholds a replica's answers while another node may run the same replica from a copy of its data
- * ({@link DuplicateReplicaActor}). It adds to the ownership of the data itself. Thread-safe.
+ * Wraps the ownership of a replica's data, and also withholds the replica's responses while another
+ * node may run the same replica from a copy ({@link DuplicateReplicaActor}). Thread-safe.
  */
 public final class SoleOwnership implements Ownership {
     private volatile Ownership ofData;
@@ -18,13 +18,13 @@ public final class SoleOwnership implements Ownership {
         this.ofData = ofData;
     }
 
-    /** The replica has begun again, and this process owns its data in that way now. */
+    /** Called when the replica restarts under a new ownership. Drops withheld responses. */
     public synchronized void begin(Ownership next) {
         waiting.clear();
         ofData = next;
     }
 
-    /** In the order of the calls, also of those that had to wait. */
+    /** Preserves the order of calls, including those that had to wait. */
     @Override
     public void prove(Runnable then) {
         if (!sole && hasToWait(then)) return;
@@ -36,14 +36,14 @@ public final class SoleOwnership implements Ownership {
         return !sole;
     }
 
-    /** No other node is this replica. */
+    /** No other node runs this replica. */
     synchronized void isSole() {
         waiting.forEach(ofData::prove);
         waiting.clear();
         sole = true;
     }
 
-    /** Another node may be this replica, or this node is in no cluster yet. */
+    /** Another node may run this replica, or this node has not joined a cluster yet. */
     synchronized void isUncertain() {
         sole = false;
     }

@@ -1,4 +1,2 @@
-/**
- * The nodes of the cluster: which are there, which are to be downed, and where the leader belongs.
- */
+/** Cluster membership: which node hosts which replica, failure detection, and downing. */
 package io.ringfence.internal.membership;

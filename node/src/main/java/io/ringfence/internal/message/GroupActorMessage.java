@@ -11,52 +11,44 @@ import java.util.concurrent.Executor;
 
 /** The messages of {@code GroupActor}. */
 public interface GroupActorMessage {
-    /** Asks for the parts, once. */
+    /** Requests the references of the group's actors. Sent once, at startup. */
     record Parts(ActorRef<Refs> replyTo) implements GroupActorMessage {}
 
     /** The replica's recovery failed, and is tried again after a pause. */
     record RecoveryFailed(Throwable cause) implements GroupActorMessage {}
 
-    /** The leader on this node met what trying again cannot mend. */
+    /** The leader on this node has failed permanently. */
     record LeaderFailed(Throwable cause) implements GroupActorMessage {}
 
-    /** Another node is the replica of this one, and was so before; a sentence for people. */
+    /** An older member runs the same replica. The cause is a message for the operator. */
     record Duplicate(String cause) implements GroupActorMessage {}
 
-    /** An operator removed the replica of this node from the group; a sentence for people. */
+    /** This node's replica was removed from the group. */
     record Removed(String cause) implements GroupActorMessage {}
 
-    /** The replica of this node votes, but was started as a reader; a sentence for people. */
+    /** This node's replica is a voter, but was started as read-only. */
     record ReaderVotes(String cause) implements GroupActorMessage {}
 
-    /** The group is new, and its state machine has types that cannot be stored; for people. */
+    /** The group is new, and its state machine has types that cannot be stored. */
     record BootstrapRefused(String cause) implements GroupActorMessage {}
 
-    /**
-     * That member was downed or removed, or its process has ended.
-     *
-     * @param ended whether that is known of the process
-     */
+    /** The member was downed or removed, or, if {@code exited}, its process has exited. */
     record MemberLost(Member member, boolean ended) implements GroupActorMessage {}
 
-    /** Somebody listens again where that member's process had ended. */
+    /** A process listens again at the address of a member whose process had exited. */
     record MemberReturned(Member member) implements GroupActorMessage {}
 
-    /** The replica of this node follows that leader from now on. */
+    /** This node's replica has started to follow the leader. */
     record LeaderHeard(LeaderId id, Term term, ActorRef<LeaderMessage> leader)
             implements GroupActorMessage {}
 
-    /**
-     * The leader on this node has moved, or could not.
-     *
-     * @param last whether it has ended in any case
-     */
+    /** A leadership transfer is over, or failed. If {@code forced}, the leader has stopped. */
     record LeaderMoved(boolean last) implements GroupActorMessage {}
 
-    /** That member is up. */
+    /** The member is joining, weakly up or up. */
     record MemberCame(Member member) implements GroupActorMessage {}
 
-    /** The parts of a group on one node. */
+    /** The actors of a group on one node. */
     record Refs(
             ActorRef<ReplicaMessage> replica,
             ActorRef<RouterMessage> router,
@@ -64,7 +56,7 @@ public interface GroupActorMessage {
             ActorRef<StatusMessage> status,
             ActorRef<LeadershipTransferMessage> leadership,
             ActorRef<WatchersMessage> watchers) {
-        /** Gives each request to the leader, or to this node if it can answer. */
+        /** Passes each request to the router, unless this node can serve it locally. */
         public void takeAll(List<ClientRequest> requests) {
             List<ClientRequest> routed = new ArrayList<>(requests.size());
             for (ClientRequest each : requests) {
@@ -75,9 +67,7 @@ public interface GroupActorMessage {
             if (!routed.isEmpty()) router.tell(new RouterMessage.TakeAll(routed));
         }
 
-        /**
-         * @param afterOutcomes runs a task when the client has been given its earlier outcomes
-         */
+        /** {@code afterOutcomes} runs a task after the client has received its earlier outcomes. */
         public void take(ClientRequest request, Executor afterOutcomes) {
             if (request.kind() == ClientRequest.Kind.WATCH) {
                 watchers.tell(new WatchersMessage.Take(request, afterOutcomes));

@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /** The messages of a group's leader. */
 public interface LeaderMessage {
-    /** A replica's answer. */
+    /** A replica's response. */
     record Answered(Response answer) implements LeaderMessage, Wire {}
 
     /** Append this command, with or without a session, and report its outcome. */
@@ -23,19 +23,18 @@ public interface LeaderMessage {
             long id, Payload command, Optional<InSession> session, ActorRef<RouterMessage> replyTo)
             implements LeaderMessage, Wire {}
 
-    /** Open a session. */
     record OpenSession(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
 
-    /** Have every replica take a snapshot at one entry, and tell which. */
+    /** Have every replica take a snapshot at the same entry, and return that entry. */
     record TakeSnapshot(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
 
-    /** Lead in a new epoch, and tell which. */
+    /** Start a new epoch, and return its no-op entry. */
     record Promote(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
 
     /**
-     * Tell the members of the group.
+     * Change the membership, and return the members.
      *
-     * @param change to be made before, as {@link MembersFormat} encodes it; empty for none
+     * @param change encoded by {@link MembersFormat}; empty to only read the members
      */
     record ChangeMembers(long id, Payload change, ActorRef<RouterMessage> replyTo)
             implements LeaderMessage, Wire {}
@@ -44,13 +43,13 @@ public interface LeaderMessage {
     record Acknowledge(long id, Payload request, ActorRef<RouterMessage> replyTo)
             implements LeaderMessage, Wire {}
 
-    /** Move the leader to another node. Answered when that begins. */
+    /** Transfer leadership to another node. The response is sent when the transfer starts. */
     record StepDown(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
 
     /**
      * Answer this query from an up-to-date state, by the read lease if that is allowed.
      *
-     * @param closes whether this is a session to be closed, and not a query
+     * @param closes whether the payload is a session to close, instead of a query
      */
     record Query(
             long id,
@@ -64,14 +63,13 @@ public interface LeaderMessage {
         }
     }
 
-    /** Tell how far the log is committed, as an up to date leader. */
+    /** Confirm leadership, and return the commit index (Raft's ReadIndex). */
     record Confirm(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
 
     /**
-     * Requests that were waiting at one node, in their order.
+     * Requests that were waiting at one node, in order.
      *
-     * @param takesAnswers whether their router takes several answers in one message; an older
-     *     version does not
+     * @param takesAnswers whether the router accepts batched responses; earlier releases do not
      */
     record Batch(List<LeaderMessage> requests, boolean takesAnswers)
             implements LeaderMessage, Wire {
@@ -83,46 +81,44 @@ public interface LeaderMessage {
     /**
      * The result of one of the leader's entries.
      *
-     * @param fencesToken whether it refused a token that does not hold its lease
+     * @param fencesToken whether the entry was rejected for a token that does not hold its lease
      */
     record Result(EntryId entry, Outcome<Payload> outcome, boolean fencesToken) {}
 
-    /** The results of the leader's entries. */
     record Results(List<Result> results) implements LeaderMessage {}
 
     /** The state machine's answer to a query. */
     record QueryAnswered(long request, Outcome<Payload> outcome) implements LeaderMessage {}
 
-    /** The replica on this node failed at its journal, or it or this leader did for good. */
+    /** A journal operation of the local replica failed, or it or this leader failed for good. */
     record LocalReplicaFailed(Failure failure) implements LeaderMessage {}
 
     /** The state of the local replica's machine. */
     record StateTaken(MachineMessage.StateTaken state) implements LeaderMessage {}
 
-    /** Time passed. */
+    /** A periodic tick. */
     record Wake() implements LeaderMessage {}
 
     /** A timer of the state machine is due. */
     record TimerDue() implements LeaderMessage {}
 
-    /** The time for small news, such as the commit index, is over. */
+    /** The delay for sending small updates, such as the commit index, has expired. */
     record FlushPending() implements LeaderMessage {}
 
-    /** The cluster's members changed. */
     record MembershipChanged() implements LeaderMessage {}
 
-    /** The cluster's members. */
+    /** The current cluster state. */
     record Membership(ClusterEvent.CurrentClusterState state) implements LeaderMessage {}
 
-    /** Another node leads, or this one ends: answer what was accepted, then stop. */
+    /** Another node leads, or this node is shutting down: complete accepted requests and stop. */
     record Stop() implements LeaderMessage {}
 
-    /** The same, and have the node of that replica take over; the best one if it is empty. */
+    /** Stop gracefully, and hand over to the given replica, or to the best one if empty. */
     record Move(Optional<ReplicaId> to) implements LeaderMessage {}
 
-    /** All that the router of that replica's node handed to it has arrived, and nothing will. */
+    /** The router on that replica's node has sent its last request to this leader. */
     record NothingFollows(ReplicaId replica) implements LeaderMessage, Wire {}
 
-    /** The time for that is over. */
+    /** The drain has timed out. */
     record DrainEnds() implements LeaderMessage {}
 }

@@ -13,48 +13,48 @@ import java.util.concurrent.CompletableFuture;
 
 /** The messages of the actor that starts the group's leader on a node. */
 public interface LeadershipTransferMessage {
-    /** An operator wants that replica's node to be the leader's. Any node takes it. */
+    /** An operator's request to transfer leadership to the replica. Any node accepts it. */
     record Transfer(ReplicaId to, long withinMillis, ActorRef<Transferred> replyTo)
             implements LeadershipTransferMessage, Wire {}
 
-    /** The outcome. {@code Done} names the first entry of the target's epoch. */
+    /** The outcome of a transfer. {@code Done} carries the no-op entry of the new leader. */
     record Transferred(Outcome<Payload> outcome) implements Wire {}
 
     /**
-     * To the leader's node: the node of the successor is to lead.
+     * Asks the leader's node to hand over to the successor.
      *
-     * @param at where the request is from. An earlier version takes it for the actor system that is
-     *     to leave the cluster, and gets none
+     * @param at the sender. Earlier releases read it as the member that must leave the cluster, so
+     *     they are never sent this message
      */
     record YieldLeadership(UniqueAddress at, ReplicaId successor)
             implements LeadershipTransferMessage, Wire {}
 
-    /** To the successor's node: that leader has made room, so start one. */
+    /** Tells the successor's node that the leader has stepped down, so it should start one. */
     record TakeOver(LeaderId from) implements LeadershipTransferMessage, Wire {}
 
-    /** The replica on this node follows that leader from now on. */
+    /** This node's replica has started to follow the leader. */
     record LeaderHeard(LeaderId id, Term term, ActorRef<LeaderMessage> leader)
             implements LeadershipTransferMessage {}
 
-    /** The process of that replica's node has ended, or the cluster took the node out. */
+    /** The process of the replica's node has exited, or the node was downed or removed. */
     record NodeLost(ReplicaId replica) implements LeadershipTransferMessage {}
 
-    /** Another node is a member now. */
+    /** A node with a replica has joined the cluster. */
     record NodeJoined() implements LeadershipTransferMessage {}
 
-    /** The leader on this node serves, since that entry. */
+    /** The leader on this node has committed its no-op entry, and is serving. */
     record Serves(EntryId fence) implements LeadershipTransferMessage {}
 
-    /** The leader on this node stays, because no other node could lead now. */
+    /** The leader on this node cannot hand over, because no other node can lead now. */
     record Stays(String reason) implements LeadershipTransferMessage {}
 
-    /** The leader on this node ends, because its replica is not fit for one. */
+    /** The leader on this node steps down, because its replica is unhealthy. */
     record Unfit() implements LeadershipTransferMessage {}
 
     /**
-     * This node leaves the cluster: its leader moves, and none is started.
+     * This node is leaving: its leader hands over, and no new one is started.
      *
-     * @param last whether a leader that could not move has to end now
+     * @param last whether the leader must stop even without a successor
      */
     record Leave(boolean last, CompletableFuture<Done> done) implements LeadershipTransferMessage {}
 }

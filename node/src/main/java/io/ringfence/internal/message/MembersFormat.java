@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The members of a group and an operator's changes of them as payloads, and back. */
+/** Encodes and decodes the members of a group, and membership changes. */
 public final class MembersFormat {
     private MembersFormat() {}
 
-    /** The outcome of a request about the members, which that entry changed last. */
+    /** The outcome of a membership request; {@code at} is the entry of the last change. */
     public static Outcome<Payload> done(Members members, EntryId at) {
         return new Outcome.Done<>(Payload.wrap(MembersCodec.encode(members)), at);
     }
@@ -29,9 +29,7 @@ public final class MembersFormat {
         return MembersCodec.decode(done.result().toByteArray());
     }
 
-    /**
-     * @param ifAt the entry that has to have changed the members last; empty for any
-     */
+    /** If {@code ifAt} is present, the change applies only if that entry was the last change. */
     public static Payload encode(MemberChange change, Optional<EntryId> ifAt) {
         WireProto.MemberChange.Builder record = WireProto.MemberChange.newBuilder();
         ifAt.ifPresent(at -> record.setIfAt(ProtoValues.record(at)));
@@ -54,10 +52,7 @@ public final class MembersFormat {
         return WireProto.Replicas.newBuilder().addAllReplicas(names).build();
     }
 
-    /**
-     * @param request by which the leader knows it
-     * @throws IllegalArgumentException when the payload is no change; the message says why
-     */
+    /** Throws {@link IllegalArgumentException} if the payload is not a valid change. */
     public static ChangeMembers change(long request, Payload payload) {
         try {
             WireProto.MemberChange record = WireProto.MemberChange.parseFrom(payload.toByteArray());

@@ -20,30 +20,29 @@ public interface ReplicaMessage {
     /** For the state machine alone. These messages never wait for a write. */
     sealed interface ToMachine extends ReplicaMessage {}
 
-    /** A leader's message. The answer goes to {@code leader}. */
+    /** A leader's message. The response goes to {@code leader}. */
     record Deliver(ActorRef<LeaderMessage> leader, Message message)
             implements ReplicaMessage, Wire {}
 
     /** Messages of one leader that arrived while this replica was busy, in order. */
     record DeliverAll(List<Deliver> messages) implements ReplicaMessage {}
 
-    /** Time passed. */
+    /** A periodic tick. */
     record Wake() implements ReplicaMessage {}
 
     /** A snapshot that was held back may be written now. */
     record SnapshotDue() implements ReplicaMessage {}
 
-    /** The journal was empty. */
+    /** Initializes a replica whose journal is empty. */
     record Begin(Local.Start start) implements ReplicaMessage {}
 
-    /** The next that waits in the inbox is due. */
+    /** Process the next message in the inbox. */
     record Next() implements ReplicaMessage {}
 
     /**
      * Evaluate a query from this node, once all entries up to {@code at} are applied.
      *
-     * @param clockMillis of the leader that confirmed its epoch for it; empty for a read without
-     *     one
+     * @param clockMillis the time of the leader that confirmed the read; empty for a replica read
      */
     record RunQuery(
             long request,
@@ -56,29 +55,29 @@ public interface ReplicaMessage {
     /** The outcome of a command that reserves something for the leader on this node. */
     record Reserved(RouterMessage.Settled settled) implements ToMachine {}
 
-    /** The leader on this node wants the results of its own entries of that epoch. */
+    /** The leader on this node subscribes to the results of its entries in that epoch. */
     record ReportResults(Term epoch, ActorRef<LeaderMessage> to) implements ToMachine {}
 
     /**
-     * The leader on this node wants the machine's state, once its first entry is applied.
+     * The leader on this node requests the machine's state, once its no-op entry is applied.
      *
-     * @param bytesMax of the events and the reply of one command, together
+     * @param bytesMax limits the combined size of one command's events and reply
      */
     record HandOverState(EntryId fence, int bytesMax, ActorRef<LeaderMessage> to)
             implements ToMachine {}
 
-    /** A piece of a snapshot, from another replica. */
+    /** A snapshot transfer message from another replica. */
     record DeliverChunk(SnapshotChunkMessage snapshotChunkMessage)
             implements ReplicaMessage, Wire {}
 
-    /** Somebody on this node reads a snapshot of this replica, which stays meanwhile. */
+    /** Reads a chunk for a backup on this node. The snapshot is retained meanwhile. */
     record ReadChunk(SnapshotId snapshot, int chunk, CompletableFuture<Payload> reader)
             implements ReplicaMessage {}
 
     /** The result of work outside of this actor, for the rules. */
     record Tell(Message message) implements ReplicaMessage {}
 
-    /** A digest or snapshot of the state machine, which may have another state by now. */
+    /** A digest or snapshot was taken. The machine's state may have been replaced since. */
     record Taken(long beginning, Local message) implements ReplicaMessage {}
 
     /** The machine's state was read from a snapshot. */
@@ -100,6 +99,6 @@ public interface ReplicaMessage {
     /** A snapshot from another replica is intact, but the machine's codec cannot decode it. */
     record Undecodable(SnapshotId snapshot, Throwable cause) implements ReplicaMessage {}
 
-    /** Asks for the state of this replica. */
+    /** Requests the state of this replica. */
     record Look(ActorRef<ReplicaView> replyTo) implements ReplicaMessage {}
 }

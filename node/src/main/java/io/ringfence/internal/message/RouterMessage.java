@@ -4,25 +4,23 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
-import io.ringfence.internal.leader.LeaderActor;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The messages of a node's router: requests, their outcomes, and who leads. */
+/** The messages of a node's router: requests, their outcomes, and leader changes. */
 public interface RouterMessage {
-    /** A request from a client of this node's. */
+    /** A request from a client on this node. */
     record Take(ClientRequest request) implements RouterMessage {}
 
-    /** Requests that arrived together, in their order. */
+    /** Requests that arrived together, in order. */
     record TakeAll(List<ClientRequest> requests) implements RouterMessage {}
 
     /** The outcome of a request. */
     record Settled(long id, Outcome<Payload> outcome) implements RouterMessage, Wire {}
 
-    /** The outcomes of several requests. */
     record SettledAll(List<Settled> all) implements RouterMessage, Wire {
         public SettledAll {
             all = List.copyOf(all);
@@ -32,10 +30,10 @@ public interface RouterMessage {
     /**
      * A leader's announcement.
      *
-     * @param epoch the last one that a majority granted it
-     * @param takesBundles false for an older version
-     * @param lastCall it stops, and waits for {@link LeaderActor.NothingFollows} before it does
-     * @param changesMembers false for an older version
+     * @param epoch the last epoch that a quorum granted to the leader
+     * @param takesBundles whether the leader accepts batches; earlier releases do not
+     * @param lastCall whether it is draining, and waits for {@link LeaderMessage.NothingFollows}
+     * @param changesMembers whether it supports membership changes; earlier releases do not
      */
     record ServingChanged(
             Term epoch,
@@ -57,27 +55,27 @@ public interface RouterMessage {
     /** The replica on this node heard from a leader of that epoch. */
     record LeaderLearnt(Term epoch, ActorRef<LeaderMessage> leader) implements RouterMessage {}
 
-    /** That one answers nothing more, and what it was handed stays unknown. */
+    /** The leader's actor has stopped. Commands that it did not respond to stay unknown. */
     record LeaderEnded(ActorRef<?> leader) implements RouterMessage {}
 
-    /** The process at that address has ended: a leader there answers nothing more. */
+    /** The process at the address has exited, so a leader there will not respond. */
     record ProcessEnded(String address) implements RouterMessage {}
 
-    /** Another process listens at that address: a leader there is a new one. */
+    /** A new process listens at the address, so a leader there is a new one. */
     record ProcessReturned(String address) implements RouterMessage {}
 
-    /** Tells the serving state, then every change of it, once and in order. */
+    /** Subscribes to the current serving state and to every change, each once and in order. */
     record SubscribeServing(ActorRef<ServingState> subscriber) implements RouterMessage {}
 
-    /** Is done once each request that was taken has its outcome. */
+    /** Completes once no request is pending. */
     record AwaitOutcomes(CompletableFuture<Done> done) implements RouterMessage {}
 
-    /** Is done once a leader serves. */
+    /** Completes once a leader is serving. */
     record AwaitServing(CompletableFuture<Done> done) implements RouterMessage {}
 
-    /** This node serves nothing more. */
+    /** This node's replica has failed permanently. */
     record Poison(String cause) implements RouterMessage {}
 
-    /** Time passed. */
+    /** A periodic tick. */
     record Wake() implements RouterMessage {}
 }

@@ -4,14 +4,13 @@ import akka.actor.typed.ActorRef;
 import io.ringfence.ReplicaStatus;
 import java.util.List;
 
-/** Questions for the status of replicas, and the answers. */
+/** Requests for the status of replicas, and their responses. */
 public interface StatusMessage {
-    /** Asks for the status of the replica on this node. */
+    /** Requests the status of the replica on this node. */
     record Report(ActorRef<Reported> replyTo) implements StatusMessage, Wire {}
 
-    /** The status. */
     record Reported(ReplicaStatus status) implements Wire {}
 
-    /** Asks for the status of all replicas. */
+    /** Requests the status of all replicas. */
     record ReportAll(ActorRef<List<ReplicaStatus>> replyTo) implements StatusMessage {}
 }

@@ -7,24 +7,24 @@ import java.util.concurrent.Executor;
 /** The messages of the actor that serves watches. */
 public interface WatchersMessage {
     /**
-     * A watch, of a client of this node's or of a service.
+     * A watch from a local or remote client.
      *
-     * @param afterOutcomes runs a task when that client has been given its earlier outcomes
+     * @param afterOutcomes runs a task after the client has received its earlier outcomes
      */
     record Take(ClientRequest request, Executor afterOutcomes) implements WatchersMessage {}
 
-    /** The clients have been given the changes that were sent so far. */
+    /** The clients have received the changes that were sent so far. */
     record Delivered() implements WatchersMessage {}
 
-    /** More was applied. */
+    /** The replica has applied more entries, or has halted. */
     record Applied() implements WatchersMessage {}
 
-    /** Whether the group serves changed. */
+    /** The serving state has changed. */
     record ServingSeen(ServingState serving) implements WatchersMessage {}
 
     /** This node leaves the cluster. Watches should continue at another one. */
     record Leave() implements WatchersMessage {}
 
-    /** Somebody has waited for as long as he wanted to. */
+    /** The deadline of a watch has passed. */
     record Wake() implements WatchersMessage {}
 }

@@ -40,7 +40,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
     /** "RF_" and 2. */
     static final int IDENTIFIER = 0x52465F02;
 
-    /** Nodes of other versions know these names, so they stay when a type is renamed. */
+    /** Other releases know these manifests, so they must not change when a type is renamed. */
     private static final Map<Class<? extends Wire>, String> MANIFESTS =
             Map.ofEntries(
                     entry(Answered.class, "W1:Answered"),
@@ -68,10 +68,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
                     entry(LeadershipTransferMessage.Transfer.class, "W1:Transfer"),
                     entry(LeadershipTransferMessage.Transferred.class, "W1:Transferred"));
 
-    /**
-     * A name of its own, because a version without sessions would apply the command each time that
-     * it arrives.
-     */
+    /** A separate manifest, because a release without sessions would apply every retry. */
     private static final String IN_SESSION = "W1:SubmitInSession";
 
     private final RefText refs;
@@ -93,7 +90,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
         return FormatVersion.manifest(Manifests.of(MANIFESTS, message), version(message));
     }
 
-    /** That of what is in it. */
+    /** The format version of the enclosed protocol message. */
     private static int version(Object message) {
         if (message instanceof Answered m) return FormatVersion.of(m.answer());
         return message instanceof ReplicaMessage.Deliver m ? FormatVersion.of(m.message()) : 1;
@@ -175,7 +172,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
         throw new IllegalArgumentException("no bytes for a " + message.getClass().getName());
     }
 
-    /** Throws {@link CorruptRecord}: such a message is logged and dropped. */
+    /** Throws {@link CorruptRecord} for an invalid message, which Akka logs and drops. */
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
         try {
@@ -275,7 +272,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
     private LeaderMessage.ChangeMembers changeMembers(WireProto.Request r) {
         ProtoValues.present(r.hasId() && r.hasPayload() && r.hasReplyTo());
         Payload change = ProtoValues.payload(r.getPayload());
-        // Refused here, for the leader would fail at what it cannot read.
+        // Rejected here, because an undecodable request would crash the leader.
         if (change.size() > 0) MembersFormat.change(r.getId(), change);
         return new LeaderMessage.ChangeMembers(r.getId(), change, ref(r.getReplyTo()));
     }
@@ -283,7 +280,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
     private LeaderMessage.Acknowledge acknowledge(WireProto.Request r) {
         ProtoValues.present(r.hasId() && r.hasPayload() && r.hasReplyTo());
         Payload request = ProtoValues.payload(r.getPayload());
-        // Rejected here, because the leader would fail at what it cannot read.
+        // Rejected here, because an undecodable request would crash the leader.
         EffectsCodec.acknowledge(r.getId(), request);
         return new LeaderMessage.Acknowledge(r.getId(), request, ref(r.getReplyTo()));
     }

@@ -1,2 +1,2 @@
-/** What the actors of a group tell one another, on one node and from node to node. */
+/** The messages between the actors of a group, both local and remote. */
 package io.ringfence.internal.message;

@@ -2,7 +2,7 @@ package io.ringfence.internal.metrics;
 
 import java.util.Locale;
 
-/** Values of metric labels, made from enum constants and class names. */
+/** Derives the values of metric labels from enum constants. */
 public final class Labels {
     private Labels() {}
 

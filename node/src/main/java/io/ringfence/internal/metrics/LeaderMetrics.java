@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleBiFunction;
 import java.util.function.ToDoubleFunction;
 
 /** The metrics of the leader on one node; its actor updates them. */
@@ -38,10 +39,10 @@ public final class LeaderMetrics {
     private final Counter failovers;
     private final Map<LeaderPhase, Counter> entered = new EnumMap<>(LeaderPhase.class);
 
-    /** Meters of each replica. They exist only while there are streams. */
+    /** The meters for each peer. They exist only while the leader replicates. */
     private final List<Meter> ofReplicas = new ArrayList<>();
 
-    /** The entry that had changed the members last when these meters were made. */
+    /** The entry of the last membership change when the peer meters were created. */
     private EntryId shownMembersAt = EntryId.ZERO;
 
     private final List<Meter> ofFailover = new ArrayList<>();
@@ -115,7 +116,7 @@ public final class LeaderMetrics {
         return replication.log().lastId().index().value() - replication.commitIndex().value();
     }
 
-    /** The leader is in that state now. */
+    /** Called after each step of the leader. */
     public void leads(LeaderState state) {
         Optional<LeaderState> before = shown;
         shown = Optional.of(state);
@@ -133,7 +134,7 @@ public final class LeaderMetrics {
         else if (!ofReplicas.isEmpty()) hideReplicas();
     }
 
-    /** No leader is on this node. */
+    /** Called when the leader has stopped. */
     public void leadsNoMore() {
         shown = Optional.empty();
         hideReplicas();
@@ -158,7 +159,7 @@ public final class LeaderMetrics {
                             of,
                             "Entries of the leader's log that the replica has not acknowledged "
                                     + "yet.",
-                            () -> ofPeer(peer, (r, p) -> lag(r, p))));
+                            () -> ofPeer(peer, LeaderMetrics::lag)));
             ofReplicas.add(
                     meterFactory.gauge(
                             "ringfence.inflight.appends",
@@ -174,7 +175,7 @@ public final class LeaderMetrics {
         }
     }
 
-    /** What it is, and what a learner becomes once it has the whole log. */
+    /** The member's current role, and the target role of a learner once it has caught up. */
     private static Tags member(ReplicaId peer, Members members) {
         Members.Aim aim = members.learners().getOrDefault(peer, Members.Aim.NONE);
         String becomes = aim.inPlaceOf().map(voter -> "replaces " + voter).orElse("votes");
@@ -193,14 +194,10 @@ public final class LeaderMetrics {
         ofReplicas.clear();
     }
 
-    private interface OfPeer {
-        double value(Replication replication, Progress progress);
-    }
-
-    private double ofPeer(ReplicaId peer, OfPeer value) {
+    private double ofPeer(ReplicaId peer, ToDoubleBiFunction<Replication, Progress> value) {
         return shown.flatMap(LeaderState::replication)
                 .filter(r -> r.progress().containsKey(peer))
-                .map(r -> value.value(r, r.progress().get(peer)))
+                .map(r -> value.applyAsDouble(r, r.progress().get(peer)))
                 .orElse(Double.NaN);
     }
 
@@ -227,7 +224,7 @@ public final class LeaderMetrics {
         return reply instanceof LeaseReply.Fenced;
     }
 
-    /** Once for each request that was refused so, however many replicas did. */
+    /** Counts each fenced request once, not once per replica. */
     public void fencedToken() {
         fencedTokens.increment();
     }
@@ -240,20 +237,16 @@ public final class LeaderMetrics {
         failovers.increment();
         ofFailover.forEach(meterFactory::remove);
         ofFailover.clear();
-        last.millis()
-                .forEach(
-                        (phase, millis) ->
-                                ofFailover.add(
-                                        meterFactory.gauge(
-                                                Gauge.builder(
-                                                                "ringfence.failover.phase",
-                                                                () -> millis / 1_000.0)
-                                                        .baseUnit("seconds")
-                                                        .tags(tags.and("phase", Labels.of(phase)))
-                                                        .description(
-                                                                "Time from when the loss was"
-                                                                    + " noticed to the end of each"
-                                                                    + " phase of the last"
-                                                                    + " failover."))));
+        last.millis().forEach((phase, millis) -> ofFailover.add(phaseGauge(phase, millis)));
+    }
+
+    private Gauge phaseGauge(Failover.Phase phase, long millis) {
+        return meterFactory.gauge(
+                Gauge.builder("ringfence.failover.phase", () -> millis / 1_000.0)
+                        .baseUnit("seconds")
+                        .tags(tags.and("phase", Labels.of(phase)))
+                        .description(
+                                "Time from when the loss was noticed to the end of each phase of"
+                                        + " the last failover."));
     }
 }

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 /**
  * Creates the metrics of one actor system in the registries that it was given, if any. Thread-safe.
  *
- * <p>What is counted stays in a registry when the actor system ends, for the next one in the same
- * process to go on from; what shows the state of now goes.
+ * <p>Counters and timers stay in a registry when the actor system terminates, so that the next one
+ * in the process continues them. Gauges are removed.
  */
 public final class MeterFactory {
     private static final Duration[] LATENCIES = {
@@ -72,7 +72,7 @@ public final class MeterFactory {
                 .register(registry);
     }
 
-    /** With a histogram. */
+    /** A timer with a histogram. */
     Timer latency(String name, Tags tags, String description) {
         return Timer.builder(name)
                 .tags(tags)
@@ -81,16 +81,12 @@ public final class MeterFactory {
                 .register(registry);
     }
 
-    /** Without one. */
+    /** A timer without a histogram. */
     Timer timer(String name, Tags tags, String description) {
         return Timer.builder(name).tags(tags).description(description).register(registry);
     }
 
-    /**
-     * With a histogram.
-     *
-     * @param steps its upper bounds, rising
-     */
+    /** A summary with a histogram, whose ascending bucket bounds are {@code steps}. */
     DistributionSummary sizes(DistributionSummary.Builder size, double... steps) {
         return size.serviceLevelObjectives(steps).register(registry);
     }
@@ -110,7 +106,7 @@ public final class MeterFactory {
         registry.remove(gauge);
     }
 
-    /** The actor system has ended. */
+    /** Called when the actor system has terminated. */
     public void end() {
         gauges.forEach(registry::remove);
         gauges.clear();

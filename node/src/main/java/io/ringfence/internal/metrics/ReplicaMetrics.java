@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The metrics of the replica on one node; its actor updates them, and {@link #sent} any thread. */
+/** The metrics of a replica. Its actor updates them, but any thread may call {@link #sent}. */
 public final class ReplicaMetrics {
     private static final double[] ENTRIES = {1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024};
     private static final double[] BYTES = {
@@ -139,7 +139,7 @@ public final class ReplicaMetrics {
         fencedAt.get(m.boundary()).increment();
     }
 
-    /** How many messages it refused since this actor system started. */
+    /** How many messages the replica has fenced since this actor system started. */
     public long fenced() {
         return fenced;
     }
@@ -172,13 +172,13 @@ public final class ReplicaMetrics {
         return replicaCalls;
     }
 
-    /** Before a decision. Returns the time that {@link #decided} has to get afterwards. */
+    /** Call before a decision. Returns the start time for {@link #decided}. */
     public long deciding() {
         leaderCalls.enter("decide");
         return begin();
     }
 
-    /** After a decision on that command: a slow one delays all others, and heartbeats. */
+    /** Call after a decision. Logs a slow one, which delays all requests and heartbeats. */
     public void decided(EntryId command, long begun) {
         leaderCalls.exit();
         long took = since(begun);

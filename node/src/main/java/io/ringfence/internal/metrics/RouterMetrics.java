@@ -38,9 +38,9 @@ public final class RouterMetrics {
                 pending::get);
     }
 
-    /** The same request, measured until it has its outcome, on any thread. */
+    /** Wraps the request, to time it until its outcome. Callable from any thread. */
     public ClientRequest measured(ClientRequest request) {
-        // Asked by this node itself, all the time.
+        // An internal request, which the reader sends periodically.
         if (request.kind() == ClientRequest.Kind.CONFIRM) return request;
         long begun = clock.monotonicTime();
         pending.incrementAndGet();
@@ -91,7 +91,7 @@ public final class RouterMetrics {
         if (rejection instanceof Rejection.BadRequest) return "bad_request";
         if (rejection instanceof Rejection.SessionExpired) return "session_expired";
         if (rejection instanceof Rejection.SessionsFull) return "sessions_full";
-        // A reason that was added since: counted, if not by its own name.
+        // A rejection type that is missing above is still counted.
         return "other";
     }
 }

@@ -15,15 +15,11 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Accepts the requests of services that host no replica, and hands them to this node's router. */
+/** Accepts requests from clients whose nodes host no replica, and dispatches them locally. */
 public final class ClientGatewayActor {
     private ClientGatewayActor() {}
 
-    /**
-     * @param taker of what this node's own clients ask
-     * @param router of this node
-     * @param leads whether the leader is on this node now
-     */
+    /** {@code taker} dispatches requests; {@code leads} says whether this node has the leader. */
     public static Behavior<ClientWire.ToNode> create(
             Consumer<List<ClientRequest>> taker,
             ActorRef<RouterMessage> router,

@@ -6,15 +6,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * An upper bound on how stale a replica's state is. The leader, confirmed by a quorum, says how far
- * the log was committed when it was asked. A state that includes all of that is at least as new as
- * that moment.
+ * An upper bound on the staleness of a replica's state. The leader, confirmed by a quorum, returns
+ * its commit index. A state that includes that index is at least as recent as the request for it.
  */
 final class Freshness {
-    /**
-     * How many entries to remember. A replica that lacks entries from long ago is far behind
-     * anyway.
-     */
+    /** How many confirmations to keep. A replica that needs an older one is far behind anyway. */
     private static final int KEPT = 16;
 
     private record Confirmed(Tick asked, Index committed) {}
@@ -22,24 +18,19 @@ final class Freshness {
     private final Tick start;
     private final Deque<Confirmed> newest = new ArrayDeque<>();
 
-    /**
-     * @param start of this process's knowledge
-     */
     Freshness(Tick start) {
         this.start = start;
     }
 
-    /**
-     * @param asked the moment of the question
-     */
+    /** Records the commit index that was requested at the time {@code requestedAt}. */
     void confirmed(Tick asked, Index committed) {
         newest.addFirst(new Confirmed(asked, committed));
         if (newest.size() > KEPT) newest.removeLast();
     }
 
     /**
-     * The age of a state that includes all entries up to {@code applied}. While nobody has
-     * confirmed the age, the time stamp of the last entry is compared with this machine's clock.
+     * The age of a state that includes all entries up to {@code applied}. Without a confirmation
+     * that it covers, the timestamp of the last entry is compared with the local wall clock.
      *
      * @param stampMillis of that entry, since the Unix epoch
      */
@@ -51,8 +42,8 @@ final class Freshness {
     }
 
     /**
-     * By the clock that shows more: one stops while the machine is suspended, and the other may be
-     * set back.
+     * Uses the clock that shows more elapsed time: the monotonic clock stops while the machine is
+     * suspended, and the wall clock may be set back.
      */
     private static long passed(Tick since, Tick now) {
         long monotonic = now.nowMillis() - since.nowMillis();

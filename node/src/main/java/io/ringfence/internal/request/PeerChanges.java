@@ -22,7 +22,7 @@ import java.util.concurrent.Executor;
  * restart. So a client can continue its watch at another node as long as any node has the changes.
  */
 final class PeerChanges {
-    /** A stage of Akka's starts a thread for each callback where there are two processors. */
+    /** With two CPUs, Akka's completion stages would start a thread for each callback. */
     private static final Executor HERE = Runnable::run;
 
     private final ActorSystem<?> system;
@@ -34,11 +34,11 @@ final class PeerChanges {
     }
 
     /**
-     * The first answer with changes. When no node has them, the first index that some node still
-     * has. A node that does not answer may have them; then the outcome is {@code
-     * Rejected(NotServing)}. Completes within the time for a status, and never exceptionally.
+     * Returns the first response with changes. If no node has them, the rejection names the oldest
+     * index that any node retains. An unresponsive node may have them, so it results in {@code
+     * Rejected(NotServing)}. Completes within the status timeout, and never exceptionally.
      *
-     * @param here where those of this node begin
+     * @param here this node's own rejection
      */
     CompletionStage<Outcome<Payload>> changes(
             WatchFormat.OfChanges watch, Rejection.ChangesGone here) {
@@ -92,7 +92,7 @@ final class PeerChanges {
                 && WatchFormat.changes(done.result()).next().isAfter(watch.from());
     }
 
-    /** From all answers. The last one to arrive is included before it is looked at. */
+    /** Combines all responses. May run before the callback of the last one, so checks it again. */
     private static Outcome<Payload> last(
             WatchFormat.OfChanges watch,
             Rejection.ChangesGone here,

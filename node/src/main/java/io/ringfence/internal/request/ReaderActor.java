@@ -35,28 +35,25 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Answers reads from this node's replica: its current state, or its state once that includes a
- * given entry. While there are reads, it regularly asks the leader how far the log is committed, to
- * know how stale the answers are. It also answers when there is no leader.
+ * Serves reads from this node's replica: from its current state, or once that includes a given
+ * entry. While there are reads, it polls the leader's commit index, to bound their staleness. It
+ * also serves reads without a leader.
  */
 public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
-    /** A leader's answer to the question with that number, which was asked at that time. */
+    /** The leader's response to the confirmation request with that number and send time. */
     private record Confirmed(long number, Tick asked, Outcome<Payload> outcome)
             implements ReaderMessage {}
 
-    /** The answer of the replica's state machine. */
     private record Ran(LeaderMessage.QueryAnswered answer) implements ReaderMessage {}
 
-    /** Time passed. */
     private record Wake() implements ReaderMessage {}
 
     /**
-     * A query without an outcome.
+     * A pending read.
      *
-     * @param questions how many the leader was asked before it arrived
-     * @param first whether there was no read for long, so that the leader has to be asked for the
-     *     age
-     * @param running whether the replica has it
+     * @param questions the number of confirmation requests sent before it arrived
+     * @param first whether it follows an idle period, and so waits for a confirmation
+     * @param running whether it was passed to the replica
      */
     private record Reading(
             ClientRequest request, Tick taken, long questions, boolean first, boolean running) {
@@ -73,17 +70,15 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         }
     }
 
-    /** How old an answer usually is at most. */
+    /** The polling interval, and so the usual bound on staleness. */
     private static final Duration PERIOD = Duration.ofMillis(500);
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /**
-     * After a read, the leader is asked for this long, so that the next read is answered at once.
-     */
+    /** Polling continues this long after a read, so that the next read need not wait. */
     private static final Duration ATTENTION = Duration.ofSeconds(10);
 
-    /** How long the first read in a while waits for the leader's answer. */
+    /** How long the first read after an idle period waits for a confirmation. */
     private static final Duration WORD = Duration.ofMillis(100);
 
     private final GroupContext shared;
@@ -128,7 +123,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         this.lastAsked = shared.timers().tick();
         this.lastTaken = lastAsked;
         this.freshness = new Freshness(lastAsked);
-        // Late answers to an earlier instance match no request.
+        // Random, so that late responses to an earlier instance match no request.
         this.last = lastAsked.chance() >>> 2;
     }
 
@@ -158,14 +153,14 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         readings.put(
                 ++last, new Reading(request, lastTaken, questions, first && recovering, false));
         look(last);
-        // Whether what it waits for exists at all is known to the leader.
+        // Only the leader knows whether the awaited entry exists at all.
         if (readings.containsKey(last) && !readings.get(last).running()) confirm();
         return this;
     }
 
     private void look(long id) {
         Reading reading = readings.get(id);
-        // Another node has to answer.
+        // The client has to retry at another node.
         Optional<String> stopped = shared.published().stopped();
         if (stopped.isPresent()) {
             end(id, notServing(stopped.get()));
@@ -201,7 +196,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
                 committed);
     }
 
-    /** One question at a time; a leader answers it like a read of nothing. */
+    /** Requests the leader's commit index (Raft's ReadIndex), one request at a time. */
     private void confirm() {
         if (asking) return;
         asking = true;
@@ -224,7 +219,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         confirmed = Optional.of(m);
         freshness.confirmed(m.asked(), done.at().index());
         checkAll();
-        // Later reads need another question.
+        // Reads that arrived after this request was sent need a new one.
         if (readings.values().stream().anyMatch(r -> !r.running() && r.questions() >= m.number())) {
             confirm();
         }
@@ -248,7 +243,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         return new Outcome.Done<>(done.result(), done.at(), age);
     }
 
-    /** The time stamp of the entry by the leader's clock; 0 when it is no longer in the log. */
+    /** The timestamp of the entry by the leader's clock; 0 when it is no longer in the log. */
     private static long stamp(ReplicaState state, Outcome.Done<Payload> done) {
         Log log = state.log();
         return log.holds(done.at()) ? log.stampAt(done.at().index()) : 0;

@@ -49,29 +49,28 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Sends the requests of one node's clients to the leader, and keeps them while there is none. A
- * command goes to one leader only. It goes to another one only after the first said that it did not
- * apply it.
+ * Sends the requests of one node's clients to the leader, and buffers them while there is none. A
+ * command is resent to another leader only after the first has reported that it did not apply it.
  */
 public final class RouterActor extends AbstractBehavior<RouterMessage> {
     /** Requests that arrived before this message go to the leader together. */
     private record Dispatch() implements RouterMessage {}
 
-    /** The leader served, and has not repeated that for a while. */
+    /** The serving leader has not repeated its announcement in time. */
     private record Unheard() implements RouterMessage {}
 
-    /** What was sent to this node during a pause of its process has been read. */
+    /** The messages that queued up during a pause of this process have been read. */
     private record BacklogRead() implements RouterMessage {}
 
-    /** It ended, and what it answered before has had its time to come. */
+    /** The leader has stopped, and its last responses have had time to arrive. */
     private record Silent(ActorRef<?> leader) implements RouterMessage {}
 
-    /** Another leader was heard of a moment ago, and this one had requests then. */
+    /** The leader was replaced a moment ago, while it still held requests. */
     private record Replaced(ActorRef<?> leader) implements RouterMessage {}
 
     private record Forget(ActorRef<?> leader) implements RouterMessage {}
 
-    /** If nobody listens there again, every leader heard of at that address meanwhile had ended. */
+    /** No process has returned at the address, so leaders discovered there since are gone too. */
     private record StillEnded(String address) implements RouterMessage {}
 
     /** A leader's announcement: where it is, if anywhere, and whether it serves. */
@@ -86,18 +85,18 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     }
 
     /**
-     * Akka reports the end of an actor on another connection, so the report may overtake the
-     * actor's last messages.
+     * Akka sends death watch notifications on another connection, so they may overtake the actor's
+     * last messages.
      */
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
 
-    /** A leader repeats every 2 s that it serves. */
+    /** A leader repeats its announcement every 2 s. */
     private static final Duration UNHEARD = Duration.ofSeconds(5);
 
-    /** After that, what the leader's process had sent before its end has been read. */
+    /** The time to read what a leader's process sent before it exited. */
     private static final Duration ECHO = Duration.ofMillis(200);
 
-    /** By then it is known whether another process began to listen there within {@link #ECHO}. */
+    /** The time to learn whether a new process started listening within {@link #ECHO}. */
     private static final Duration RETURN = Duration.ofMillis(500);
 
     private static final Duration BACKLOG = Duration.ofSeconds(1);
@@ -120,10 +119,10 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     private boolean gathering;
     private Optional<ActorRef<?>> leaving = Optional.empty();
 
-    /** Their processes have ended, and what they sent before may yet be read. */
+    /** Leaders whose processes have exited. Their late announcements are ignored. */
     private final Set<ActorRef<?>> silenced = new HashSet<>();
 
-    /** The leaders known at an address when the process there ended; for a moment. */
+    /** The leaders known at each address when its process exited. Kept only briefly. */
     private final Map<String, Set<ActorRef<LeaderMessage>>> ended = new HashMap<>();
 
     private LeaderHint<Word> hint =
@@ -263,7 +262,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     private Behavior<RouterMessage> onServingChanged(ServingChanged m) {
         if (pendingRequests.hasEnded(m.leader()) || silenced.contains(m.leader())) return this;
         hear(m);
-        // This answer follows all requests that were sent there before. No more are sent.
+        // Arrives after all requests sent to that leader, and no more will be sent.
         if (m.lastCall()) {
             m.leader().tell(new LeaderMessage.NothingFollows(shared.replica()));
             leaving = Optional.of(m.leader());
@@ -271,20 +270,20 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         return this;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the very same object is meant
+    @SuppressWarnings("ReferenceEquality") // compares identity on purpose
     private Behavior<RouterMessage> hear(ServingChanged m) {
         Word word =
                 new Word(
                         Optional.of(m.leader()), m.serving(), m.takesBundles(), m.changesMembers());
         LeaderHint<Word> next = hint.told(m.epoch(), word);
         if (next.word() == word) return follow(next);
-        // A candidate tells why the group does not serve, which is for people only.
+        // A candidate's reason for not serving is only shown, and does not affect routing.
         boolean idle = hint.word().leader().isEmpty();
         if (idle && m.serving() instanceof ServingState.NotServing) show(m.serving());
         return this;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the very same object is meant
+    @SuppressWarnings("ReferenceEquality") // compares identity on purpose
     private Behavior<RouterMessage> onLeaderLearnt(LeaderLearnt m) {
         if (pendingRequests.hasEnded(m.leader()) || silenced.contains(m.leader())) return this;
         ServingState begins = new ServingState.NotServing("epoch " + m.epoch() + " begins");
@@ -309,8 +308,8 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     }
 
     /**
-     * A leader that was replaced may be paused or cut off, and its node stays a member for long. A
-     * leader that hands over responds to all that it accepted, so it gets more time.
+     * A replaced leader may be paused or partitioned, and its node stays a member for a long time.
+     * A leader that hands over responds to every request that it accepted, so it gets more time.
      */
     private void awaitOthersThan(ActorRef<LeaderMessage> leader) {
         for (ActorRef<LeaderMessage> holder : pendingRequests.holders()) {
@@ -327,8 +326,8 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     }
 
     /**
-     * This node may be cut off, or its process was paused, and others have gone on without it. Only
-     * the leader's next word tells. After a pause older ones are read first.
+     * This node may be partitioned, or was paused while the others moved on. Only a fresh
+     * announcement disproves that, and after a pause the stale ones are read first.
      */
     private Behavior<RouterMessage> onUnheard() {
         timers.startSingleTimer(new BacklogRead(), BACKLOG);
@@ -381,7 +380,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         plan(PendingRequests.LAST_WORDS, new Forget(leader));
         boolean ours = hint.word().leader().filter(leader::equals).isPresent();
         if (ours) follow(hint.told(hint.epoch(), Word.none("the leader is gone")));
-        // A leader that moves answers everything that it accepted before it ends.
+        // A leader that hands over responds to every accepted request before it stops.
         if (leaving.filter(leader::equals).isEmpty()) return onSilent(leader);
         plan(LAST_ANSWERS, new Silent(leader));
         return this;
@@ -392,7 +391,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         return this;
     }
 
-    /** Long before the cluster removes its node. If it is alive after all, it is heard again. */
+    /** Comes long before the node's removal. A leader that is still alive is followed again. */
     private Behavior<RouterMessage> onProcessEnded(ProcessEnded m) {
         Set<ActorRef<LeaderMessage>> known = leadersAt(m.address());
         ended.put(m.address(), known);
@@ -413,7 +412,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         return lose(heardSince);
     }
 
-    /** The one that is followed, and those that have requests. */
+    /** The current leader and the leaders that hold requests, if they are at that address. */
     private Set<ActorRef<LeaderMessage>> leadersAt(String address) {
         Set<ActorRef<LeaderMessage>> leaders = pendingRequests.holders();
         hint.word().leader().ifPresent(leaders::add);

@@ -13,9 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Sends answers to services, several in one message where they come at the same time. Thread-safe.
- */
+/** Sends responses to remote clients, and batches those that are ready together. Thread-safe. */
 final class ServiceAnswers {
     private record One(ActorRef<ClientWire.ToService> to, ClientWire.Answered answer) {}
 
@@ -23,9 +21,7 @@ final class ServiceAnswers {
     private final Queue<One> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean called = new AtomicBoolean();
 
-    /**
-     * @param dispatcher of the actors that answer: what they have in hand comes first
-     */
+    /** Takes the responding actors' dispatcher, so that they finish their current work first. */
     ServiceAnswers(Executor dispatcher) {
         this.dispatcher = dispatcher;
     }
@@ -36,7 +32,7 @@ final class ServiceAnswers {
         try {
             dispatcher.execute(this::send);
         } catch (RejectedExecutionException e) {
-            // The actor system ends, so these are the last answers.
+            // The actor system is terminating, so these are the last responses.
             send();
         }
     }

@@ -17,14 +17,13 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tells the services that connected to this node at once what they would notice only by Akka's
- * failure detector: that the process of another node has ended, and that the leader serves here.
+ * Notifies connected clients at once of what they would otherwise learn only through Akka's failure
+ * detector: that another node's process has exited, and that the leader serves on this node.
  */
 final class ServiceNewsActor extends AbstractBehavior<ServiceNewsActor.Command> {
-    /** Messages of this actor. */
     sealed interface Command {}
 
-    /** A service that takes news. */
+    /** A client that accepts notifications has connected. */
     record Connects(ActorRef<ClientWire.ToService> service) implements Command {}
 
     private record ProcessEnded(String address) implements Command {}
@@ -38,11 +37,7 @@ final class ServiceNewsActor extends AbstractBehavior<ServiceNewsActor.Command> 
     private final DeathWatch deaths;
     private final Set<ActorRef<ClientWire.ToService>> services = new HashSet<>();
 
-    /**
-     * @param gateway accepts their requests
-     * @param router tells when a leader serves
-     * @param leads whether it is on this node then
-     */
+    /** {@code leads} says whether the serving leader is on this node. */
     static Behavior<Command> create(
             ActorRef<ClientWire.ToNode> gateway,
             ActorRef<RouterMessage> router,

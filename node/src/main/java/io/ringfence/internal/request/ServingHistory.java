@@ -11,11 +11,11 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** The last changes of whether the group serves, as this node was told. For one thread. */
+/** The recent changes of the serving state, as seen by this node. Not thread-safe. */
 final class ServingHistory {
     private static final int KEPT_MAX = 100;
 
-    /** Tells the numbers of this one from another's. */
+    /** Distinguishes the sequence numbers of this history from those of other histories. */
     private final long teller;
 
     private final Deque<ServingState> states = new ArrayDeque<>();
@@ -25,7 +25,7 @@ final class ServingHistory {
         this.teller = chance == 0 ? 1 : chance;
     }
 
-    /** For services, a failed leader on another node only means that the group does not serve. */
+    /** For remote clients, a failed leader only means that the group is not serving. */
     void add(ServingState state) {
         states.addLast(state.elsewhere());
         last++;
@@ -50,7 +50,7 @@ final class ServingHistory {
         return !states.isEmpty() && (watch.teller() != teller || watch.seen() != last);
     }
 
-    /** Services that asked another node before, or too long ago, get the current state only. */
+    /** A client that last polled another node, or too long ago, gets only the current state. */
     private Outcome<Payload> told(WatchFormat.OfServing watch) {
         long missed = last - watch.seen();
         boolean known = watch.teller() == teller && missed >= 0 && missed <= states.size();

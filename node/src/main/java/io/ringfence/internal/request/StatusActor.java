@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Knows how every replica of a group is, or was when it last said so. */
+/** Collects the status of a group's replicas, and keeps the last known status of each. */
 public final class StatusActor extends AbstractBehavior<StatusMessage> {
     private record Seen(ReplicaView view, ActorRef<Reported> replyTo) implements StatusMessage {}
 
@@ -119,9 +119,8 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
     }
 
     private void ask(long round, ReplicaId asked, ActorRef<StatusMessage> of) {
-        // The other side waits that long for its replica, and answers in any case.
-        Duration timeout =
-                shared.settings().statusTimeout().plus(shared.settings().statusTimeout());
+        // The other side waits up to one status timeout for its replica, and always responds.
+        Duration timeout = shared.settings().statusTimeout().multipliedBy(2);
         Asks.ask(
                 getContext(),
                 of,
@@ -146,7 +145,7 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
         return this;
     }
 
-    /** A status that its own node did not know just now keeps its age. */
+    /** A status that was already stale on its own node keeps its age. */
     private void learn(ReplicaId of, ReplicaStatus status) {
         if (status.ageMillis() < 0) return;
         known.put(of, new Known(status, shared.timers().nowMillis() - status.ageMillis()));

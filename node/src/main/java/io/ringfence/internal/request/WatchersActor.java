@@ -35,10 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Tells those who watch what is new on this node, once for each time that they ask: nobody is
- * remembered any longer than he waits.
- */
+/** Serves watches as long polls: each request gets one response, and is then forgotten. */
 public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     private record Watcher(
             ClientRequest request,
@@ -57,7 +54,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     private final ServingHistory serving;
     private final PeerChanges peerChanges;
 
-    /** One message of it is enough, however often more is applied until it is looked at. */
+    /** Set while an {@link Applied} message is queued, so that notifications are coalesced. */
     private final AtomicBoolean applied = new AtomicBoolean();
 
     private List<Watcher> watchers = new ArrayList<>();
@@ -139,7 +136,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         return this;
     }
 
-    /** So that the answer is there in time. */
+    /** Earlier than the request's timeout, so that the response arrives in time. */
     private long deadlineMillis(ClientRequest request) {
         long waitMillis = request.within().minus(Watches.GRACE).toMillis();
         return shared.timers().nowMillis() + Math.min(waitMillis, Watches.WAIT_MAX.toMillis());
@@ -160,7 +157,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     private boolean isTold(Watcher watcher) {
         if (awaitsDelivery()) return false;
         Optional<Outcome<Payload>> outcome = looked(watcher.pendingWatch());
-        // Another node that asks only wants to know which changes are kept here.
+        // A peer node only wants to know which changes this node retains.
         if (outcome.isEmpty() && watcher.pendingWatch().elsewhere().isPresent()) {
             outcome = stalled().map(why -> new Outcome.Rejected<>(new Rejection.NotServing(why)));
         }
@@ -206,7 +203,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         return new Rejection.NotServing(shared.published().stopped().orElse(reason));
     }
 
-    /** That changes are gone here is told only when no other node has them. */
+    /** Reports changes as gone only if no other node has them either. */
     private void tell(Watcher watcher, Outcome<Payload> outcome) {
         Optional<WatchFormat.OfChanges> others = watcher.pendingWatch().elsewhere();
         if (others.isPresent()

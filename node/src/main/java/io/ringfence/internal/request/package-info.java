@@ -1,2 +1,2 @@
-/** The requests of clients: where they come in, and who answers them. */
+/** The actors that accept, route and serve client requests. */
 package io.ringfence.internal.request;

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One actor system of a node, from its start to its end. */
+/** One actor system of a node, from its start to its termination. */
 final class ActorSystemRun {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
@@ -46,9 +46,7 @@ final class ActorSystemRun {
         this.program = program;
     }
 
-    /**
-     * @throws StartupException when the actor system cannot be made
-     */
+    /** Throws {@link StartupException} if the actor system cannot be created. */
     static ActorSystemRun start(
             NodePlace place,
             Config settings,
@@ -88,12 +86,12 @@ final class ActorSystemRun {
             program.begin(system);
         } catch (RuntimeException e) {
             if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) throw e;
-            // The time to find a cluster was over before all was started: an end like any other.
+            // The join timed out before startup had finished, which is handled like any shutdown.
             LOG.warn("the actor system ended while it started: {}", e.toString());
         }
     }
 
-    /** Waits for the end of the actor system, and tells what is then to be done. */
+    /** Waits until the actor system terminates, and returns what to do next. */
     Afterwards await(NodeDatabase databases) throws InterruptedException {
         IsolationMonitor isolation = new IsolationMonitor(place, system, program::nodes);
         ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor();
@@ -113,7 +111,7 @@ final class ActorSystemRun {
         }
     }
 
-    /** Starts an embedded server again that has ended, on every node. */
+    /** Restarts a stopped embedded database, and leaves an isolated cluster. */
     private void lookAfter(NodeDatabase databases, IsolationMonitor isolation) {
         if (CoordinatedShutdown.get(system).getShutdownReason().isPresent()) return;
         try {
@@ -127,7 +125,7 @@ final class ActorSystemRun {
         }
     }
 
-    /** No other node could agree that this one leaves, so it downs itself. */
+    /** No other node could agree to this node's leaving, so it downs itself. */
     private void leaveIsland(String reason) {
         LOG.info("leaving this cluster: {}", reason);
         Cluster cluster = Cluster.get(system);
@@ -139,7 +137,7 @@ final class ActorSystemRun {
         CoordinatedShutdown.get(system).runAll(new Rejoin(cause));
     }
 
-    /** Whether it ended since no cluster let it join. */
+    /** Whether the actor system terminated because it could not join a cluster. */
     boolean joinFailed() {
         return CoordinatedShutdown.get(system)
                 .getShutdownReason()

@@ -27,16 +27,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A cluster in which this node reaches no quorum of the group's nodes, while another one may have
- * it: clusters never find one another again in Akka, so one founded during a partition, or beside
- * another, or of which the others began anew while this node slept, has to be left once somebody
- * listens where they are. Harmless to leave, for it cannot serve.
+ * Decides when this node should leave its cluster because it reaches no quorum there, while another
+ * cluster may have one. Akka never merges clusters. A second cluster arises if it is formed during
+ * a partition or alongside another, or if the other nodes restart while this one is paused. The
+ * node leaves once the other nodes accept connections, which is safe because its cluster cannot
+ * serve.
  *
- * <p>A member that is paused will resume in this cluster, so the node waits for it.
+ * <p>A paused member will resume in this cluster, so the node waits for it.
  *
- * <p>Nodes that lost their disks may meet in such a cluster, and all the voters that they are
- * configured with be there, while the group lives on elsewhere with others. So no group is founded
- * before the nodes that listen, and are no members, have said that they are of none.
+ * <p>Nodes that lost their disks may form such a cluster with all initial voters, while the group
+ * runs elsewhere with other members. So no group is bootstrapped until every listening non-member
+ * has reported that it does not have the group.
  */
 public final class IsolationMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(IsolationMonitor.class);
@@ -49,16 +50,16 @@ public final class IsolationMonitor {
     private static final Duration AWAITING = Duration.ofSeconds(3);
 
     /**
-     * A leader that is no member here may be an {@link UnknownMember}, which joins again by itself.
-     * So a node that it serves stays, but no longer than this, and only in a cluster that had
-     * another member to let that leader in.
+     * A leader that is not a member here may be an {@link UnknownMember}, which rejoins by itself.
+     * So a node that it serves stays for up to this long, if the cluster ever had another member
+     * that could have admitted the leader.
      */
     private static final Duration SERVED = Duration.ofSeconds(30);
 
-    /** Whoever listens for so long and says nothing is no node, or one that is paused. */
+    /** A listener that does not respond for this long is either paused or not a Ringfence node. */
     private static final Duration SILENCE = Duration.ofSeconds(60);
 
-    /** One that leaves needs no push, and one that was let in may be cut off before it is up. */
+    /** A leaving node needs no downing. An admitted node may be partitioned before it is up. */
     private static final Set<MemberStatus> HERE =
             Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
 
@@ -67,7 +68,7 @@ public final class IsolationMonitor {
     private final Supplier<List<HostPort>> nodes;
     private final ReachabilityState reachability;
 
-    /** Spread at random, lest two islands be left for each other at once, over and over. */
+    /** Randomized, so that two isolated nodes do not keep leaving at the same time. */
     private final Duration patience =
             PATIENCE.plusMillis(ThreadLocalRandom.current().nextLong(SPREAD.toMillis()));
 
@@ -77,9 +78,7 @@ public final class IsolationMonitor {
     private long unservedSinceNanos;
     private boolean hadOthers;
 
-    /**
-     * @param nodes where the actors of all nodes listen, as far as that is known now; may wait
-     */
+    /** {@code nodes} supplies the currently known addresses of all nodes, and may block. */
     public IsolationMonitor(
             NodePlace place, ActorSystem<?> system, Supplier<List<HostPort>> nodes) {
         this.place = place;
@@ -90,8 +89,8 @@ public final class IsolationMonitor {
     }
 
     /**
-     * Why this node is to leave its cluster now, if it is. Asked repeatedly. A guest leaves no
-     * cluster by itself: who is a member is for the application to say.
+     * Why this node should leave its cluster now, if it should. Called periodically. A guest never
+     * leaves by itself, because the application controls the membership.
      */
     public Optional<String> reasonToLeave(long nowNanos) {
         Cluster cluster = Cluster.get(Adapter.toClassic(system));
@@ -104,7 +103,7 @@ public final class IsolationMonitor {
                 : Optional.empty();
     }
 
-    /** Whether the others could be reached for long enough, and did not come. */
+    /** Whether other nodes have accepted connections for long enough without joining. */
     private boolean isAbandoned(Cluster cluster, long nowNanos) {
         if (!HERE.contains(cluster.selfMember().status())) {
             reachableSinceNanos = -1;
@@ -112,7 +111,7 @@ public final class IsolationMonitor {
         }
         hadOthers |= cluster.state().members().size() > 1;
         boolean island = isIsland(reached(cluster));
-        // A process that is paused again and again misses the others whenever it is asked.
+        // A process that pauses repeatedly may find the others unreachable at every check.
         boolean interrupted = !isIsland(heardMeanwhile(cluster));
         if (island && interrupted) reachableSinceNanos = -1;
         List<String> founding = island ? List.of() : reachability.foundingGroups();
@@ -131,9 +130,7 @@ public final class IsolationMonitor {
         return isFoundedBy(askOthers(cluster, there, founding), nowNanos - reachableSinceNanos);
     }
 
-    /**
-     * @param there the nodes that listen, and are not reachable as members
-     */
+    /** Takes the nodes that accept connections, but are not reachable members. */
     private boolean isLeftBehind(Cluster cluster, List<HostPort> there, long nowNanos) {
         reachability.holdFounding(true);
         if (there.stream().allMatch(node -> isPausedMember(cluster, node))) {
@@ -147,7 +144,7 @@ public final class IsolationMonitor {
                 || nowNanos - respondingSinceNanos >= SERVED.toNanos();
     }
 
-    /** Asks those of the nodes that are not members. */
+    /** Requests the status from those nodes that are not members. */
     private Map<String, Response> askOthers(
             Cluster cluster, List<HostPort> there, List<String> groups) {
         List<String> others =
@@ -172,7 +169,7 @@ public final class IsolationMonitor {
         return Optional.empty();
     }
 
-    /** Whether one of them has a group that is to be founded here. */
+    /** Whether another node already has a group that is about to be bootstrapped here. */
     private boolean isFoundedBy(Map<String, Response> others, long waitedNanos) {
         boolean founded = others.values().stream().anyMatch(Response::hasFoundedGroup);
         boolean silent = !others.values().stream().allMatch(Response::complete);
@@ -197,7 +194,7 @@ public final class IsolationMonitor {
         Set<String> roles = new HashSet<>();
         for (Member member : reached) roles.addAll(member.getRoles());
         Set<ReplicaId> voters = reachability.voters();
-        // A replica that joins does not know them yet. Alone it never will.
+        // A joining replica does not know the voters yet, and cannot learn them alone.
         if (voters.isEmpty()) return isAlone(reached);
         long replicas =
                 voters.stream().map(RingfenceConfig::roleOf).filter(roles::contains).count();
@@ -223,8 +220,8 @@ public final class IsolationMonitor {
     }
 
     /**
-     * As this node sees the others. Akka shows two nodes that miss each other as unreachable to
-     * all, though this node may reach both.
+     * The members that this node itself reaches. If two nodes cannot reach each other, Akka marks
+     * both as unreachable everywhere, even where both are reachable.
      */
     private static Set<Member> reached(Cluster cluster) {
         Set<Member> reached = new HashSet<>();

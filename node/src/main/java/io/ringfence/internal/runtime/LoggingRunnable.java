@@ -3,7 +3,7 @@ package io.ringfence.internal.runtime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A task that is repeated whatever one round throws: an executor would never run it again. */
+/** Logs the exceptions of a periodic task, because an executor would never run it again. */
 record LoggingRunnable(Runnable round) implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where a node's journal is: a server of its own, or one that it was given. */
+/** The database of a node's journals: an embedded server, or an external one. */
 public final class NodeDatabase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDatabase.class);
 
@@ -33,10 +33,7 @@ public final class NodeDatabase implements AutoCloseable {
         this.store = new StoreRecord(directory.path(), directory.postgres());
     }
 
-    /**
-     * The current database. Starts the embedded server when it does not run. Called on a thread
-     * that may block.
-     */
+    /** Returns the current database, and starts the embedded server if necessary. Blocks. */
     synchronized Database running() throws InterruptedException {
         if (given.isPresent()) return given.get();
         if (embedded.filter(EmbeddedPostgres::alive).isEmpty()) {
@@ -48,17 +45,16 @@ public final class NodeDatabase implements AutoCloseable {
     }
 
     /**
-     * Makes sure that this process alone runs the replicas. With a database of your own, checks
-     * that it is the recorded one and takes the lock, if that is not held. Called on a thread that
-     * may block.
+     * Ensures that only this process runs the replicas. For an external database, checks that it is
+     * the recorded one and takes the lock, unless that is already held. Blocks.
      *
-     * @throws io.ringfence.persistence.ReplicaTaken when another process is the replica
+     * @throws io.ringfence.persistence.ReplicaTaken when another process runs the replica
      */
     Ownership owned(NodePlace place) throws InterruptedException {
         return owned(place, config);
     }
 
-    /** The same without waiting for the end of another process's session. */
+    /** Acquires ownership without waiting for another process's session to end. */
     Ownership ownedAgain(NodePlace place) throws InterruptedException {
         return owned(place, AT_ONCE.withFallback(config));
     }
@@ -81,7 +77,7 @@ public final class NodeDatabase implements AutoCloseable {
         given.ifPresentOrElse(store::record, store::recordEmbedded);
     }
 
-    /** Stops the embedded server, or gives a lock up; the actor system has ended by then. */
+    /** Stops the embedded server, or releases the lock. Call after the actor system terminated. */
     @Override
     public synchronized void close() {
         lock.ifPresent(SessionLock::close);

@@ -7,18 +7,16 @@ import io.ringfence.protocol.Roster;
 import java.util.List;
 
 /**
- * A node among those of its groups.
+ * A node's groups, replica and addresses.
  *
- * @param groups all that have a replica here
- * @param roster of the first of them
- * @param replica on this node
- * @param own where the others reach its actors, as {@code HOST:PORT}
- * @param seeds where the actors of other nodes listen; may contain this node; empty when the
- *     cluster is found in another way
+ * @param groups all groups with a replica on this node
+ * @param roster of the first group
+ * @param own the address at which other nodes reach this one, as {@code HOST:PORT}
+ * @param seeds may contain this node; empty if the cluster is discovered in another way
  */
 public record NodePlace(
         List<String> groups, Roster roster, ReplicaId replica, String own, List<HostPort> seeds) {
-    /** With one group. */
+    /** For a node with one group. */
     public NodePlace(Roster roster, ReplicaId replica, String own, List<HostPort> seeds) {
         this(List.of(roster.group()), roster, replica, own, seeds);
     }
@@ -28,9 +26,9 @@ public record NodePlace(
     }
 
     /**
-     * The seeds of a node that founds no cluster, so that it is none itself.
+     * The seeds without the node itself, for a node that must not bootstrap a cluster.
      *
-     * @throws IllegalArgumentException with a sentence for people when there is no other
+     * @throws IllegalArgumentException when there is no other seed
      */
     public static List<HostPort> othersThan(String own, List<HostPort> seeds) {
         List<HostPort> others =

@@ -9,18 +9,18 @@ import io.ringfence.protocol.replica.ReplicaState;
 import java.util.List;
 import java.util.function.Function;
 
-/** What a program does with the actor systems of its node. */
+/** The callbacks with which an application configures and uses its node's actor systems. */
 public interface NodeProgram {
     /**
      * The settings of the next actor system, except those of the journal.
      *
-     * @param seeds the first one may found the cluster
+     * @param seeds the first seed may bootstrap the cluster
      */
     Config settings(List<HostPort> seeds);
 
     /**
-     * Whether the cluster is the application's. Then only its first seed founds it, as always in
-     * Akka, for there may be singletons of which each cluster would have one.
+     * Whether the cluster is the application's. If so, only its first seed may bootstrap it, as
+     * usual in Akka, because a second cluster would duplicate the application's singletons.
      */
     default boolean isGuest() {
         return false;
@@ -38,12 +38,12 @@ public interface NodeProgram {
         return ActorSystem.create(Behaviors.empty(), "ringfence", setup);
     }
 
-    /** Starts the group there. The actor system may end meanwhile. */
+    /** Starts the groups. The actor system may terminate meanwhile. */
     void begin(ActorSystem<?> system);
 
     /** The Artery addresses of all nodes that are known now. May block. */
     List<HostPort> nodes();
 
-    /** The group cannot be used from here now; the reason is a sentence for clients. */
+    /** Reports that the groups are unavailable on this node. The reason is shown to clients. */
     void unavailable(String reason);
 }

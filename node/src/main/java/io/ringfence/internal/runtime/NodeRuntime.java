@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the actor systems of one node, one after another, over its database. An actor system ends
- * when the cluster downed it, or when its replica cannot serve a leader; the next one joins as a
- * new member, over the same journal. For one thread.
+ * Runs the actor systems of one node, one after another, on the same database. An actor system
+ * terminates when the cluster downs it, or when its replica cannot support a leader. The next one
+ * joins as a new member, with the same journal. Not thread-safe.
  */
 public final class NodeRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
@@ -45,19 +45,20 @@ public final class NodeRuntime {
     }
 
     /**
-     * Starts the first actor system, over a database that takes writes. Waits for the seeds before
-     * this one, and founds the cluster if they are not there.
+     * Starts the first actor system, once the database accepts writes. Waits for the seeds listed
+     * before this node, and bootstraps the cluster if they are down.
      *
-     * @throws StartupException when that is not possible, with a sentence for people
+     * @throws StartupException when the node cannot start
      */
     public void startInOrder() throws InterruptedException {
         current = start(false);
     }
 
     /**
-     * The same without waiting for anybody: only the first seed founds a cluster.
+     * Starts the first actor system without waiting for other seeds: only the first seed bootstraps
+     * a cluster.
      *
-     * @throws StartupException when that is not possible, with a sentence for people
+     * @throws StartupException when the node cannot start
      */
     public void start() throws InterruptedException {
         Database running = ready();
@@ -74,7 +75,7 @@ public final class NodeRuntime {
     /**
      * Runs until the process is told to stop, or the replica cannot continue.
      *
-     * @return whether it ended cleanly. Otherwise it needs an operator, and the log has the reason
+     * @return whether it stopped cleanly. Otherwise it needs an operator, and the log says why
      */
     public boolean run() throws InterruptedException {
         Afterwards afterwards = await();
@@ -115,7 +116,7 @@ public final class NodeRuntime {
         return start(running, settings(seeds, joinFailed), database.owned(place));
     }
 
-    /** After a join failed, seeds that listen have had their time. */
+    /** After a failed join, listening seeds have had enough time, so the timeout is not raised. */
     private Config settings(List<HostPort> seeds, boolean joinFailed) {
         Config settings = program.settings(seeds);
         if (program.isGuest() || joinFailed) return settings;
@@ -147,8 +148,8 @@ public final class NodeRuntime {
     }
 
     /**
-     * A node that ran before tries again, whatever the error, because nobody else restarts it. It
-     * ends only if another process runs its replica.
+     * A node that has run before retries after any error, because nothing else would restart it. It
+     * gives up only if another process runs its replica.
      */
     private ActorSystemRun startAgain(boolean joinFailed) throws InterruptedException {
         while (true) {

@@ -2,5 +2,5 @@ package io.ringfence.internal.runtime;
 
 import akka.actor.CoordinatedShutdown;
 
-/** Why a node ends its actor system to make another one; the cause is a sentence for people. */
+/** The shutdown reason of an actor system that is to be replaced by a new one. */
 record Rejoin(String cause) implements CoordinatedShutdown.Reason {}

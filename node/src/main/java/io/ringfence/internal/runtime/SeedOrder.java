@@ -16,15 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * By which nodes a cluster is found, and which of them founds it when there is none.
+ * Orders the seed nodes, and so decides which node bootstraps the cluster if there is none.
  *
- * <p>In Akka only the first seed of a node's list may found a cluster, when no other seed tells it
- * of one. With one list for all, a group could not be started while its first node is away, though
- * the others are a quorum. So a node for which none of the seeds before it is there puts itself
- * first, after a while: the longer, the more seeds stand before it, lest two do so at once. A seed
- * that takes connections and answers nothing, since its process is paused, counts as there until a
- * join failed. One that stands behind it and listens has waited for longer: it is in a cluster,
- * which the node finds by asking all.
+ * <p>In Akka, only the first seed in a node's list may bootstrap a cluster, and only if no other
+ * seed reports one. With the same list everywhere, a group could not start while its first node is
+ * down, even if the others are a quorum. So a node puts itself first if all earlier seeds stay down
+ * for a while. The wait grows with its position, so that two nodes do not bootstrap at once. A
+ * paused seed, which accepts connections but does not respond, counts as up until a join has
+ * failed. A later seed that is listening has already waited longer, so it is in a cluster, which
+ * the node finds by contacting all seeds.
  */
 final class SeedOrder {
     private static final Logger LOG = LoggerFactory.getLogger(SeedOrder.class);
@@ -38,10 +38,10 @@ final class SeedOrder {
     private SeedOrder() {}
 
     /**
-     * The seeds in the order in which the node is to try them. Waits.
+     * Returns the seeds in the order in which the node should try them. Blocks.
      *
-     * @param joinFailed whether the node has just tried in vain for long enough
-     * @param alone whether the group needs no other node; asked when none is there
+     * @param joinFailed whether the previous attempt to join timed out
+     * @param alone whether the groups need no other node; evaluated only if no seed is listening
      */
     static List<HostPort> inOrder(
             NodePlace place, boolean joinFailed, ShutdownSequence shutdown, BooleanSupplier alone)
@@ -76,9 +76,9 @@ final class SeedOrder {
     }
 
     /**
-     * The settings for a node that tries these seeds. One that may found the cluster waits longer
-     * for an answer while a majority of the seeds listens: they are likely to have a cluster, and
-     * on a busy machine the first answer takes seconds. If they have none, they say so.
+     * Raises the seed node timeout of a node that may bootstrap the cluster, if a majority of the
+     * seeds is listening. They probably have a cluster, and on a busy machine their first response
+     * takes seconds. If they have none, they say so.
      */
     static Config withPatience(Config settings, NodePlace place, List<HostPort> inOrder) {
         if (inOrder.isEmpty() || !inOrder.get(0).toString().equals(place.own())) return settings;
@@ -99,7 +99,7 @@ final class SeedOrder {
         return seeds;
     }
 
-    /** Whether something listens there. */
+    /** Whether a process listens at the address. */
     static boolean answers(HostPort seed) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(seed.host(), seed.port()), CONNECT_MILLIS);
@@ -112,9 +112,9 @@ final class SeedOrder {
     }
 
     /**
-     * Whether the process there is paused. The operating system accepts a connection for it, but
-     * only a running process closes its side. A message could not tell: Akka drops the messages of
-     * a node that it has removed.
+     * Whether the process at the address is paused. The operating system accepts a connection for
+     * it, but only a running process closes its side. A message could not detect this, because Akka
+     * drops messages from a node that it has removed.
      */
     static boolean isPaused(HostPort seed) {
         try (Socket socket = new Socket()) {
@@ -129,8 +129,8 @@ final class SeedOrder {
     }
 
     /**
-     * A process that resets a connection is listening. Java has no exception of its own for that,
-     * nor for a network without a route, where nobody is known to listen.
+     * A process that resets a connection is listening, whereas a missing route proves nothing. Java
+     * has no distinct exception for either, so this checks the message.
      */
     static boolean isReset(SocketException e) {
         return String.valueOf(e.getMessage()).contains("reset");

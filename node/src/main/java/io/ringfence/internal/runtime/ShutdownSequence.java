@@ -11,21 +11,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way from a signal to an orderly end: the actor system that runs now leaves the cluster, or,
- * when there is none, the thread that would start one is interrupted; the process ends when that
- * thread has closed the rest. If the actor system does not terminate in time, that thread is
- * interrupted too, so that the process leaves no database running.
+ * Turns a signal into a graceful shutdown. The current actor system leaves the cluster; if there is
+ * none, the runner thread that would start one is interrupted. The process exits once the runner
+ * has closed everything else. If the actor system does not terminate in time, the runner is
+ * interrupted too, so that no database is left running.
  */
 public final class ShutdownSequence {
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownSequence.class);
     private static final Duration GRACE = Duration.ofSeconds(60);
 
-    /**
-     * After an actor called {@code System.exit}: its dispatcher may have other threads, or none.
-     */
+    /** After an actor called {@code System.exit}, which may block its dispatcher's only thread. */
     private static final Duration GRACE_WITHOUT_THREAD = Duration.ofSeconds(10);
 
-    /** For the database, once the actor system has been given up. */
+    /** The time for stopping the database after the actor system failed to terminate. */
     private static final Duration RELEASE = Duration.ofSeconds(30);
 
     private final Thread runner;
@@ -37,17 +35,14 @@ public final class ShutdownSequence {
         this.runner = runner;
     }
 
-    /**
-     * @param runner starts actor systems, closes everything after the last one, and then calls
-     *     {@link #end}
-     */
+    /** Installs a shutdown hook. The runner must call {@link #end} after closing everything. */
     public static ShutdownSequence onSignal(Thread runner) {
         ShutdownSequence sequence = onCall(runner);
         Runtime.getRuntime().addShutdownHook(new Thread(sequence::hook, "ringfence-stop"));
         return sequence;
     }
 
-    /** The same for a program that calls {@link #stop} itself, whatever ends it. */
+    /** Installs no shutdown hook, for an application that calls {@link #stop} itself. */
     public static ShutdownSequence onCall(Thread runner) {
         return new ShutdownSequence(runner);
     }
@@ -57,7 +52,7 @@ public final class ShutdownSequence {
         stop();
     }
 
-    /** Starts the shutdown if nobody did, and waits for its end. */
+    /** Starts the shutdown if necessary, and waits until it completes. */
     public void stop() {
         if (ended.getCount() == 0) return;
         ask();
@@ -67,7 +62,7 @@ public final class ShutdownSequence {
             if (grace.isZero()) {
                 LOG.error("exiting after a fatal error, without leaving the cluster");
             } else LOG.error("did not stop cleanly within {} s", grace.toSeconds());
-            // A process that goes on keeps its data until its actor system can no longer write.
+            // A process that keeps running must hold its data while its actor system can write.
             if (exitingStack().isEmpty()) return;
             runner.interrupt();
             if (!ended.await(RELEASE.toSeconds(), TimeUnit.SECONDS)) {
@@ -92,7 +87,7 @@ public final class ShutdownSequence {
         return inAkka.contains("uncaughtException") ? Duration.ZERO : GRACE_WITHOUT_THREAD;
     }
 
-    /** Of the thread that waits for the shutdown hooks; empty unless the process is exiting. */
+    /** The stack of the thread that runs the shutdown hooks; empty unless the JVM is exiting. */
     private static List<StackTraceElement> exitingStack() {
         return Thread.getAllStackTraces().values().stream()
                 .map(List::of)
@@ -116,7 +111,7 @@ public final class ShutdownSequence {
         CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.jvmExitReason());
     }
 
-    /** The actor system that is to leave the cluster first. */
+    /** Sets the actor system that must leave the cluster on shutdown. */
     synchronized void runs(ActorSystem<?> system) {
         current = Optional.of(system);
         if (asked()) leave(system);
@@ -130,14 +125,14 @@ public final class ShutdownSequence {
         return asked.getCount() == 0;
     }
 
-    /** Waits; ends early when the process is to stop. */
+    /** Sleeps, and throws as soon as a shutdown is requested. */
     public void pause(Duration period) throws InterruptedException {
         if (asked.await(period.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new InterruptedException("the process is to stop");
         }
     }
 
-    /** Everything is closed. */
+    /** Signals that everything is closed. */
     public void end() {
         ended.countDown();
     }

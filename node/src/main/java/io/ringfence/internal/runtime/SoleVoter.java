@@ -13,19 +13,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether the groups need no other node than this one, because the others were removed.
- * Then nobody is to be waited for. No voter is added without this one, so its own log knows.
+ * Finds out whether this node alone is a quorum of all its groups, because the other voters were
+ * removed. It then need not wait for other seeds. Its own log is authoritative, because no voter
+ * can be added without it.
  */
 final class SoleVoter {
     private static final Logger LOG = LoggerFactory.getLogger(SoleVoter.class);
 
     private SoleVoter() {}
 
-    /**
-     * Reads the journals of the replicas, which must not run. Blocks.
-     *
-     * @param settings of the node's actor system
-     */
+    /** Reads the journals of the replicas, which must not be running. Blocks. */
     static boolean isHere(NodePlace place, Config settings, Database database) {
         try {
             Stream<ReplicaState> states =

@@ -10,14 +10,14 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Tells that this node was let in by a member that ended before its gossip told the others. Akka
- * ignores the gossip of a node that it does not know, so this one has to join again.
+ * Detects that this node was admitted by a member that stopped before it had gossiped the join.
+ * Akka ignores gossip from unknown nodes, so this node has to join again.
  */
 final class UnknownMember {
     /** Five rounds of gossip. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** A member gets further only after all that can be reached have seen it. */
+    /** A member leaves these states only after all reachable members have seen it. */
     private static final Set<MemberStatus> NEW =
             Set.of(MemberStatus.joining(), MemberStatus.weaklyUp());
 
@@ -25,9 +25,10 @@ final class UnknownMember {
     private OptionalLong unknownSinceNanos = OptionalLong.empty();
 
     /**
-     * Whether it reached full members for long enough, and none of them knows it. Asked repeatedly.
+     * Whether this node has reached {@code Up} members for long enough, and none of them knows it.
+     * Called periodically.
      *
-     * @param seenBy the nodes that have seen this node's present state of the cluster
+     * @param seenBy the nodes that have seen this node's current cluster state
      */
     boolean staysUnknown(Member self, Set<Member> reached, Set<Address> seenBy, long nowNanos) {
         knownTo.addAll(seenBy);

@@ -1,2 +1,2 @@
-/** A node's life: its database, and one actor system after another until the process ends. */
+/** The lifecycle of a node: its database, and one actor system after another. */
 package io.ringfence.internal.runtime;

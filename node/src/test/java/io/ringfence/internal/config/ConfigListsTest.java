@@ -17,7 +17,7 @@ class ConfigListsTest {
     }
 
     @Test
-    void aNumberedListStaysNumberedAndLosesNoNumber() {
+    void aNumberedListKeepsAllItsIndexes() {
         Config config = ConfigFactory.parseString("a { 0 = x, 1 = y }");
         Config longer = ConfigLists.with(config, "a", List.of("u", "v", "w"));
         assertThat(longer.getValue("a").valueType()).isEqualTo(ConfigValueType.OBJECT);

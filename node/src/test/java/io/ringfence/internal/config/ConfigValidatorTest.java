@@ -56,7 +56,7 @@ class ConfigValidatorTest {
                 "ringfence.chunk-store.piece-chunks = many | piece-chunks has type STRING",
                 "ringfence.chunk-store.provider = nowhere.Chunks | names no provider"
             })
-    void whatIsDangerousIsNamedWithTheReason(String settings, String named) {
+    void aDangerousSettingIsReportedWithTheReason(String settings, String named) {
         assertThat(ConfigValidator.in(with(settings)))
                 .hasSize(1)
                 .first()
@@ -64,7 +64,7 @@ class ConfigValidatorTest {
                 .contains(named);
     }
 
-    /** Nobody waits for the removal of a lost leader's node. */
+    /** A failover does not wait for the removal of the lost leader's node. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -73,12 +73,12 @@ class ConfigValidatorTest {
                 SBR + ", akka.cluster.split-brain-resolver.down-all-when-unstable = on",
                 SBR + ", akka.cluster.down-removal-margin = off"
             })
-    void theClusterMayRemoveMembersAsItLikes(String settings) {
+    void anyDowningSettingsAreAccepted(String settings) {
         assertThat(ConfigValidator.in(with(settings))).isEmpty();
     }
 
     @Test
-    void aMissingRoleIsRefusedWithAllElseThatIsWrong() {
+    void aMissingRoleIsReportedWithAllOtherProblems() {
         Config config =
                 ConfigFactory.parseString("akka.cluster.roles = [], akka.actor.provider = local")
                         .withFallback(with(""));
@@ -93,7 +93,7 @@ class ConfigValidatorTest {
         "ringfence.coordination.lease, would down all members",
         "akka.coordination.lease, ''"
     })
-    void aResolverThatWouldWaitForItselfIsRefused(String lease, String reason) {
+    void aResolverThatWouldWaitForItselfIsRejected(String lease, String reason) {
         Config config =
                 with(
                         SBR

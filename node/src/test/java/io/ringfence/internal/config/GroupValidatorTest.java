@@ -48,23 +48,23 @@ class GroupValidatorTest {
     }
 
     @Test
-    void aWholeGroupIsTaken() {
+    void aValidGroupIsAccepted() {
         assertThatCode(() -> check(new Sum(), "r1", JOURNAL)).doesNotThrowAnyException();
     }
 
     @Test
-    void aReplicaThatIsNoVoterIsRefused() {
+    void aReplicaThatIsNotAVoterIsRejected() {
         assertRefused(new Sum(), "r2", JOURNAL, "r1 is not a voter of the group sum[r2]");
     }
 
     @Test
-    void aMachineWithoutACodecIsRefused() {
+    void aMachineWithoutACodecIsRejected() {
         Sum machine = new Sum(null, JsonCodec.snapshots(Long.class));
         assertRefused(machine, "r1", JOURNAL, "the group sum has no codec for commands");
     }
 
     @Test
-    void aGroupWithoutAJournalIsRefused() {
+    void aGroupWithoutAJournalIsRejected() {
         assertRefused(
                 new Sum(),
                 "r1",

@@ -15,7 +15,7 @@ import io.ringfence.protocol.session.DecidingState.Decision;
 import io.ringfence.protocol.session.Sessions;
 import org.junit.jupiter.api.Test;
 
-/** States on their way from a leader to the state machine beside it, and commands nobody reads. */
+/** Speculative states that a leader passes to its local replica, and undecodable commands. */
 class LeaderDecisionsTest {
     private final LeaderDecisions decisions = LeaderDecisions.none();
 
@@ -27,7 +27,7 @@ class LeaderDecisionsTest {
     }
 
     @Test
-    void aStateIsTakenOverAfterItsVeryEntry() {
+    void aStateIsReusedOnlyForExactlyItsEntry() {
         decisions.offer(EntryId.of(3, 7), state("x"));
         decisions.offer(EntryId.of(3, 8), state("y"));
         assertThat(decisions.after(EntryId.of(3, 6))).isEmpty();
@@ -39,7 +39,7 @@ class LeaderDecisionsTest {
     }
 
     @Test
-    void whatIsNotCommittedEndsWithItsLeader() {
+    void anUncommittedStateIsDroppedWithItsLeader() {
         decisions.offer(EntryId.of(3, 7), state("x"));
         decisions.forget();
         assertThat(decisions.after(EntryId.of(3, 7))).isEmpty();
@@ -53,7 +53,7 @@ class LeaderDecisionsTest {
     }
 
     @Test
-    void aCommandThatNobodyReadsIsRefusedOnceAVersionCounts() {
+    void anUndecodableCommandIsRejectedOnceAVersionIsActive() {
         StateAhead reads =
                 LeaderDecisions.of("counter", AtomicCounter.machine()).given().orElseThrow();
         Entry command = Entry.of(EntryId.of(1, 1), 5, new Content.Command(Payload.utf8("draw")));

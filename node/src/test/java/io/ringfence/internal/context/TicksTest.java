@@ -47,7 +47,7 @@ class TicksTest {
 
     private final Duration beat = Duration.ofMillis(shared.settings().leader().heartbeatMillis());
 
-    /** Tells what it was woken or told by. */
+    /** Forwards every message and tick to the probe. */
     private Behavior<String> ticking() {
         return Behaviors.withTimers(
                 timers -> {
@@ -63,7 +63,7 @@ class TicksTest {
     }
 
     @Test
-    void timePassesOftenOnlyWhileSomethingIsUnderWay() {
+    void ticksAreFrequentOnlyWhileWorkIsInFlight() {
         ActorRef<String> actor = kit.spawn(ticking());
         actor.tell(BUSY);
         heard.expectMessage(BUSY);

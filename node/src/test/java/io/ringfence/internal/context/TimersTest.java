@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TimersTest {
-    /** At 5 ms of its own, a second after 1970. */
+    /** Fixed at 5 ms of monotonic time, and one second of Unix time. */
     private record Still() implements Timers {
         @Override
         public Local.Tick tick() {
@@ -24,14 +24,14 @@ class TimersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {250, -250, 3_600_000})
-    void aClockThatIsSetOffDiffersInNothingElse(long millis) {
+    void anOffsetShiftsOnlyTheWallClock(long millis) {
         Timers off = new Still().withWallAhead(Duration.ofMillis(millis));
         assertThat(off.tick()).isEqualTo(new Local.Tick(5, 1_000 + millis, 42));
         assertThat(off.nowMillis()).isEqualTo(5);
     }
 
     @Test
-    void aClockThatIsRightStaysAsItIs() {
+    void aZeroOffsetChangesNothing() {
         Timers right = new Still();
         assertThat(right.withWallAhead(Duration.ZERO)).isSameAs(right);
     }

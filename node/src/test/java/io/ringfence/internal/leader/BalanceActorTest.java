@@ -36,8 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Where r1 sends leaders while it has all of them. One member has the roles of r1, r2 and r3, and
- * no leader really moves, so the actor asks again and again.
+ * Where r1 transfers leadership while it leads all groups. One member has the roles of r1, r2 and
+ * r3, and no transfer really happens, so the actor keeps repeating its requests.
  */
 class BalanceActorTest {
     private static final ReplicaId R1 = ReplicaId.of("r1");

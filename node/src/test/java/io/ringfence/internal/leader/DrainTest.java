@@ -33,13 +33,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What is on its way to a leader while its node leaves in order. */
+/** Requests in flight to a leader whose node leaves gracefully. */
 class DrainTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final String LEADER =
             "/system/" + GroupNodes.nameOf("counter") + "/" + GroupNodes.SUCCESSION + "/leader";
 
-    /** Longer than a leader with nothing to wait for takes to end. */
+    /** Longer than an idle leader takes to stop. */
     private static final Duration LATE = Duration.ofSeconds(1);
 
     private final List<TestNode> nodes =
@@ -69,18 +69,18 @@ class DrainTest {
         assertThat(nodes.get(1).done("1")).isEqualTo(1);
     }
 
-    /** The node of the leader leaves; the others go on meanwhile. */
+    /** Makes the leader's node leave, while the others keep running. */
     private void leave() {
         CoordinatedShutdown.get(nodes.get(0).system())
                 .runAll(CoordinatedShutdown.clusterLeavingReason());
     }
 
     @Test
-    @DisplayName("L14 a leader that hands over stays until what was handed to it has arrived")
-    void aLeaderThatStopsWaitsForWhatIsOnItsWay() {
+    @DisplayName("L14 a leader that hands over waits for requests that are in flight to it")
+    void aStoppingLeaderWaitsForRequestsInFlight() {
         ActorRef leader = leader();
         InternalActorRef router = router(nodes.get(1));
-        // What it says comes late from now on.
+        // Its messages are delayed from now on.
         router.suspend();
         leave();
         TestProbe<ServingState> other = nodes.get(2).serving();
@@ -123,7 +123,7 @@ class DrainTest {
         return local(node, "/system/" + GroupNodes.nameOf("counter") + "/" + GroupNodes.ROUTER);
     }
 
-    /** The actor itself, not a way to it. */
+    /** The actor's own local reference. */
     private static InternalActorRef local(TestNode node, String path) {
         ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(node.system());
         return (InternalActorRef) classic.provider().resolveActorRef("akka://test" + path);

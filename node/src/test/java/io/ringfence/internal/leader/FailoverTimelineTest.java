@@ -19,7 +19,7 @@ class FailoverTimelineTest {
     }
 
     @Test
-    void eachPhaseIsToldSinceTheLossWasSeen() {
+    void eachPhaseIsMeasuredFromTheDetectionOfTheLoss() {
         timeline.entered(LeaderPhase.PROBING, 111);
         timeline.entered(LeaderPhase.CAMPAIGNING, 120);
         timeline.entered(LeaderPhase.RECOVERING, 130);
@@ -34,7 +34,7 @@ class FailoverTimelineTest {
     }
 
     @Test
-    void aPhaseThatIsSkippedIsOverWithTheOneBefore() {
+    void aSkippedPhaseEndsWithThePreviousOne() {
         timeline.entered(LeaderPhase.CAMPAIGNING, 120);
         timeline.entered(LeaderPhase.FENCING, 140);
         timeline.entered(LeaderPhase.SERVING, 150);
@@ -44,7 +44,7 @@ class FailoverTimelineTest {
     }
 
     @Test
-    void ofSeveralCampaignsTheLastIsTold() {
+    void onlyTheLastCampaignIsReported() {
         timeline.entered(LeaderPhase.CAMPAIGNING, 120);
         timeline.entered(LeaderPhase.WAITING, 130);
         timeline.entered(LeaderPhase.CAMPAIGNING, 160);
@@ -55,13 +55,13 @@ class FailoverTimelineTest {
     }
 
     @Test
-    void aLossIsToldOnce() {
+    void aFailoverIsReportedOnce() {
         served(150);
         assertThat(timeline.after(5, 200)).isEmpty();
     }
 
     @Test
-    void aLeaderThatMovedIsNoLoss() {
+    void aLeadershipTransferIsNotAFailover() {
         assertThat(new FailoverTimeline(Optional.empty(), 110).after(4, 150)).isEmpty();
     }
 }

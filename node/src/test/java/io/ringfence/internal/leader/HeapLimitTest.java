@@ -11,7 +11,7 @@ class HeapLimitTest {
     private final HeapLimit heapLimit = new HeapLimit(100_000_000, millis::get);
 
     @Test
-    void thereIsRoomUntilACollectionSaysOtherwise() {
+    void writesAreAcceptedUntilACollectionFindsTheHeapFull() {
         assertThat(accepted()).isEqualTo(100);
         heapLimit.collected(89_999_999);
         assertThat(accepted()).isEqualTo(100);
@@ -21,7 +21,7 @@ class HeapLimitTest {
         assertThat(accepted()).isEqualTo(100);
     }
 
-    /** All that come until the next collection could fill what is left. */
+    /** Accepting all writes until the next collection could fill the rest of the heap. */
     @Test
     void aThousandthOfTheHeapIsAcceptedEachSecond() {
         heapLimit.collected(95_000_000);
@@ -33,7 +33,7 @@ class HeapLimitTest {
         }
     }
 
-    /** Of 100 writes of 10 kB. */
+    /** How many of 100 writes of 10 kB are accepted. */
     private long accepted() {
         return IntStream.range(0, 100).filter(write -> heapLimit.accepts(10_000)).count();
     }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What one leader's actor lives through, on a node that is a group of its own. */
+/** The lifecycle of a leader's actor, in a group of one node. */
 class LeaderActorTest {
     private final Disk disk = Disk.empty();
     private TestNode node;
@@ -80,9 +80,9 @@ class LeaderActorTest {
 
     @Test
     @DisplayName(
-            "L8 four times another leads and is gone, with three faults in the fence that follows:"
-                    + " the leader's actor is still there")
-    void anotherLeadsFourTimes() {
+            "L8 the leader's actor survives four rivals that lead and disappear, with three faults"
+                    + " while it writes the no-op entry that follows")
+    void theLeaderActorSurvivesFourRivals() {
         TestProbe<LeaderMessage> rival = TestProbe.create(LeaderMessage.class, node.system());
         Founding founding = founding();
         long epoch = await(ServingState.Serving.class).epoch().value();
@@ -94,7 +94,7 @@ class LeaderActorTest {
                             new ReplicaMessage.Deliver(
                                     rival.getRef(), open(another, ReplicaFixture.L1, founding)));
             rival.expectMessageClass(LeaderMessage.Answered.class);
-            // It stands by, for as long as the other one is heard.
+            // It stands by while the other leader sends heartbeats.
             assertThat(await(ServingState.NotServing.class).reason())
                     .isEqualTo("epoch " + another + " begins");
             epoch = await(ServingState.Serving.class).epoch().value();
@@ -104,8 +104,8 @@ class LeaderActorTest {
     }
 
     @Test
-    @DisplayName("L6 an error in the leader's own rules poisons: it does not begin again for ever")
-    void anErrorOfItsRulesPoisons() throws Exception {
+    @DisplayName("L6 an error in the leader's own rules is fatal: it does not restart forever")
+    void anErrorInItsRulesIsFatal() throws Exception {
         await(ServingState.Serving.class);
         // There is no rule for that.
         leader().tell(new LeaderMessage.Answered(null));
@@ -118,7 +118,7 @@ class LeaderActorTest {
     }
 
     @Test
-    @DisplayName("an exception that is no such error has the leader begin again, and it leads")
+    @DisplayName("any other exception restarts the leader, which leads again")
     void anExceptionRestartsIt() {
         long before = await(ServingState.Serving.class).epoch().value();
         leader().tell(new LeaderMessage.Results(null));

@@ -63,7 +63,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * When the node of r3 starts a leader, in virtual time. Its replica and its manager are real. The
- * test plays the leader on r1, which is lost, and a candidate on r2, whose turn is the first.
+ * test plays the leader on r1, which is lost, and a candidate on r2, whose timeout expires first.
  */
 class LeaderManagerActorTest {
     private static final Roster ROSTER = Roster.of("g", "r1", "r2", "r3");
@@ -73,7 +73,7 @@ class LeaderManagerActorTest {
     private static final LeaderId L1 = new LeaderId(R1, "L1");
     private static final LeaderId L2 = new LeaderId(R2, "L2");
 
-    // Of the profile "fast".
+    // From the profile "fast".
     private static final long TICK_MILLIS = 20;
     private static final long TURN_MILLIS = 200;
     private static final long ELECTION_MILLIS = 800;
@@ -180,7 +180,7 @@ class LeaderManagerActorTest {
     }
 
     @Test
-    void withoutACandidateTheNodeStartsInItsTurn() {
+    void withoutACandidateTheNodeStartsAfterItsStaggeredTimeout() {
         loseR1();
         assertStartsAfter(TURN_MILLIS);
     }
@@ -198,13 +198,13 @@ class LeaderManagerActorTest {
         DISK.heal();
         assertThat(answer()).isInstanceOf(Response.Granted.class);
 
-        // The cluster removes the node whose process had ended.
+        // The cluster removes the node whose process has exited.
         loseR1();
         assertStartsAfter(ELECTION_MILLIS + TURN_MILLIS);
     }
 
     @Test
-    void aCandidateThatOnlyProbesAgainIsReplaced() {
+    void aCandidateThatOnlyRepeatsItsPreVoteIsReplaced() {
         loseR1();
         probe(L2);
         assertNoLeaderFor(ELECTION_MILLIS);
@@ -213,7 +213,7 @@ class LeaderManagerActorTest {
     }
 
     @Test
-    void aLeaderThatHasStartedGivesWayToAnEarlierCandidate() {
+    void aNewLeaderYieldsToAnEarlierCandidate() {
         loseR1();
         probe(L2);
         manager.tell(new TakeOver(L1));

@@ -27,7 +27,7 @@ class LeaderWarmupTest {
     @ValueSource(strings = {"default", "fast"})
     void aSecondLeaderIsElectedAndReplicates(String profile) {
         Settings settings = Settings.of(config("ringfence.profile = " + profile));
-        // Each epoch has its first entry and 20 commands.
+        // Each epoch has its no-op entry and 20 commands.
         assertThat(RulesWarmup.run(settings.leader())).isEqualTo(EntryId.of(2, 42));
     }
 

@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** What an operator reads whose request to move the leader is refused. */
+/** The reasons that an operator gets when a leadership transfer is rejected. */
 class NoSuccessorTest {
     private static final Config CONFIG =
             RingfenceConfig.load(
@@ -52,19 +52,19 @@ class NoSuccessorTest {
     }
 
     @Test
-    void theOnlyReplicaIsSaidToBe() {
+    void aSoleReplicaIsGivenAsTheReason() {
         assertThat(reason(Roster.of("g", "r1"), hosting("r1", 1, 1)))
                 .isEqualTo("r1 is the only replica of the group: no other replica can lead");
     }
 
     @Test
-    void whoIsAwayIsNamed() {
+    void unreachableNodesAreNamed() {
         assertThat(reason(Roster.of("g", "r1", "r2", "r3"), hosting("r1", 1, 1)))
                 .isEqualTo("no other replica can lead: the nodes of [r2, r3] are away");
     }
 
     @Test
-    void eachHasAReasonOfItsOwn() {
+    void eachReplicaHasItsOwnReason() {
         assertThat(
                         reason(
                                 Roster.of("g", "r1", "r2", "r3", "r4"),

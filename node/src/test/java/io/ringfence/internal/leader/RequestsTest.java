@@ -36,7 +36,7 @@ class RequestsTest {
                     answers);
     private final TestInbox<RouterMessage> router = TestInbox.create();
 
-    /** What the router was told, in one message or in several. */
+    /** The outcomes that the router received, batched or not. */
     private List<RouterMessage.Settled> told() {
         answers.send();
         List<RouterMessage.Settled> told = new ArrayList<>();
@@ -77,7 +77,7 @@ class RequestsTest {
     }
 
     @Test
-    void aTokenThatWasFencedIsCountedOnceThoughItIsToldAgain() {
+    void aFencedTokenIsCountedOnceEvenIfReportedAgain() {
         MeterRegistry registry = new SimpleMeterRegistry();
         meterFactory.into(registry);
         accepted(1, 2);
@@ -95,7 +95,7 @@ class RequestsTest {
     }
 
     @Test
-    void whatNeverLeftIsRejectedAndTheRestIsUnknown() {
+    void unsentEntriesAreRejectedAndSentOnesAreUnknown() {
         accepted(1, 2);
         accepted(2, 3);
         requests.query(Payload.EMPTY, asker(3));
@@ -109,7 +109,7 @@ class RequestsTest {
     }
 
     @Test
-    void aNewEpochThatNeverServedIsForTheNextLeader() {
+    void aRequestForANewEpochIsRejectedIfTheLeaderStopsFirst() {
         requests.promotion(asker(1));
         requests.served(EntryId.of(5, 2));
         requests.promotion(asker(2));
@@ -121,7 +121,7 @@ class RequestsTest {
     }
 
     @Test
-    void aQueryThatWasGivenUpIsNotAnsweredAgain() {
+    void anAbandonedQueryGetsNoSecondOutcome() {
         long number = requests.query(Payload.EMPTY, asker(3));
         requests.abandonAll("gone");
         requests.answered(number, DONE);
@@ -132,7 +132,7 @@ class RequestsTest {
     }
 
     @Test
-    void whenTheLeaderEndsWhatItAcceptedIsUnknown() {
+    void acceptedCommandsAreUnknownWhenTheLeaderStops() {
         accepted(1, 2);
         requests.abandonAll("gone");
         assertThat(told())

@@ -36,7 +36,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Requests to have r2 lead, on its node. The only member of the cluster is the leader's, r1. */
+/** Transfers to r2, as seen on its node. The only cluster member is the leader's node, r1. */
 class TransfersTest {
     private static final ReplicaId R1 = ReplicaId.of("r1");
     private static final ReplicaId R2 = ReplicaId.of("r2");
@@ -92,7 +92,7 @@ class TransfersTest {
         return kit;
     }
 
-    /** What reaches the actor that starts leaders on that node. */
+    /** Receives the messages for the leader manager on that node. */
     private static TestProbe<LeadershipTransferMessage> manager(ActorTestKit kit) {
         TestProbe<LeadershipTransferMessage> manager = kit.createTestProbe();
         TestProbe<Done> started = kit.createTestProbe();
@@ -144,7 +144,7 @@ class TransfersTest {
     }
 
     @Test
-    void whoWaitsForTooLongIsToldSo() {
+    void aTransferThatTakesTooLongTimesOut() {
         ActorTestKit kit = node(RingfenceConfig.MOVES_LEADERS);
         TestProbe<Transferred> first = kit.createTestProbe();
         TestProbe<Transferred> second = kit.createTestProbe();
@@ -163,7 +163,7 @@ class TransfersTest {
     }
 
     @Test
-    void aRequestForAnotherNodeGoesThere() {
+    void aRequestForAnotherNodeIsForwarded() {
         ActorTestKit kit = node(RingfenceConfig.MOVES_LEADERS);
         TestProbe<LeadershipTransferMessage> manager = manager(kit);
         TestProbe<Transferred> asker = kit.createTestProbe();
@@ -175,7 +175,7 @@ class TransfersTest {
     }
 
     @Test
-    void anEarlierVersionIsAskedForNothing() {
+    void anEarlierReleaseIsSentNoRequest() {
         ActorTestKit kit = node(RingfenceConfig.TRANSACTS);
         TestProbe<Transferred> asker = kit.createTestProbe();
         Transfers transfers = new Transfers(shared, kit.system());

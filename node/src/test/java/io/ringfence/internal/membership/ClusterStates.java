@@ -17,16 +17,16 @@ import scala.collection.immutable.SortedSet;
 import scala.collection.immutable.SortedSet$;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Members of clusters that there are not. */
+/** Builds fake cluster members and states. */
 public final class ClusterStates {
     private ClusterStates() {}
 
-    /** A node of this version with that replica; the later a node joined, the higher its number. */
+    /** A node of this release with that replica; the later a node joined, the higher its number. */
     public static Member hosting(String replica, int port, int number) {
         return member(port, number, MemberStatus.up(), replica, RingfenceConfig.MOVES_LEADERS);
     }
 
-    /** The same of a version whose leaders do not move. */
+    /** A node of a release without leadership transfer. */
     public static Member earlier(String replica, int port, int number) {
         return member(port, number, MemberStatus.up(), replica);
     }
@@ -37,7 +37,7 @@ public final class ClusterStates {
         Set<String> all = new java.util.TreeSet<>(List.of(roles));
         all.add(RingfenceConfig.ROLE);
         all.add(RingfenceConfig.roleOf(ReplicaId.of(replica)));
-        // Akka counts every member to a data centre.
+        // Akka requires every member to belong to a data centre.
         all.add("dc-default");
         return new Member(
                 UniqueAddress.apply(address, (long) number),
@@ -47,9 +47,7 @@ public final class ClusterStates {
                 Version.Zero());
     }
 
-    /**
-     * @param unreachable some of the members
-     */
+    /** {@code unreachable} is a subset of the members. */
     public static CurrentClusterState of(List<Member> members, List<Member> unreachable) {
         SortedSet<Member> sorted =
                 SortedSet$.MODULE$.from(CollectionConverters.asScala(members), Member.ordering());

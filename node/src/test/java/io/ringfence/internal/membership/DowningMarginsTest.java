@@ -34,7 +34,7 @@ class DowningMarginsTest {
     }
 
     @Test
-    void eachPauseOfAMemberHasTheWholeMargin() {
+    void theMarginRestartsForEachPauseOfAMember() {
         pass(15, R3, R3);
         pass(0, Set.of(), Set.of());
         pass(15, R3, R3);

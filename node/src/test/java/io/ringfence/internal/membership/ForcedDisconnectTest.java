@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An actor system ends though the other side of a connection does nothing to that end. */
+/** An actor system terminates even if a peer never closes its connection. */
 class ForcedDisconnectTest {
     private static final int PATIENCE_SECONDS = 20;
 
@@ -33,7 +33,7 @@ class ForcedDisconnectTest {
     private ActorSystem<Void> system;
     private ServerSocket listener;
 
-    /** Does not end before its connection does. */
+    /** Does not stop until its connection is closed. */
     private static final class Clinging extends AbstractActor {
         private final ForcedDisconnectTest test;
 
@@ -91,7 +91,7 @@ class ForcedDisconnectTest {
     }
 
     @Test
-    void itsConnectionsAreCutWhenItDoesNotEnd() throws Exception {
+    void connectionsAreClosedWhenTerminationHangs() throws Exception {
         ForcedDisconnect.prepare(system);
         try (Socket other = listener.accept()) {
             assertThat(connected.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -105,7 +105,7 @@ class ForcedDisconnectTest {
         }
     }
 
-    /** Waits until the other side ends the connection, in whatever way. */
+    /** Waits until the other side closes or resets the connection. */
     private static boolean endOf(Socket socket) throws IOException {
         try {
             return socket.getInputStream().read() < 0;

@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Which nodes count for what, by the members of the cluster. */
+/** How the cluster state maps to a group's live, reachable and successor nodes. */
 class GroupNodesTest {
     private static final Config CONFIG =
             RingfenceConfig.load(
@@ -53,21 +53,21 @@ class GroupNodesTest {
     }
 
     @Test
-    void aNodeOfAnEarlierVersionIsNoSuccessor() {
+    void aNodeOfAnEarlierReleaseIsNotASuccessor() {
         GroupNodes nodes = nodes(List.of(one, two, earlier("r3", 3, 3)), List.of());
         assertThat(nodes.successors()).containsExactly(R1, R2);
         assertThat(nodes.replicas()).containsExactly(R1, R2, R3);
     }
 
     @Test
-    void aNodeThatCannotBeReachedIsThereAndNoSuccessor() {
+    void anUnreachableNodeIsPresentButNotASuccessor() {
         GroupNodes nodes = nodes(List.of(one, two), List.of(two));
         assertThat(nodes.successors()).containsExactly(R1);
         assertThat(nodes.replicas()).containsExactly(R1, R2);
     }
 
     @Test
-    void aReplicaWhoseProcessHasEndedIsNotThere() {
+    void aReplicaWhoseProcessHasExitedIsAbsent() {
         ReachabilityState.of(kit.system()).gone(two.address().toString());
         GroupNodes nodes = nodes(List.of(one, two), List.of());
         assertThat(nodes.successors()).containsExactly(R1);
@@ -75,7 +75,7 @@ class GroupNodesTest {
     }
 
     @Test
-    void aReplicaThatReturnedIsWhereItIsNow() {
+    void aReplicaThatMovedIsFoundOnItsNewNode() {
         ReachabilityState.of(kit.system()).gone(two.address().toString());
         Member returned =
                 ClusterStates.member(
@@ -87,7 +87,7 @@ class GroupNodesTest {
     }
 
     @Test
-    void aMemberThatLeavesIsReachableAndNoSuccessor() {
+    void aLeavingMemberIsReachableButNotASuccessor() {
         for (MemberStatus status : List.of(MemberStatus.leaving(), MemberStatus.exiting())) {
             Member leaves = ClusterStates.member(2, 2, status, "r2", RingfenceConfig.MOVES_LEADERS);
             GroupNodes nodes = nodes(List.of(one, leaves), List.of());
@@ -97,7 +97,7 @@ class GroupNodesTest {
     }
 
     @Test
-    void aMemberThatIsDownIsNotThere() {
+    void aDownedMemberIsAbsent() {
         Member down =
                 ClusterStates.member(
                         2, 2, MemberStatus.down(), "r2", RingfenceConfig.MOVES_LEADERS);

@@ -27,14 +27,14 @@ class JoinConfigCheckerTest {
     }
 
     @Test
-    void equalSettingsAreLetIn() {
+    void equalSettingsAreAccepted() {
         assertThat(check.check(OURS, OURS)).isSameAs(Valid$.MODULE$);
         Config numbers = with("ringfence.snapshots.every-entries = \"10000\"");
         assertThat(check.check(numbers, OURS)).isSameAs(Valid$.MODULE$);
     }
 
     @Test
-    void whatIsDifferentIsNamedWithBothValues() {
+    void aDifferenceIsReportedWithBothValues() {
         ConfigValidation found =
                 check.check(
                         with("ringfence { profile = fast, snapshots.tail-size = 5 MiB }"), OURS);
@@ -48,14 +48,14 @@ class JoinConfigCheckerTest {
     }
 
     @Test
-    @DisplayName("§13.14 a node that holds votes for another time is not let in")
-    void aLeaseOfAnotherLengthIsNotLetIn() {
+    @DisplayName("§13.14 a node with a different read lease is rejected")
+    void aDifferentReadLeaseIsRejected() {
         assertThat(check.check(with("ringfence.read-lease = 1 s"), OURS))
                 .isInstanceOf(Invalid.class);
     }
 
     @Test
-    void aServiceThatHostsNoReplicaIsLetIn() {
+    void aNodeWithoutAReplicaIsAccepted() {
         Config service = ConfigFactory.parseString("akka.actor.provider = cluster");
         assertThat(check.check(service, OURS)).isSameAs(Valid$.MODULE$);
         Config other = with("ringfence { replica = \"\", profile = fast }");

@@ -15,7 +15,7 @@ import io.ringfence.TestNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What is said of a node that was at an address is nothing to the one that is there now. */
+/** A late report about a previous node at an address does not apply to the current one. */
 class LateWordTest {
     private final TestNode node = TestNode.start("r1", Disk.empty(), new Counter(false), "r1");
 
@@ -25,7 +25,7 @@ class LateWordTest {
     }
 
     @Test
-    void aLineOfAMemberThatWasRemovedIsBelievedNothing() {
+    void theProbeOfARemovedMemberIsIgnored() {
         node.join(node).awaitMembersUp(1);
         Address next = Address.apply("akka", "test", "127.0.0.1", 1);
         TestProbe<Object> late = TestProbe.create(Object.class, node.system());

@@ -45,7 +45,7 @@ class ProcessProbeTest {
     }
 
     @Test
-    void aLineThatClosedAndIsRefusedSaysThatNobodyListens() throws IOException {
+    void aClosedAndThenRefusedConnectionReportsAnExit() throws IOException {
         ServerSocket listener = listen(0);
         Address address = lineTo(listener.getLocalPort());
         Socket accepted = listener.accept();
@@ -56,7 +56,7 @@ class ProcessProbeTest {
     }
 
     @Test
-    void aLineThatIsAcceptedAgainSaysNothing() throws IOException {
+    void aSuccessfulReconnectReportsNothing() throws IOException {
         try (ServerSocket listener = listen(0)) {
             lineTo(listener.getLocalPort());
             for (int i = 0; i < 5; i++) listener.accept().close();
@@ -68,7 +68,7 @@ class ProcessProbeTest {
     }
 
     @Test
-    void thatSomebodyListensAgainIsSaid() throws IOException {
+    void aProcessThatListensAgainIsReported() throws IOException {
         ServerSocket listener = listen(0);
         Address address = lineTo(listener.getLocalPort());
         Socket accepted = listener.accept();
@@ -82,9 +82,9 @@ class ProcessProbeTest {
         }
     }
 
-    /** Perhaps another transport, or another host: who was never there is not gone. */
+    /** The node may use another transport or host, so a refusal alone proves nothing. */
     @Test
-    void aLineThatNeverStoodSaysNothing() throws IOException {
+    void aProbeThatNeverConnectedReportsNothing() throws IOException {
         ServerSocket listener = listen(0);
         listener.close();
         lineTo(listener.getLocalPort());

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is said of the processes of other members, which are sockets of this test. */
+/** Events about the processes of other members, which this test simulates with sockets. */
 class ProcessProbesTest {
     private final ActorTestKit kit =
             ActorTestKit.create(
@@ -72,7 +72,7 @@ class ProcessProbesTest {
         tell(new ClusterEvent.MemberRemoved(removed, MemberStatus.down()));
     }
 
-    /** It has acted on it by the end. */
+    /** Returns once the actor has handled the event. */
     private void tell(ClusterEvent.MemberEvent event) {
         ActorRef self = Adapter.toClassic(told.getRef());
         probes.tell(event, self);
@@ -80,7 +80,7 @@ class ProcessProbesTest {
         told.expectMessageClass(ActorIdentity.class);
     }
 
-    /** A member whose process was there, and has ended. */
+    /** A member whose process was running, and has exited. */
     private Member ended(ServerSocket listener, int number) throws IOException {
         Member member = joins(listener.getLocalPort(), number);
         Socket line = listener.accept();
@@ -96,7 +96,7 @@ class ProcessProbesTest {
     }
 
     @Test
-    void aProcessThatEndedAndOneThatListensThereAgainAreTold() throws IOException {
+    void anExitAndAReturnArePublished() throws IOException {
         ServerSocket listener = listen(0);
         Member member = ended(listener, 1);
         try (ServerSocket again = listen(listener.getLocalPort());
@@ -144,7 +144,7 @@ class ProcessProbesTest {
                 assertIsReset(line);
             }
         }
-        // The next word is of another one.
+        // The next event is about another member.
         Member gone = ended(listen(0), 2);
         isRemoved(gone);
         assertThat(isGone(gone)).isFalse();

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whom a voter downs, by what it and the others say. Members are named like their replicas. */
+/** Which members a voter downs, given the reports. Members are named like their replicas. */
 class ReachabilityQuorumTest {
     private static final long FRESH_MILLIS = 500;
 
     /**
-     * Each line is what the voters say, {@code r1:r2+r3} for "r1 cannot reach r2 and r3"; who is
-     * not named says nothing.
+     * Each row lists the voters' reports: {@code r1:r2+r3} means "r1 cannot reach r2 and r3". A
+     * voter that is not listed has not reported.
      */
     @ParameterizedTest(name = "{0}: of {1} voters {2} hears {3}, and downs {4}")
     @CsvSource(
@@ -45,7 +45,7 @@ class ReachabilityQuorumTest {
                 "one voter alone decides, 1, r1, r1:s1, s1",
                 "before any group is known, 0, r1, r1:r2 r3:r2, -",
             })
-    void itDownsWhomAQuorumMisses(
+    void aMemberThatAQuorumCannotReachIsDowned(
             String what, int voters, String self, String words, String condemned) {
         ReachabilityQuorum<String> reachabilityQuorum =
                 new ReachabilityQuorum<>(ReplicaId.of(self), FRESH_MILLIS);
@@ -66,7 +66,7 @@ class ReachabilityQuorumTest {
         "one voter alone, 1, 1, 0, false",
         "before any group is known, 0, 0, 0, false",
     })
-    void aQuorumIsLostWhenNeitherSideCanBeOne(
+    void theQuorumIsLostWhenNeitherSideIsAMajority(
             String what, int voters, int reached, int missed, boolean lost) {
         ReachabilityQuorum<String> reachabilityQuorum =
                 new ReachabilityQuorum<>(ReplicaId.of("r1"), FRESH_MILLIS);
@@ -74,7 +74,7 @@ class ReachabilityQuorumTest {
                 .isEqualTo(lost);
     }
 
-    /** The same words; the last column is for whom the others vouch. */
+    /** Reports in the notation above. The last column lists the members that others vouch for. */
     @ParameterizedTest(name = "{0}: of {1} voters {2} hears {3}, and believes in {4}")
     @CsvSource(
             nullValues = "-",
@@ -90,7 +90,7 @@ class ReachabilityQuorumTest {
                 "a quorum misses it and one does not, 5, r1, r1:r5 r2:r5 r3:r5 r4:-, -",
                 "before any group is known, 0, r1, r1:r2 r3:-, -",
             })
-    void itBelievesInWhomAnotherVoterReaches(
+    void aMemberThatAnotherVoterReachesIsVouchedFor(
             String what, int voters, String self, String words, String vouchedFor) {
         ReachabilityQuorum<String> reachabilityQuorum =
                 new ReachabilityQuorum<>(ReplicaId.of(self), FRESH_MILLIS);
@@ -117,7 +117,7 @@ class ReachabilityQuorumTest {
     }
 
     @Test
-    void whatWasSaidLongAgoDoesNotCount() {
+    void anExpiredReportDoesNotCount() {
         ReachabilityQuorum<String> reachabilityQuorum =
                 new ReachabilityQuorum<>(ReplicaId.of("r2"), FRESH_MILLIS);
         hear(reachabilityQuorum, "r3:r1", 0);
@@ -128,7 +128,7 @@ class ReachabilityQuorumTest {
     }
 
     @Test
-    void whoTakesItsWordBackDoesNotCount() {
+    void aRetractedReportDoesNotCount() {
         ReachabilityQuorum<String> reachabilityQuorum =
                 new ReachabilityQuorum<>(ReplicaId.of("r2"), FRESH_MILLIS);
         hear(reachabilityQuorum, "r3:r1", 0);
@@ -138,7 +138,7 @@ class ReachabilityQuorumTest {
     }
 
     @Test
-    void aVoterSpeaksAsLongAsAnyoneIsMissed() {
+    void aVoterReportsWhileAnyMemberIsUnreachable() {
         ReachabilityQuorum<String> reachabilityQuorum =
                 new ReachabilityQuorum<>(ReplicaId.of("r3"), FRESH_MILLIS);
         hear(reachabilityQuorum, "r3:-", 0);
@@ -151,7 +151,7 @@ class ReachabilityQuorumTest {
     }
 
     @Test
-    void aVoterIsCountedOnceThoughItSpeaksOften() {
+    void repeatedReportsOfAVoterCountOnce() {
         ReachabilityQuorum<String> reachabilityQuorum =
                 new ReachabilityQuorum<>(ReplicaId.of("r1"), FRESH_MILLIS);
         for (int i = 0; i < 5; i++) hear(reachabilityQuorum, "r1:r5", i);

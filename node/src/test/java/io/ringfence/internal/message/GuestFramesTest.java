@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What nodes send at most fits into the frames of the cluster that a replica is a guest in. */
+/** The largest messages of a guest replica fit into the frames of the application's cluster. */
 class GuestFramesTest {
     private static final ActorTestKit KIT =
             ActorTestKit.create("test", ConfigFactory.load(ConfigFactory.empty()));
@@ -99,7 +99,7 @@ class GuestFramesTest {
         return Optional.of(new InSession(EntryId.of(1, 1), number, 1));
     }
 
-    /** What a leader sends at once of so many commands. */
+    /** The append that a leader sends for this many commands. */
     private static List<Entry> slice(Payload command, int count, Settings settings) {
         List<Entry> entries = new ArrayList<>();
         for (int i = 1; i <= count; i++) {

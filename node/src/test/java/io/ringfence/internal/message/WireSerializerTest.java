@@ -48,7 +48,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What goes from node to node arrives as it was. */
+/** Messages between nodes survive a round trip, and invalid ones are rejected. */
 class WireSerializerTest {
     private static final ActorTestKit KIT =
             ActorTestKit.create("test", ConfigFactory.load(ConfigFactory.empty()));
@@ -140,9 +140,9 @@ class WireSerializerTest {
                 MemberChange.replace("r1", "r4"));
     }
 
-    /** A leader would fail at it, and with it all that it has in hand. */
+    /** It would crash the leader, and fail all its pending requests. */
     @Test
-    void aChangeOfMembersThatCannotBeReadIsRefused() {
+    void anUndecodableMembershipChangeIsRejected() {
         LeaderMessage.ChangeMembers unreadable =
                 new LeaderMessage.ChangeMembers(9, Payload.utf8("x"), router.getRef());
         byte[] bytes = SERIALIZER.toBinary(unreadable);
@@ -237,22 +237,22 @@ class WireSerializerTest {
     }
 
     @Test
-    void everyKindThatTravelsHasASample() {
+    void everyWireMessageHasASample() {
         assertThat(samples())
                 .extracting(Object::getClass)
                 .contains(Wire.class.getPermittedSubclasses());
     }
 
     @Test
-    void whatTravelsArrivesAsItWas() {
+    void everyMessageSurvivesARoundTrip() {
         for (Wire message : samples()) {
             KIT.serializationTestKit().verifySerialization(message, true);
         }
     }
 
-    /** It might end before it has taken up what is in one. */
+    /** Such a leader might stop before it has handled the requests in a batch. */
     @Test
-    void aLeaderOfAnOlderVersionIsHandedNoBundles() throws Exception {
+    void aLeaderOfAnEarlierReleaseIsSentNoBatches() throws Exception {
         Wire told =
                 new RouterMessage.ServingChanged(
                         Term.of(3), states().get(1), leader.getRef(), true);
@@ -271,8 +271,8 @@ class WireSerializerTest {
     }
 
     @Test
-    @DisplayName("F9 what is cut short, or lacks a number, is refused")
-    void whatLacksSomethingIsRefused() {
+    @DisplayName("F9 a truncated message, or one without a numeric field, is rejected")
+    void anIncompleteMessageIsRejected() {
         for (Wire message : samples()) {
             String manifest = SERIALIZER.manifest(message);
             if (message instanceof StatusMessage.Reported) continue;
@@ -288,14 +288,14 @@ class WireSerializerTest {
     }
 
     @Test
-    void whatIsOfAnotherVersionIsRefused() {
+    void anUnknownManifestIsRejected() {
         assertThatThrownBy(() -> SERIALIZER.fromBinary(new byte[0], "W2:Submit"))
                 .isInstanceOf(CorruptRecord.class)
                 .hasMessageContaining("W2:Submit");
     }
 
     @Test
-    void anAnswerIsNotForAReplicaNorAQuestionForALeader() {
+    void aMessageInTheWrongDirectionIsRejected() {
         byte[] question = io.ringfence.persistence.codec.MessageCodec.encode(Messages.probe());
         assertThatThrownBy(() -> SERIALIZER.fromBinary(question, "W1:Answered"))
                 .isInstanceOf(CorruptRecord.class);

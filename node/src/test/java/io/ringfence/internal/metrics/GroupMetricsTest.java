@@ -61,7 +61,7 @@ class GroupMetricsTest {
     }
 
     @Test
-    void aRegistryThatComesLateIsToldFromThenOn() {
+    void aRegistryAddedLaterRecordsFromThenOn() {
         metrics.replica().discarded(2);
         meterFactory.into(registry);
         metrics.replica().discarded(3);
@@ -70,7 +70,7 @@ class GroupMetricsTest {
     }
 
     @Test
-    void whatIsMadeDurableIsMeasured() {
+    void journalWritesAreMeasured() {
         meterFactory.into(registry);
         long begun = metrics.replica().begin();
         clock.add(Duration.ofMillis(7));
@@ -137,7 +137,7 @@ class GroupMetricsTest {
     }
 
     @Test
-    void theBoardIsReadWhenSomebodyAsks() {
+    void gaugesReadThePublishedStateOnDemand() {
         meterFactory.into(registry);
         assertThat(value("ringfence.serving", "state", "not-serving")).isEqualTo(1);
         published.serving(new ServingState.Serving(Term.of(7)));
@@ -166,7 +166,7 @@ class GroupMetricsTest {
     }
 
     @Test
-    void theNextActorSystemGoesOnCounting() {
+    void theNextActorSystemContinuesTheCounters() {
         meterFactory.into(registry);
         metrics.replica().critical();
         published.serving(new ServingState.Serving(Term.of(7)));

@@ -33,9 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/**
- * What a router does with a leader whose process has ended, while the cluster still has its node.
- */
+/** How a router treats a leader whose process has exited, while its node is still a member. */
 class EndedProcessTest {
     private static final Config CONFIG =
             RingfenceConfig.load(
@@ -44,7 +42,7 @@ class EndedProcessTest {
     private static final Settings SETTINGS = Settings.of(CONFIG);
     private static final Duration OUTCOME_MAX = Duration.ofSeconds(1);
 
-    /** Has another address than an inbox. */
+    /** Its address differs from that of a test inbox. */
     private static final ActorTestKit OTHER_NODE = ActorTestKit.create("other", CONFIG);
 
     private final TestInbox<LeaderMessage> first = TestInbox.create("first");
@@ -89,7 +87,7 @@ class EndedProcessTest {
         router.run(new RouterMessage.ProcessEnded(first.getRef().path().address().toString()));
     }
 
-    /** What the router planned for the time in which an outcome is promised happens, in order. */
+    /** Delivers, in order, the messages that the router scheduled within the guaranteed time. */
     private void timePasses() {
         List<Planned> all = planned();
         while (!all.isEmpty()) {
@@ -125,7 +123,7 @@ class EndedProcessTest {
     }
 
     @Test
-    void whatItHadHasItsOutcomeAndTheRestWaitsForTheNext() {
+    void itsRequestsCompleteAndNewOnesWaitForTheNextLeader() {
         serves(3, first.getRef());
         ask(ClientRequest.Kind.COMMAND);
         ask(ClientRequest.Kind.QUERY);
@@ -140,7 +138,7 @@ class EndedProcessTest {
     }
 
     @Test
-    void whatItHadHasItsOutcomeThoughTheNextLeaderWasHeardFirst() {
+    void itsRequestsCompleteEvenIfTheNextLeaderAnnouncedItselfFirst() {
         serves(3, first.getRef());
         ask(ClientRequest.Kind.COMMAND);
         serves(4, elsewhere.getRef());
@@ -153,7 +151,7 @@ class EndedProcessTest {
     }
 
     @Test
-    void whatItAnsweredBeforeCounts() {
+    void responsesSentBeforeTheExitCount() {
         serves(3, first.getRef());
         ask(ClientRequest.Kind.COMMAND);
         long id = ((LeaderMessage.Submit) first.receiveMessage()).id();
@@ -165,7 +163,7 @@ class EndedProcessTest {
     }
 
     @Test
-    void itsLastWordsCountForNothingThoughAnotherProcessEndedToo() {
+    void itsLateAnnouncementsAreIgnoredEvenIfAnotherProcessExitsToo() {
         serves(3, first.getRef());
         processEnds();
         String other = elsewhere.getRef().path().address().toString();
@@ -176,7 +174,7 @@ class EndedProcessTest {
     }
 
     @Test
-    void itIsHeardAgainIfItIsAliveAfterAll() {
+    void itIsFollowedAgainIfItIsAliveAfterAll() {
         serves(3, first.getRef());
         processEnds();
         timePasses();
@@ -190,7 +188,7 @@ class EndedProcessTest {
     }
 
     @Test
-    void theNextLeaderAtTheSameAddressIsHeardAtOnce() {
+    void theNextLeaderAtTheSameAddressIsFollowedAtOnce() {
         serves(3, first.getRef());
         ask(ClientRequest.Kind.COMMAND);
         processEnds();
@@ -204,10 +202,10 @@ class EndedProcessTest {
         assertThat(published.serving()).isEqualTo(serving(4));
     }
 
-    /** It began to lead just before its process ended, and is heard of only after that. */
+    /** It started to lead just before its process exited, and is discovered only afterwards. */
     @Test
-    @DisplayName("A leader that nobody knew before its end keeps no request either")
-    void aLeaderThatIsHeardOfAfterItsEndKeepsNothing() {
+    @DisplayName("A leader that is discovered only after its exit holds no request either")
+    void aLeaderDiscoveredAfterItsExitHoldsNoRequest() {
         processEnds();
         serves(3, first.getRef());
         ask(ClientRequest.Kind.COMMAND);

@@ -7,7 +7,7 @@ import io.ringfence.protocol.message.Local.Tick;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("C6 how old a replica's state is, at most")
+@DisplayName("C6 the upper bound on the staleness of a replica's state")
 class FreshnessTest {
     private static final long WALL = 1_000_000;
 
@@ -22,14 +22,14 @@ class FreshnessTest {
     }
 
     @Test
-    void aStateIsAsNewAsTheQuestionWhoseAnswerItHolds() {
+    void aStateIsAsFreshAsTheLastConfirmationThatItCovers() {
         freshness.confirmed(at(200), Index.of(7));
         assertThat(age(7, 230)).isEqualTo(30);
         assertThat(age(9, 230)).isEqualTo(30);
     }
 
     @Test
-    void whatIsNotAppliedYetMakesItNoNewer() {
+    void aConfirmationOfUnappliedEntriesDoesNotCount() {
         freshness.confirmed(at(200), Index.of(7));
         freshness.confirmed(at(300), Index.of(8));
         assertThat(age(7, 330)).isEqualTo(130);
@@ -37,7 +37,7 @@ class FreshnessTest {
     }
 
     @Test
-    void untilALeaderSpokeItIsAsOldAsItsLastEntryOrTheProcess() {
+    void anUnconfirmedStateIsAsOldAsItsLastEntryOrTheProcess() {
         assertThat(age(7, 130)).isEqualTo(40);
         assertThat(freshness.ageMillis(Index.of(7), WALL + 5_000, at(130))).isEqualTo(30);
         freshness.confirmed(at(200), Index.of(7));
@@ -45,7 +45,7 @@ class FreshnessTest {
     }
 
     @Test
-    void ofTwoClocksTheOneThatSaysMoreIsBelieved() {
+    void theClockWithMoreElapsedTimeIsUsed() {
         freshness.confirmed(at(200), Index.of(7));
         Tick afterSleep = new Tick(210, WALL + 60_210, 0);
         assertThat(freshness.ageMillis(Index.of(7), WALL, afterSleep)).isEqualTo(60_010);

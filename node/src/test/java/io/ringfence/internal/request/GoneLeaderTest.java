@@ -27,7 +27,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What reaches a router around the end of a leader, in every order in which it can be read. */
+/** The messages that a router receives when a leader stops, in every possible order. */
 class GoneLeaderTest {
     private static final Settings SETTINGS =
             Settings.of(
@@ -35,16 +35,16 @@ class GoneLeaderTest {
                             ConfigFactory.parseString(
                                     "ringfence.replica = r1, akka.actor.provider = local")));
 
-    /** What a router reads. */
+    /** The router's inputs. */
     private enum Event {
         /** A client writes. */
         WRITE,
-        /** What was taken is handed on. */
+        /** Buffered requests are sent to the leader. */
         DISPATCH,
-        /** The first leader's last word before its end. */
+        /** The first leader's last announcement before it stops. */
         LAST_WORD,
         FIRST_ENDED,
-        /** A replica heard the next leader. */
+        /** The replica has learnt of the next leader. */
         SECOND_LEARNT,
         SECOND_SERVES
     }
@@ -67,9 +67,7 @@ class GoneLeaderTest {
 
         private final RouterMessage lastWord;
 
-        /**
-         * @param moves whether the first leader hands over; else it is killed
-         */
+        /** If {@code moves}, the first leader hands over; otherwise it is killed. */
         private Story(boolean moves) {
             serves(3, first);
             ServingState last =
@@ -111,12 +109,12 @@ class GoneLeaderTest {
             }
         }
 
-        /** The router tells itself to. */
+        /** Delivers the messages that the router sent to itself. */
         private void dispatch() {
             for (RouterMessage own : router.selfInbox().getAllReceived()) router.run(own);
         }
 
-        /** What the router planned for later happens. */
+        /** Delivers the messages that the router scheduled. */
         private void timePasses() {
             for (Effect effect : router.getAllEffects()) {
                 if (effect instanceof Effect.Scheduled<?> planned) {
@@ -129,7 +127,7 @@ class GoneLeaderTest {
     private static void everyOrder(List<Event> read, List<Event> left, List<List<Event>> all) {
         if (left.isEmpty()) all.add(read);
         for (Event next : left) {
-            // There is nothing to hand on before.
+            // There is nothing to dispatch before a write.
             if (next == Event.DISPATCH && left.contains(Event.WRITE)) continue;
             List<Event> more = new ArrayList<>(read);
             more.add(next);
@@ -141,8 +139,8 @@ class GoneLeaderTest {
 
     @ParameterizedTest(name = "the first leader moves: {0}")
     @ValueSource(booleans = {false, true})
-    @DisplayName("L14 A write waits for nobody who is gone, whatever is read first")
-    void nothingIsHandedToALeaderThatIsGone(boolean moves) {
+    @DisplayName("L14 A write never waits for a stopped leader, in any message order")
+    void noRequestIsSentToAStoppedLeader(boolean moves) {
         List<List<Event>> orders = new ArrayList<>();
         everyOrder(List.of(), List.of(Event.values()), orders);
         assertThat(orders).hasSize(360);
@@ -158,7 +156,7 @@ class GoneLeaderTest {
             }
             story.dispatch();
             story.timePasses();
-            // Either the first had it, and its end is its outcome, or the second has it.
+            // Either the write went to the first leader and failed with it, or the second has it.
             int settled = story.outcomes.size() + story.second.getAllReceived().size();
             assertThat(settled).as("settled, or with the second, after %s", order).isEqualTo(1);
             assertThat(story.published.serving())

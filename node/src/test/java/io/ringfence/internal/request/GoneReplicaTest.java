@@ -64,7 +64,7 @@ class GoneReplicaTest {
     }
 
     @Test
-    void noReadWaitsForIt() {
+    void readsAreRejectedOnceTheReplicaHasFailed() {
         CompletableFuture<Outcome<Payload>> before = read();
         published.serving(new ServingState.Poisoned("its journal is damaged"));
         Duration soon = Duration.ofSeconds(20);

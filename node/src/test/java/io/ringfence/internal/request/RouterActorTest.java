@@ -66,14 +66,14 @@ class RouterActorTest {
     }
 
     @Test
-    @DisplayName("L15 A subscriber is told what holds now, then every change, once, in order")
-    void everyChangeIsToldOnceAndInOrder() {
+    @DisplayName("L15 A subscriber gets the current state, then every change, once, in order")
+    void everyChangeIsPublishedOnceAndInOrder() {
         router.tell(new RouterMessage.SubscribeServing(subscriber.getRef()));
         subscriber.expectMessage(BEGUN);
         NotServing over = new NotServing("over");
         says(3, serving(3));
         says(3, serving(3));
-        // Late, of an older epoch: no change.
+        // A late announcement from an older epoch changes nothing.
         says(2, serving(2));
         says(3, over);
         router.tell(new RouterMessage.SubscribeServing(subscriber.getRef()));
@@ -85,7 +85,7 @@ class RouterActorTest {
     }
 
     @Test
-    @DisplayName("L15 A subscriber is told of changes after the router failed, too")
+    @DisplayName("L15 A subscriber still gets changes after the router has restarted")
     void subscribersOutliveAFailure() {
         router.tell(new RouterMessage.SubscribeServing(subscriber.getRef()));
         subscriber.expectMessage(BEGUN);
@@ -112,8 +112,8 @@ class RouterActorTest {
     }
 
     @Test
-    @DisplayName("L14 a node that leaves waits until the next leader answered what it had accepted")
-    void whoLeavesWaitsForOutcomes() {
+    @DisplayName("L14 a leaving node waits until the next leader has completed its requests")
+    void aLeavingNodeWaitsForOutcomes() {
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
         ClientRequest write =
                 new ClientRequest(
@@ -135,8 +135,8 @@ class RouterActorTest {
     }
 
     @Test
-    @DisplayName("G3 a node whose leader has moved waits until the successor serves")
-    void whoLeavesWaitsForTheSuccessor() {
+    @DisplayName("G3 a node whose leader has handed over waits until the successor serves")
+    void aLeavingNodeWaitsForTheSuccessor() {
         NotServing moves = new NotServing("the leader hands over");
         says(3, moves);
         CompletableFuture<Done> done = new CompletableFuture<>();
@@ -149,8 +149,8 @@ class RouterActorTest {
     }
 
     @Test
-    @DisplayName("G1 a leader that was taken for ended, and goes on announcing itself, is followed")
-    void aLeaderThatLivesIsHeardAgain() {
+    @DisplayName("G1 a leader that was presumed dead, but keeps announcing itself, is followed")
+    void aLiveLeaderIsFollowedAgain() {
         router.tell(new RouterMessage.SubscribeServing(subscriber.getRef()));
         subscriber.expectMessage(BEGUN);
         says(3, serving(3));
@@ -166,8 +166,8 @@ class RouterActorTest {
     }
 
     @Test
-    @DisplayName("L14 What a leader that hands over answered counts, though its end is heard first")
-    void lastAnswersCountAfterTheEnd() {
+    @DisplayName("L14 The last responses of a leader that hands over count after it has stopped")
+    void lastResponsesCountAfterTheLeaderStopped() {
         router.tell(new RouterMessage.SubscribeServing(subscriber.getRef()));
         says(3, serving(3));
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();

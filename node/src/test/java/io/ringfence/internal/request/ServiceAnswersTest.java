@@ -13,7 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
-/** Services are told in one message what is answered one behind the other. */
+/** Consecutive responses to a remote client are sent as one message. */
 class ServiceAnswersTest {
     private final Queue<Runnable> later = new ArrayDeque<>();
     private final ServiceAnswers answers = new ServiceAnswers(later::add);
@@ -25,7 +25,7 @@ class ServiceAnswersTest {
     }
 
     @Test
-    void whatWaitsLeavesTogetherForEachService() {
+    void waitingResponsesAreBatchedPerClient() {
         answers.add(one.getRef(), answer(1));
         answers.add(other.getRef(), answer(2));
         answers.add(one.getRef(), answer(3));
@@ -40,7 +40,7 @@ class ServiceAnswersTest {
     }
 
     @Test
-    void whenTheActorSystemEndsEachIsToldAtOnce() {
+    void responsesAreSentAtOnceDuringTermination() {
         ServiceAnswers last =
                 new ServiceAnswers(
                         work -> {

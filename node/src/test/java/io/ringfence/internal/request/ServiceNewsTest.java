@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a node tells the services that connected to it. */
+/** The notifications that a node sends to its connected clients. */
 class ServiceNewsTest {
     private static final ServingState SERVING = new ServingState.Serving(Term.of(3));
 
@@ -55,7 +55,7 @@ class ServiceNewsTest {
     }
 
     @Test
-    void aProcessThatEndedIsToldToThoseThatTakeIt() {
+    void aProcessExitIsSentToClientsThatAcceptNotifications() {
         subscriber();
         TestProbe<ClientWire.ToService> older = kit.createTestProbe();
         connect(older, false);
@@ -67,7 +67,7 @@ class ServiceNewsTest {
     }
 
     @Test
-    void aLeaderThatServesIsToldByItsOwnNode() {
+    void aServingLeaderIsAnnouncedByItsOwnNode() {
         ActorRef<ServingState> told = subscriber();
         connect(service, true);
         told.tell(SERVING);

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a service is told of whether the group serves. */
+/** The serving states that a remote client receives. */
 class ServingHistoryTest {
     private static final long TELLER = 7;
     private static final OfServing AT_FIRST = new OfServing(0, 0);
@@ -37,7 +37,7 @@ class ServingHistoryTest {
     }
 
     @Test
-    @DisplayName("L15 who asks first is told what holds now, and then each change")
+    @DisplayName("L15 a new client gets the current state, and then each change")
     void theStateThenEachChange() {
         begin(2);
         assertThat(history.since(AT_FIRST).look()).contains(told(2, epoch(2)));
@@ -50,20 +50,20 @@ class ServingHistoryTest {
     }
 
     @Test
-    void whoAskedAnotherNodeIsToldWhatHoldsNow() {
+    void aClientOfAnotherNodeGetsTheCurrentState() {
         begin(3);
         assertThat(history.since(new OfServing(8, 2)).look()).contains(told(3, epoch(3)));
         assertThat(history.since(new OfServing(TELLER, 9)).look()).contains(told(3, epoch(3)));
     }
 
     @Test
-    void whoAskedTooLongAgoIsToldWhatHoldsNow() {
+    void aClientThatIsTooFarBehindGetsTheCurrentState() {
         begin(101);
         assertThat(history.since(new OfServing(TELLER, 0)).look()).contains(told(101, epoch(101)));
     }
 
     @Test
-    void aNodeThatIsPoisonedServesNobodyElse() {
+    void aFailedNodeIsReportedAsNotServing() {
         history.add(new ServingState.Poisoned("bad"));
         assertThat(history.since(AT_FIRST).look())
                 .contains(told(1, new ServingState.NotServing("the leader has failed: bad")));

@@ -23,7 +23,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node says that its group serves only while the leader repeats it. */
+/** A node reports its group as serving only while the leader repeats its announcement. */
 class SilentLeaderTest {
     private static final Duration REPEATED = Duration.ofSeconds(2);
     private static final Duration LONG_SILENCE = Duration.ofSeconds(5);
@@ -67,7 +67,7 @@ class SilentLeaderTest {
     }
 
     @Test
-    void aLeaderThatRepeatsItIsBelieved() {
+    void repeatedAnnouncementsKeepTheGroupServing() {
         begin();
         for (int i = 0; i < 10; i++) {
             time.expectNoMessageFor(REPEATED, told);
@@ -77,11 +77,11 @@ class SilentLeaderTest {
     }
 
     @Test
-    void aNodeThatWasPausedBelievesNothingFromBeforeThat() {
+    void aPausedNodeDistrustsStaleAnnouncements() {
         begin();
         time.timePasses(LONG_SILENCE);
         told.expectMessage(CUT_OFF);
-        // It was sent before the others went on without this node, and is read only now.
+        // Sent before the others moved on without this node, and read only now.
         leaderSaysThatItServes();
         time.expectNoMessageFor(REPEATED, told);
         assertThat(shared.published().serving()).isEqualTo(CUT_OFF);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class LoggingRunnableTest {
     @Test
-    void aRoundThatFailsIsNotTheLast() throws InterruptedException {
+    void aFailedRunDoesNotCancelTheTask() throws InterruptedException {
         CountDownLatch rounds = new CountDownLatch(3);
         Runnable noFilesLeft =
                 () -> {

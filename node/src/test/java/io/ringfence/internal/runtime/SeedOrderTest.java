@@ -21,7 +21,7 @@ class SeedOrderTest {
     private static final int SEEDS = 100;
 
     @Test
-    void whoeverTakesConnectionsIsThere() throws IOException {
+    void aSeedThatAcceptsConnectionsIsUp() throws IOException {
         HostPort port;
         try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = new HostPort("127.0.0.1", listening.getLocalPort());
@@ -31,9 +31,9 @@ class SeedOrderTest {
     }
 
     @Test
-    @DisplayName("the last voter of a shrunk group founds the cluster without waiting for others")
+    @DisplayName("the last voter of a shrunk group bootstraps the cluster without waiting")
     @Timeout(60)
-    void theLastVoterWaitsForNobody() throws IOException, InterruptedException {
+    void theLastVoterDoesNotWaitForOtherSeeds() throws IOException, InterruptedException {
         HostPort gone;
         HostPort own;
         try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -55,9 +55,9 @@ class SeedOrderTest {
         }
     }
 
-    /** The words are those of Linux. */
+    /** The exception messages are those of Linux. */
     @Test
-    void nobodyIsThereWhereNoPacketArrives() {
+    void aSeedWithoutARouteIsDown() {
         assertThat(SeedOrder.isReset(new SocketException("Connection reset"))).isTrue();
         assertThat(SeedOrder.isReset(new SocketException("Connection reset by peer"))).isTrue();
         assertThat(SeedOrder.isReset(new SocketException("Network is unreachable"))).isFalse();

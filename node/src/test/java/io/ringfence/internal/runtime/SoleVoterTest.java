@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whether the group of r1, r2 and r3 needs nobody but r3, once its members changed. */
+/** Whether r3 alone is a quorum after membership changes in the group of r1, r2 and r3. */
 class SoleVoterTest {
     private static final ReplicaId R3 = ReplicaId.of("r3");
 
@@ -36,7 +36,8 @@ class SoleVoterTest {
                     r3 r4 r5 | r3       | false
                     r2       | -        | false
                     """)
-    void itsOwnLogKnows(String voters, String before, boolean alone) {
+    void theLocalLogShowsWhetherTheReplicaIsTheSoleVoter(
+            String voters, String before, boolean alone) {
         Members members = new Members(lives(voters), lives(before), new TreeMap<>());
         Entry named = Entry.of(EntryId.of(1, 1), 1, new Content.MembersChanged(members));
         ReplicaState state =
