@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code /v1/backup} by the index that a state has to have. */
+/** {@code /v1/backup} at a requested index. */
 class BackupHttpTest {
     @AutoClose private static final HttpGroup GROUP = HttpGroup.serving();
 
@@ -21,7 +21,7 @@ class BackupHttpTest {
     /** A busy group has billions of entries within days. */
     @ParameterizedTest
     @ValueSource(longs = {1_000, 3_000_000_000L, Long.MAX_VALUE})
-    void anOlderStateIsNotTakenForIt(long index) {
+    void anOlderStateIsNotReturnedForALaterIndex(long index) {
         Answer answer = GROUP.get("/v1/backup?timeout=50ms&index=" + index);
         assertThat(answer.status()).isEqualTo(503);
         assertThat(answer.json().path("detail").asText())
@@ -30,7 +30,7 @@ class BackupHttpTest {
     }
 
     @Test
-    void whatIsNoIndexIsRefused() {
+    void anInvalidIndexIsRejected() {
         Answer answer = GROUP.get("/v1/backup?index=-1");
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().path("detail").asText()).contains("negative");

@@ -45,7 +45,7 @@ class BrowsersHttpTest {
         "200, Host: 127.0.0.1:1; Origin: http://a.example; X-Forwarded-Host: a.example",
         "200, Host: 127.0.0.1:1; Origin: https://ops.example; Sec-Fetch-Site: cross-site"
     })
-    void onlyThePagesOfAllowedNamesWrite(int status, String headers) throws IOException {
+    void onlyPagesFromAllowedHostsMayWrite(int status, String headers) throws IOException {
         String key = "k" + Integer.toHexString(headers.hashCode());
         assertThat(send("POST /v1/transactions", headers, TRANSACTION.formatted(key)))
                 .isEqualTo(status);
@@ -74,7 +74,8 @@ class BrowsersHttpTest {
         "200, /v1/status, Host: a.example; Accept-Language: en; Via: 1.1 proxy",
         "200, /v1/status, Host: a.example; Origin: x; Sec-Fetch-Site: none; Forwarded: for=x"
     })
-    void aBrowserReadsOnlyByAKnownName(int status, String path, String headers) throws IOException {
+    void aBrowserReadsOnlyThroughAKnownHostName(int status, String path, String headers)
+            throws IOException {
         assertThat(send("GET " + path, headers, "")).isEqualTo(status);
     }
 

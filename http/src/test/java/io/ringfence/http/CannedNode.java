@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/** Serves the page, and under it a group in whatever state a test wants to show. */
+/** Serves the status page, with whatever group state a test supplies. */
 final class CannedNode implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final FailoverBound BOUND = new FailoverBound(1_000, 0, 0, 800, 300);
@@ -46,22 +46,20 @@ final class CannedNode implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
     }
 
-    /** From now on the group is so. */
     void shows(List<ReplicaStatus> now) {
         replicas = now;
     }
 
-    /** From now on the node has no group, for that reason. */
+    /** Rejects further requests with that reason, as a node without a group does. */
     void refuses(String reason) {
         refusal = reason;
     }
 
-    /** From now on it asks for that token. */
+    /** Requires that token from now on. */
     void wants(String now) {
         token = now;
     }
 
-    /** Ends: nobody answers here any more. */
     @Override
     public void close() {
         server.stop(0);

@@ -45,7 +45,7 @@ public final class Chromium implements AutoCloseable {
     private final Map<Integer, CompletableFuture<JsonNode>> asked = new ConcurrentHashMap<>();
     private final List<String> complaints = Collections.synchronizedList(new ArrayList<>());
 
-    /** The program, if this machine has one. */
+    /** The Chromium executable, if one is installed. */
     public static Optional<Path> program() {
         return Stream.of("chromium", "chromium-browser", "google-chrome")
                 .flatMap(
@@ -113,7 +113,7 @@ public final class Chromium implements AutoCloseable {
         throw new IOException("the browser ended before it listened");
     }
 
-    /** As wide as that, in one of the colour schemes. */
+    /** Sets the viewport size and the colour scheme. */
     public void look(int width, int height, String scheme) {
         ask(
                 "Emulation.setDeviceMetricsOverride",
@@ -127,7 +127,7 @@ public final class Chromium implements AutoCloseable {
         ask("Page.navigate", Map.of("url", url));
     }
 
-    /** What an expression of JavaScript comes to. */
+    /** Evaluates a JavaScript expression. */
     public String eval(String expression) {
         JsonNode answer =
                 ask(
@@ -137,7 +137,7 @@ public final class Chromium implements AutoCloseable {
         return answer.path("result").path("value").asText();
     }
 
-    /** Waits, in the page, until an expression of JavaScript holds. */
+    /** Waits in the page until a JavaScript expression is true. */
     public void await(String condition) {
         String polled =
                 "new Promise(done => { const look = () => (%s) ? done(true)"
@@ -152,7 +152,7 @@ public final class Chromium implements AutoCloseable {
         assertThat(answer.path("result").path("value").asBoolean()).as("%s", answer).isTrue();
     }
 
-    /** The text of all elements that a selector finds, blanks made one. */
+    /** The text of all elements that match a selector, with whitespace collapsed. */
     List<String> texts(String selector) {
         String all =
                 eval(
@@ -168,12 +168,12 @@ public final class Chromium implements AutoCloseable {
         }
     }
 
-    /** The console's errors, exceptions, and what the content security policy forbade. */
+    /** Console errors, exceptions and content security policy violations. */
     List<String> complaints() {
         return List.copyOf(complaints);
     }
 
-    /** A picture of the whole page. */
+    /** A screenshot of the entire page. */
     public byte[] picture() {
         JsonNode shot =
                 ask(
@@ -204,7 +204,7 @@ public final class Chromium implements AutoCloseable {
         }
         String method = message.path("method").asText();
         JsonNode entry = message.path("params").path("entry");
-        // That a request was refused is what some tests are about.
+        // Some tests expect requests to fail.
         boolean network = entry.path("source").asText().equals("network");
         boolean logged = method.equals("Log.entryAdded") && !network;
         if (logged && entry.path("level").asText().equals("error")) {

@@ -70,7 +70,7 @@ class ClientMemoryHttpTest {
     }
 
     @Test
-    void responsesThatAreNotReadCountToo() throws IOException {
+    void unreadResponsesCountAsClientMemory() throws IOException {
         connect(CLIENTS, "GET /v1/registry/k HTTP/1.1\nHost: x\n\n".repeat(VALUES));
         awaitEvictions();
     }
@@ -90,7 +90,7 @@ class ClientMemoryHttpTest {
         assertThat(group.get("/v1/registry/slow").status()).isEqualTo(404);
     }
 
-    /** Their copies of the change are more than the node makes at once. */
+    /** Together, their copies of the change exceed what the node produces at once. */
     @Test
     void manyWatchersOfOneLargeChangeAllGetIt() {
         var handle = group.live.handle();

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients that keep their connections, whatever was answered on them. */
+/** Clients that keep their connections open, whatever the response. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ConnectionsHttpTest {
     private static final int CONNECTIONS = 50;
 
-    /** As {@link HttpGroup} has them. */
+    /** The limit that {@link HttpGroup} sets. */
     private static final int WATCHES = 20;
 
     private static final String ALIVE = "GET /health/alive HTTP/1.1\nHost: x\n\n";
@@ -30,7 +30,7 @@ class ConnectionsHttpTest {
     private static final String PUT =
             "PUT /v1/registry/beside HTTP/1.1\nHost: x\nContent-Length: 4\n\nthem";
 
-    /** A connection that only its server ends. */
+    /** A connection that only the server closes. */
     private static final class Client implements AutoCloseable {
         private final Socket socket;
         private final BufferedReader lines;
@@ -45,14 +45,16 @@ class ConnectionsHttpTest {
             socket.getOutputStream().write(request.replace("\n", "\r\n").getBytes(ISO_8859_1));
         }
 
-        /** The next line like that; null when the server ends the connection before. */
+        /** The next matching line; null if the server closes the connection first. */
         String next(Predicate<String> wanted) throws IOException {
             String line = lines.readLine();
             while (line != null && !wanted.test(line)) line = lines.readLine();
             return line;
         }
 
-        /** Of the next answer, which may begin in the last line of the one before. */
+        /**
+         * The status of the next response, which may start in the last line of the previous one.
+         */
         String status() throws IOException {
             String line = next(l -> l.contains("HTTP/1.1 "));
             return line == null ? "disconnected" : line.substring(line.indexOf("HTTP/1.1 "));
@@ -75,7 +77,7 @@ class ConnectionsHttpTest {
         return group;
     }
 
-    /** A new client, whose first request is answered. */
+    /** A new client that has received its first response. */
     private static Client asking(int port) throws IOException {
         Client client = new Client(port);
         client.send(ALIVE);
@@ -105,7 +107,7 @@ class ConnectionsHttpTest {
             client.send(ALIVE);
             assertThat(client.status()).isNotNull();
             assertThat(client.next(""::equals)).isNotNull();
-            // It counts as unused again, and makes room for others.
+            // The connection counts as idle again, and is evicted for others.
             List<Client> others = new ArrayList<>();
             for (int i = 0; i < CONNECTIONS; i++) others.add(asking(group.port()));
             assertThat(client.next(line -> false)).isNull();
@@ -114,14 +116,14 @@ class ConnectionsHttpTest {
     }
 
     @Test
-    @DisplayName("more watches at once than connections leave room for everybody else")
-    void watchesThatComeAtOnceAreToldAndDisconnected() throws IOException {
+    @DisplayName("a burst of more watches than connections does not lock out other clients")
+    void excessWatchesAreRejectedAndDisconnected() throws IOException {
         try (HttpGroup group = serving()) {
             assertRoomBesideWatches(group.port(), 3 * CONNECTIONS);
         }
     }
 
-    /** Of those clients none hangs up. */
+    /** None of the watching clients disconnects. */
     private static void assertRoomBesideWatches(int port, int count) throws IOException {
         List<Client> clients = new ArrayList<>();
         try {
@@ -147,7 +149,7 @@ class ConnectionsHttpTest {
     }
 
     @Test
-    void connectionsThatNobodyUsesMakeRoom() throws IOException {
+    void idleConnectionsAreEvicted() throws IOException {
         List<Client> clients = new ArrayList<>();
         try (HttpGroup group = serving()) {
             for (int i = 0; i < 3 * CONNECTIONS; i++) {

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A node that left its cluster, and whose HTTP ends. */
+/** A node that has left its cluster, and whose HTTP server shuts down. */
 class DrainingHttpTest {
-    /** Less than HTTP waits at most for the requests to end. */
+    /** Shorter than the server's maximum wait for a quiet period. */
     private static final Duration ASKING = Duration.ofSeconds(1);
 
     private final HttpClient http =
@@ -53,15 +53,15 @@ class DrainingHttpTest {
     }
 
     @Test
-    void noConnectionIsKeptByANodeThatTakesNothing() throws Exception {
+    void aDrainingNodeKeepsNoConnectionOpen() throws Exception {
         HttpResponse<Void> answer = put();
         assertThat(answer.statusCode()).isEqualTo(503);
         assertThat(answer.headers().allValues("Connection")).containsExactly("close");
     }
 
     @Test
-    @DisplayName("L14 whoever asks a node that ends is answered, or finds nobody there")
-    void everyRequestIsAnsweredAsLongAsTheyCome() throws Exception {
+    @DisplayName("L14 a client of a stopping node gets a response, or cannot connect")
+    void requestsAreAnsweredWhileTheyKeepArriving() throws Exception {
         put();
         CompletableFuture<Void> ending = CompletableFuture.runAsync(server::close);
         long begun = System.nanoTime();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Watches of browsers and programs, when a node cannot serve them, and behind a proxy. */
+/** Watches by browsers and other clients, on an unavailable node and behind a proxy. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EventSourcesHttpTest {
     private static final String CHROMIUM =
@@ -62,7 +62,7 @@ class EventSourcesHttpTest {
 
     @ParameterizedTest
     @CsvSource({"429, 3", "503, 1", "504, 1"})
-    void aBrowserIsToldWhenToComeAgain(int status, int seconds) {
+    void aBrowserIsToldWhenToReconnect(int status, int seconds) {
         Response told = answer(problem(status), CHROMIUM, "no-cache");
         assertThat(told.status()).isEqualTo(200);
         assertThat(told.header("Content-Type").orElseThrow()).startsWith("text/event-stream");
@@ -72,7 +72,7 @@ class EventSourcesHttpTest {
                 .endsWith("}\n\n");
     }
 
-    /** They were written for the status, whatever they ask for. */
+    /** Such clients expect the status, whatever they accept. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -83,7 +83,7 @@ class EventSourcesHttpTest {
                 "429 | Mozilla/5.0 (X11) Chrome/150.0 | max-age=0",
                 "400 | Mozilla/5.0 (X11) Chrome/150.0 | no-cache"
             })
-    void aProgramGetsTheStatus(int status, String userAgent, String cacheControl) {
+    void aNonBrowserClientGetsTheStatus(int status, String userAgent, String cacheControl) {
         Response told = answer(problem(status), userAgent, cacheControl);
         assertThat(told.status()).isEqualTo(status);
     }
@@ -94,10 +94,10 @@ class EventSourcesHttpTest {
                 group.request("/v1/watch?from=1").build(), BodyHandlers.ofInputStream());
     }
 
-    /** Watches that wait are requests, of which a node takes so many. */
+    /** Waiting watches count against the node's limit of requests. */
     @Test
     @Tag("ci")
-    void aBrowserThatWasRefusedHasItsWatchLater() throws Exception {
+    void aRejectedBrowserGetsItsWatchLater() throws Exception {
         Optional<Path> program = Chromium.program();
         assumeThat(program).as("in Chromium: apt-get install chromium").isPresent();
         Config few = ConfigFactory.parseString("ringfence.requests = 3");
@@ -125,7 +125,7 @@ class EventSourcesHttpTest {
     }
 
     @Test
-    void aProxyHandsAStreamOnAtOnce() throws Exception {
+    void proxiesAreToldNotToBufferAStream() throws Exception {
         try (HttpGroup group = HttpGroup.serving()) {
             var stream = watch(group);
             assertThat(stream.headers().firstValue("X-Accel-Buffering")).contains("no");

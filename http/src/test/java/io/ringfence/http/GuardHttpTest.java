@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node that was given a token. */
+/** A node that requires a token. */
 class GuardHttpTest {
     private static final String TOKEN = "s3cret.token";
 
@@ -62,7 +62,7 @@ class GuardHttpTest {
         "GET, /health/ready/",
         "GET, //health/ready"
     })
-    void nothingIsAnsweredWithoutIt(String method, String path) {
+    void requestsWithoutATokenAreRejected(String method, String path) {
         assertNotLetIn(ask(method, path), "requires a bearer token");
     }
 
@@ -74,18 +74,18 @@ class GuardHttpTest {
                 "Bearer s3cret.token.",
                 "Bearer x"
             })
-    void anotherTokenIsNotIt(String credentials) {
+    void aWrongTokenIsRejected(String credentials) {
         assertNotLetIn(ask("GET", "/v1/status", "Authorization", credentials), "is not the one");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Basic czNjcmV0LnRva2Vu", "s3cret.token", "Bearer", "Bearer a b"})
-    void whatIsNoBearerTokenIsNone(String credentials) {
+    void malformedCredentialsAreRejected(String credentials) {
         assertThat(ask("GET", "/v1/status", "Authorization", credentials).status()).isEqualTo(401);
     }
 
     @Test
-    void whoShowsItIsServed() {
+    void aValidTokenIsAccepted() {
         String[] shown = {"Authorization", "Bearer " + TOKEN};
         assertThat(ask("PUT", "/v1/registry/k?timeout=20s", shown).status()).isEqualTo(200);
         assertThat(ask("GET", "/v1/registry/k", shown).text()).isEqualTo("x");
@@ -94,7 +94,7 @@ class GuardHttpTest {
         assertThat(ask("GET", "/v1/status", lower).status()).isEqualTo(200);
     }
 
-    /** A browser shows no token when it opens a page; there is nothing of the group in it. */
+    /** A browser sends no token when it opens a page. The page itself contains no group data. */
     @ParameterizedTest
     @ValueSource(strings = {"/", "/page/page.js", "/page/token.js", "/page/page.css"})
     void theStatusPageIsOpen(String path) {

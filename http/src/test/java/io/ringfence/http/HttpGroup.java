@@ -37,7 +37,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** A group of one replica that serves, behind HTTP; its journal is in memory. */
+/** A single-replica group with an in-memory journal, behind an HTTP server. */
 public final class HttpGroup implements AutoCloseable {
     static final ObjectMapper JSON = new ObjectMapper();
 
@@ -77,7 +77,7 @@ public final class HttpGroup implements AutoCloseable {
     }
 
     /**
-     * @param other settings than every such group has
+     * @param other overrides the default test settings
      */
     public HttpGroup(HttpListening listening, Config other) {
         config = RingfenceConfig.load(other.withFallback(disk()).withFallback(SETTINGS));
@@ -89,7 +89,7 @@ public final class HttpGroup implements AutoCloseable {
         cluster.manager().tell(Join.create(cluster.selfMember().address()));
     }
 
-    /** For snapshots; no other group has it. */
+    /** An in-memory chunk store that no other group shares. */
     private static Config disk() {
         return ConfigFactory.parseMap(
                 Map.of(
@@ -99,7 +99,7 @@ public final class HttpGroup implements AutoCloseable {
                         "http-" + System.nanoTime()));
     }
 
-    /** One that is up. */
+    /** Starts a group and waits until it serves. */
     public static HttpGroup serving() {
         HttpGroup group = new HttpGroup();
         group.goesUp();
@@ -124,14 +124,14 @@ public final class HttpGroup implements AutoCloseable {
                                 .isInstanceOf(ServingState.Serving.class));
     }
 
-    /** The same with a machine in the place of the application's. */
+    /** Starts the group with another state machine than the built-in one. */
     void goesUp(StateMachine<Suite.State, SuiteCommand, SuiteReply> machine) {
         var group = Ringfence.get(system).init(Group.of("registry", machine).withVoters("r1"));
         awaitServing(group);
         live.goesUp(group);
     }
 
-    /** The node is one of three, and the two others are away. */
+    /** Starts the node as one of three, with the other two down. */
     void joinsAlone() {
         live.joins(
                 Ringfence.get(system)
@@ -141,7 +141,7 @@ public final class HttpGroup implements AutoCloseable {
                 Optional.empty());
     }
 
-    /** The node leaves its cluster as one that is told to; HTTP stays. */
+    /** The node leaves its cluster gracefully. The HTTP server keeps running. */
     void leave() {
         CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
     }
@@ -183,7 +183,7 @@ public final class HttpGroup implements AutoCloseable {
         }
     }
 
-    /** Waits until that passes, at most so long. */
+    /** Retries the assertion until it passes or times out. */
     public void eventually(Runnable assertion) {
         TestProbe.create(system)
                 .awaitAssert(

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node that was just started, and heard of no leader yet. */
+/** A node that has just started, and knows no leader yet. */
 class JoiningNodeHttpTest {
     private HttpGroup group;
 
@@ -23,7 +23,7 @@ class JoiningNodeHttpTest {
     }
 
     @Test
-    void whatALeaderHasToAnswerIsRefusedAtOnce() {
+    void requestsForTheLeaderAreRejectedAtOnce() {
         for (Answer answer :
                 new Answer[] {
                     group.put("/v1/registry/k?timeout=30s", "v"),
@@ -36,9 +36,9 @@ class JoiningNodeHttpTest {
         }
     }
 
-    /** As after a pause of the node, of which nobody had asked anything before. */
+    /** As after a pause of a node that had not received any request. */
     @Test
-    void whoeverHeardOfALeaderOnceWaitsForTheNext() {
+    void aNodeThatOnceKnewALeaderWaitsForTheNext() {
         group.live.leaderKnown();
         Answer answer = group.put("/v1/registry/k?timeout=300ms", "v");
         assertThat(answer.json().path("outcome").asText()).isEqualTo("rejected");
@@ -46,7 +46,7 @@ class JoiningNodeHttpTest {
     }
 
     @Test
-    void whatTheNodeItselfKnowsIsAsked() {
+    void localRequestsAreServed() {
         assertThat(group.get("/v1/status").status()).isEqualTo(200);
         Answer local = group.get("/v1/registry/k?consistency=local&timeout=1ms");
         assertThat(local.json().path("detail").asText()).doesNotContain("joining");

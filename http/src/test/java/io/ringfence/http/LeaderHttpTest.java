@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What an operator asks of who leads, over HTTP, of a group of one replica. */
+/** The leader routes, on a single-replica group. */
 class LeaderHttpTest {
     @AutoClose private static final HttpGroup GROUP = HttpGroup.serving();
 
@@ -26,7 +26,7 @@ class LeaderHttpTest {
     }
 
     @Test
-    @DisplayName("F16 a promote answers with the next epoch, the entry it began with, and whose")
+    @DisplayName("F16 a promote responds with the next epoch, its first entry and its leader")
     void aPromoteAnswersWithTheNewEpoch() {
         JsonNode first = post("new-epoch", "").json();
         JsonNode second = post("promote", "").json();
@@ -38,12 +38,12 @@ class LeaderHttpTest {
     }
 
     @Test
-    void whereNobodyElseCanLeadAStepDownIsRefused() {
+    void aStepDownWithoutASuccessorIsRejected() {
         assertRefused(post("step-down", ""), 409, "no other replica can lead");
     }
 
     @Test
-    void aTransferToWhoLeadsIsDone() {
+    void aTransferToTheCurrentLeaderSucceeds() {
         Answer answer = post("transfer", "{\"to\":\"r1\"}");
         assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
         assertThat(answer.json().path("leader").asText()).isEqualTo("r1");
@@ -51,7 +51,7 @@ class LeaderHttpTest {
     }
 
     @Test
-    void aTransferToNobodyIsRefused() {
+    void aTransferWithoutAValidTargetIsRejected() {
         assertRefused(post("transfer", "{\"to\":\"r9\"}"), 409, "r9 is not a voter; voters are r1");
         assertRefused(post("transfer", "{\"to\":\"a b\"}"), 400, "a b");
         assertRefused(post("transfer", "{}"), 400, "names no replica");
@@ -60,7 +60,7 @@ class LeaderHttpTest {
     }
 
     @Test
-    void onlyPostChangesWhoLeads() {
+    void onlyPostChangesTheLeader() {
         long before = GROUP.get("/v1/status").json().path("term").asLong();
         assertThat(GROUP.get("/v1/leader/promote").status()).isBetween(400, 499);
         assertThat(GROUP.get("/v1/status").json().path("term").asLong()).isEqualTo(before);

@@ -38,7 +38,7 @@ class LeaseHttpTest {
         return send("POST", "/v1/leases/" + name, MINUTE.formatted(holder));
     }
 
-    /** The token of an acquisition that has to succeed, as the body of what follows. */
+    /** The token of a successful acquisition, as the body for later requests. */
     private static String token(Answer acquired) {
         assertThat(acquired.status()).as(acquired.toString()).isEqualTo(200);
         return "{\"token\":" + acquired.json().path("token") + "}";
@@ -57,7 +57,7 @@ class LeaseHttpTest {
     }
 
     @Test
-    void whatIsAcquiredHasATokenAndATime() {
+    void anAcquiredLeaseHasATokenAndATtl() {
         JsonNode granted = acquire("plain", "a").json();
         assertThat(granted.path("token").path("epoch").asLong()).isPositive();
         assertThat(granted.path("token").path("index").asLong()).isPositive();
@@ -65,7 +65,7 @@ class LeaseHttpTest {
     }
 
     @Test
-    void anotherIsToldWhoHoldsItAndUntilWhen() {
+    void aContenderLearnsTheHolderAndTheExpiry() {
         String token = token(acquire("held", "a"));
         Answer held = acquire("held", "b");
         assertConflict(held, "held", "held is held by a for another ");
@@ -75,7 +75,7 @@ class LeaseHttpTest {
     }
 
     @Test
-    void itIsRenewedCheckedAndReleasedByItsToken() {
+    void aLeaseIsRenewedCheckedAndReleasedByItsToken() {
         String token = token(acquire("kept", "a"));
         assertLives(send("PUT", "/v1/leases/kept", token));
         assertLives(send("POST", "/v1/leases/kept/check", token));
@@ -88,7 +88,7 @@ class LeaseHttpTest {
     }
 
     @Test
-    void aRenewalMayAskForAnotherTime() {
+    void aRenewalMayChangeTheTtl() {
         JsonNode token = acquire("shorter", "a").json().path("token");
         Answer renewed =
                 send("PUT", "/v1/leases/shorter", "{\"ttlMillis\":7,\"token\":" + token + "}");
@@ -96,7 +96,7 @@ class LeaseHttpTest {
     }
 
     @Test
-    @DisplayName("F5 an older token is fenced whatever it asks for, and told the current one")
+    @DisplayName("F5 every request with an older token is fenced, and learns the current token")
     void anOlderTokenIsFenced() {
         String older = token(acquire("fenced", "a"));
         Answer newer = acquire("fenced", "a");
@@ -110,7 +110,7 @@ class LeaseHttpTest {
     }
 
     @Test
-    void aTokenMayStandInTheTarget() {
+    void aTokenMayBeGivenInTheUrl() {
         JsonNode token = acquire("target", "a").json().path("token");
         String text = token.path("epoch").asText() + "/" + token.path("index").asText();
         assertThat(group.delete("/v1/leases/target?token=" + text).status()).isEqualTo(200);
@@ -125,7 +125,7 @@ class LeaseHttpTest {
     }
 
     @Test
-    void whatIsHeldIsListed() {
+    void heldLeasesAreListed() {
         JsonNode first = acquire("list%2F1", "a").json().path("token");
         JsonNode second = acquire("list%2F2", "b").json().path("token");
         JsonNode page = group.get("/v1/leases?prefix=list/&limit=1").json();
@@ -156,8 +156,8 @@ class LeaseHttpTest {
     }
 
     @Test
-    @DisplayName("a renewal after the time is told that, and not that its own token fenced it")
-    void whatHasExpiredIsCalledSo() {
+    @DisplayName("a late renewal is reported as expired, not as fenced by its own token")
+    void anExpiredLeaseIsReportedAsExpired() {
         JsonNode token = acquire("over", "a").json().path("token");
         String renewal = "{\"ttlMillis\":1,\"token\":" + token + "}";
         assertThat(send("PUT", "/v1/leases/over", renewal).status()).isEqualTo(200);
@@ -188,7 +188,7 @@ class LeaseHttpTest {
                 "PUT | x | {\"token\":{\"epoch\":0,\"index\":0}} | no lease has the token 0/0",
                 "DELETE | x | | has no token",
             })
-    void whatMakesNoSenseIsABadRequest(String method, String path, String body, String detail) {
+    void invalidInputIsABadRequest(String method, String path, String body, String detail) {
         Answer answer = send(method, "/v1/leases/" + path, body == null ? "" : body);
         assertThat(answer.status()).as(answer.toString()).isEqualTo(400);
         assertThat(answer.text()).doesNotContain("Source");
@@ -234,8 +234,8 @@ class LeaseHttpTest {
     }
 
     @Test
-    @DisplayName("a key that was put under a lease goes when it has expired, though nobody writes")
-    void aKeyLivesByItsLease() {
+    @DisplayName("a key attached to a lease is deleted on expiry, even without further writes")
+    void aKeyExpiresWithItsLease() {
         JsonNode token = acquire("owner", "a").json().path("token");
         Answer put = group.put("/v1/registry/member" + inTarget("owner", token), "here");
         assertThat(put.status()).as(put.toString()).isEqualTo(200);
@@ -259,7 +259,7 @@ class LeaseHttpTest {
                 "?lease=x&token=0/0 | no lease has the token 0/0",
                 "?lease=&token=3/17 | a lease's name has 1 to 256 bytes"
             })
-    void aLeaseThatMakesNoSenseIsABadRequest(String query, String detail) {
+    void anInvalidLeaseParameterIsABadRequest(String query, String detail) {
         Answer answer = group.put("/v1/registry/k" + query, "x");
         assertThat(answer.status()).as(answer.toString()).isEqualTo(400);
         assertThat(answer.json().path("detail").asText()).contains(detail);

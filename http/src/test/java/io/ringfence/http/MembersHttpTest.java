@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Who is in the group, and changes of that, over HTTP, of a group of one replica. */
+/** The membership routes, on a single-replica group. */
 class MembersHttpTest {
     @AutoClose private static final HttpGroup GROUP = HttpGroup.serving();
 
@@ -26,7 +26,7 @@ class MembersHttpTest {
 
     @Test
     @DisplayName("M8 a learner is added, shown with the entry that added it, and removed again")
-    void aLearnerComesAndGoes() {
+    void aLearnerIsAddedAndRemoved() {
         JsonNode before = GROUP.get("/v1/members").json();
         assertThat(before.path("voters")).hasSize(1);
         Answer added = post("add", "{\"replicas\":[\"r7\"]}");
@@ -42,10 +42,10 @@ class MembersHttpTest {
     }
 
     @Test
-    void metricsAndStatusTellWhatALearnerWaitsFor() {
+    void metricsAndStatusShowWhatALearnerWaitsFor() {
         String learner = "{\"replicas\":[\"r8\"]}";
         assertThat(post("add", learner).status()).isEqualTo(200);
-        // Nobody starts it, so it never has the whole log.
+        // The learner is never started, so it never catches up.
         assertThat(post("promote?timeout=100ms", learner).status()).isEqualTo(504);
         String ofR1 = "group=\"registry\",replica=\"r1\"} 1.0";
         String aim = "{aim=\"votes\",group=\"registry\",kind=\"learner\",peer=\"r8\",";
@@ -61,7 +61,7 @@ class MembersHttpTest {
     }
 
     @Test
-    void whatIsNoChangeIsRefused() {
+    void anInvalidChangeIsRejected() {
         assertRefused(post("add", "{}"), 400, "names no replicas");
         assertRefused(post("add", "{\"replicas\":[\"a b\"]}"), 400, "a replica id must be");
         assertRefused(post("replace", "{\"replica\":\"r1\"}"), 400, "does not name two");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code /metrics} exports is what the documentation and the dashboard name. */
+/** {@code /metrics} exports the metrics that the documentation and the dashboard name. */
 class MetricsHttpTest {
     private static final Path DOCS = Path.of("../docs");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `(ringfence_[a-z_]+)` \\|");
@@ -29,10 +29,10 @@ class MetricsHttpTest {
     private static final Pattern QUERIED =
             Pattern.compile("\\b(?:ringfence|jvm|process|disk)_[a-z_]+");
 
-    /** Of the last leader that was lost: here none is. MeasuresTest shows it. */
+    /** Exported only after a failover, which does not happen here. MeasuresTest covers it. */
     private static final String AFTER_A_FAILOVER = "ringfence_failover_phase_seconds";
 
-    /** Of garbage collections: here there may have been none yet. */
+    /** Exported only after a garbage collection, which may not have happened yet. */
     private static final String AFTER_A_COLLECTION = "jvm_gc_pause_seconds";
 
     private static HttpGroup group;
@@ -46,7 +46,7 @@ class MetricsHttpTest {
         assertThat(group.get("/v1/registry/k").status()).isEqualTo(200);
         assertThat(group.get("/v1/registry/another").status()).isEqualTo(404);
         assertThat(group.get("/nowhere").status()).isEqualTo(404);
-        // Nobody else could lead.
+        // No other replica could lead.
         HttpRequest.Builder stepDown = group.request("/v1/leader/step-down");
         assertThat(group.send(stepDown.POST(BodyPublishers.noBody())).status()).isEqualTo(409);
         text = group.get("/metrics").text();
@@ -58,7 +58,7 @@ class MetricsHttpTest {
     }
 
     @Test
-    void itIsPrometheusText() {
+    void theFormatIsPrometheusText() {
         Answer answer = group.get("/metrics");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.header("Content-Type"))
@@ -86,12 +86,12 @@ class MetricsHttpTest {
                 "ringfence_failover_bound_seconds{leader='silent'} 1.1"
             },
             quoteCharacter = '`')
-    void aNodeThatServedTellsWhatItDid(String series, String value) {
+    void aNodeReportsTheWorkItDid(String series, String value) {
         assertThat(text).contains(series.replace('\'', '"') + " " + value);
     }
 
     @Test
-    void everyMetricSaysWhatItIs() {
+    void everyMetricHasADescription() {
         assertThat(text.lines().filter(line -> line.startsWith("# HELP ringfence_")))
                 .hasSizeGreaterThan(30)
                 .allMatch(line -> line.endsWith("."));
@@ -115,7 +115,7 @@ class MetricsHttpTest {
     }
 
     @Test
-    void whatIsExportedIsDocumentedAndTheOtherWayRound() throws IOException {
+    void exportedAndDocumentedMetricsMatch() throws IOException {
         Set<String> documented = named(ROW, chapter());
         Set<String> exported = named(FAMILY, text);
         exported.removeIf(name -> !name.startsWith("ringfence_") || name.endsWith("_max"));
@@ -130,7 +130,7 @@ class MetricsHttpTest {
     }
 
     @Test
-    void theDashboardQueriesWhatIsThere() throws IOException {
+    void theDashboardQueriesOnlyExportedMetrics() throws IOException {
         Set<String> exported = named(FAMILY, text);
         exported.addAll(List.of(AFTER_A_FAILOVER, AFTER_A_COLLECTION));
         JsonNode dashboard =
@@ -146,7 +146,7 @@ class MetricsHttpTest {
         }
     }
 
-    /** A gauge may fall, and a rate would take that for a restart, and count all of it again. */
+    /** A gauge may fall, which {@code rate} would mistake for a counter reset. */
     @Test
     void onlyCountersHaveRates() throws IOException {
         String queries =

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** While a node is about to join, nothing is applied, and everyone is told so. */
+/** A node that is about to join rejects every request, and gives the reason. */
 class NodeWithoutGroupHttpTest {
     private static HttpGroup group;
 
@@ -44,9 +44,9 @@ class NodeWithoutGroupHttpTest {
         assertThat(answer.header("Retry-After")).isEqualTo("1");
     }
 
-    /** It would give up for good at a status of 503, and come back after a stream that ended. */
+    /** It gives up permanently on status 503, but reconnects after a stream has ended. */
     @Test
-    void aBrowsersEventSourceComesBack() {
+    void aBrowsersEventSourceReconnects() {
         assertThat(group.get("/v1/watch").status()).isEqualTo(503);
         Answer answer =
                 group.send(group.request("/v1/watch").header("Accept", "text/event-stream").GET());
@@ -74,7 +74,7 @@ class NodeWithoutGroupHttpTest {
     }
 
     @Test
-    void aPortInUseIsOneSentence() throws Exception {
+    void aPortInUseIsReportedInOneSentence() throws Exception {
         try (ServerSocket taken = new ServerSocket(0);
                 NodeMetrics metrics = NodeMetrics.start()) {
             int port = taken.getLocalPort();

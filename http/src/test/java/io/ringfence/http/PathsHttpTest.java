@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a path says, and under which name it is counted. */
+/** How paths are decoded, and how they are labelled in metrics. */
 class PathsHttpTest {
     private static final Pattern DOCUMENTED =
             Pattern.compile("`(?:GET |POST |PUT |DELETE )?(/[^` ]*)`");
@@ -29,7 +29,7 @@ class PathsHttpTest {
         return GROUP.send(GROUP.request(path).method(method, BodyPublishers.ofString(body)));
     }
 
-    /** Libraries write a slash in a part of a path so. */
+    /** Client libraries encode a slash in a path segment. */
     @ParameterizedTest
     @ValueSource(strings = {"/", "%2F", "%2f"})
     void theIdOfASessionMayBeEncoded(String slash) {
@@ -48,7 +48,7 @@ class PathsHttpTest {
         "%C3%A9%20%3F%23%25%2B+, é ?#%++",
         "%2E%2E, .."
     })
-    void soMayTheNameOfALeaseAndAKey(String encoded, String name) {
+    void leaseNamesAndKeysMayBeEncoded(String encoded, String name) {
         Answer put = GROUP.put("/v1/registry/" + encoded, "v");
         assertThat(put.json().path("key").asText()).isEqualTo(name);
         String lease = "/v1/leases/" + encoded;
@@ -59,7 +59,7 @@ class PathsHttpTest {
     }
 
     @Test
-    void theDocumentedTransactionIsTaken() throws IOException {
+    void theDocumentedTransactionIsAccepted() throws IOException {
         String manual = Files.readString(Path.of("../docs/use/http.md"));
         int begin = manual.indexOf("{\"if\":");
         Answer answer =
@@ -72,7 +72,7 @@ class PathsHttpTest {
                 .isEqualTo("stock");
     }
 
-    /** Also when the method is another one, or the request is refused. */
+    /** Also for a wrong method, or a rejected request. */
     @Test
     void eachDocumentedRouteIsCountedUnderItsOwnName() throws IOException {
         String manual = Files.readString(Path.of("../docs/use/http.md"));
@@ -81,7 +81,7 @@ class PathsHttpTest {
         List<String> routes = new ArrayList<>();
         for (MatchResult found : DOCUMENTED.matcher(table).results().toList()) {
             String path = found.group(1).replaceAll("KEY|NAME|ID", "{name}");
-            // Some stand in short behind one that begins alike.
+            // The page abbreviates some paths that follow one with the same prefix.
             boolean whole = path.matches("/|/(v1|health|metrics).*");
             String before = whole ? "" : routes.get(routes.size() - 1).replaceAll("/[^/]*$", "");
             routes.add(before + path);

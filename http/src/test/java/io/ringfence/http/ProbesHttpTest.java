@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Load balancers, scripts and caches, as they ask. */
+/** Requests as load balancers, scripts and caches send them. */
 class ProbesHttpTest {
     private static HttpGroup group;
 
@@ -73,14 +73,14 @@ class ProbesHttpTest {
                 "/v1/registry/none",
                 "/v1/none"
             })
-    void noCacheKeepsAnAnswer(String path) {
+    void responsesAreNotCacheable(String path) {
         assertThat(group.get(path).response().headers().allValues("Cache-Control"))
                 .containsExactly("no-store");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"%s", "W/%s", "\"7777\", %s", "*"})
-    void whoHasTheValueIsToldSo(String known) {
+    void aCurrentEtagYieldsNotModified(String known) {
         String tag = group.get("/v1/registry/k").header("ETag");
         Answer answer =
                 group.send(
@@ -93,7 +93,7 @@ class ProbesHttpTest {
     }
 
     @Test
-    void whoHasAnOlderValueGetsTheNewOne() {
+    void aStaleEtagYieldsTheNewValue() {
         Answer answer =
                 group.send(
                         group.request("/v1/registry/k").header("If-None-Match", "\"7777\"").GET());

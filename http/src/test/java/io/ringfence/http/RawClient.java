@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 
-/** A connection over which a test sends what it likes, and reads only when it wants to. */
+/** A connection on which a test sends arbitrary text, and controls when it reads. */
 public final class RawClient implements AutoCloseable {
     private static final int LIMIT_MILLIS = 60_000;
 

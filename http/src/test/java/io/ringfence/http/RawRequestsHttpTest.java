@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Requests as no library writes them. */
+/** Requests that no client library would send. */
 class RawRequestsHttpTest {
-    /** Shows whether the connection lives on, and ends it. */
+    /** Shows whether the connection is still open, and closes it. */
     private static final String LAST =
             "GET /v1/registry/last HTTP/1.1\nHost: x\nConnection: close\n\n";
 
@@ -37,7 +37,7 @@ class RawRequestsHttpTest {
         group.close();
     }
 
-    /** All that the server sends before it ends the connection. */
+    /** Everything that the server sends before it closes the connection. */
     private static String answers(String requests) throws IOException {
         try (Socket socket = new Socket("127.0.0.1", group.port())) {
             socket.setSoTimeout(60_000);
@@ -70,7 +70,7 @@ class RawRequestsHttpTest {
         "405, FROB /v1/registry/k",
         "405, get /v1/registry/k",
     })
-    void whateverTheTargetTheNextRequestIsAnswered(String status, String line) throws IOException {
+    void anOddTargetDoesNotAffectTheNextRequest(String status, String line) throws IOException {
         String request = line + " HTTP/1.1\nHost: x\n\n";
         assertThat(statuses(answers(request + LAST))).containsExactly(status, "200");
     }
@@ -86,13 +86,14 @@ class RawRequestsHttpTest {
         "413, 'Content-Length: 5000000000~~'",
         "400, 'X-Any : a~Content-Length: 2~~ab'",
     })
-    void whereABodyEndsIsCertainOrNothingFollows(String all, String rest) throws IOException {
+    void theNextRequestIsServedOnlyAfterAnUnambiguousBody(String all, String rest)
+            throws IOException {
         String put = "PUT /v1/registry/b HTTP/1.1\nHost: x\n" + rest.replace('~', '\n');
         assertThat(statuses(answers(put + LAST))).containsExactly(all.split(" "));
     }
 
     @Test
-    void whatIsTooLongIsSaid() throws IOException {
+    void anOversizedRequestHeadIsReported() throws IOException {
         String host = " HTTP/1.1\nHost: x\n";
         String line = "GET /v1/registry/" + "k".repeat(9_000) + host + "\n";
         assertThat(statuses(answers(line))).containsExactly("414");
@@ -100,10 +101,10 @@ class RawRequestsHttpTest {
         assertThat(statuses(answers(header))).containsExactly("431");
     }
 
-    /** They are answered in their order, whoever answers them. */
+    /** Responses keep the order of the requests, whichever thread produces them. */
     @Test
     @Tag("ci")
-    void thousandsAtOnceAreAnswered() throws IOException {
+    void thousandsOfPipelinedRequestsAreAnswered() throws IOException {
         String get = "GET /v1/registry/k HTTP/1.1\nHost: x\n\n";
         String missing = "GET /v1/registry/none HTTP/1.1\nHost: x\n\n";
         String alive = "GET /health/alive HTTP/1.1\nHost: x\n\n";

@@ -47,7 +47,7 @@ class RegistryHttpTest {
     }
 
     @Test
-    void whatIsPutIsGotWithItsVersion() {
+    void aGetReturnsTheValueAndItsVersion() {
         Answer put = group.put("/v1/registry/a", "hello");
         JsonNode stored = put.json();
         assertThat(put.status()).isEqualTo(200);
@@ -67,8 +67,8 @@ class RegistryHttpTest {
     }
 
     @Test
-    @DisplayName("C6 every answer says of which state it is, and how old that may be")
-    void readsOfEachConsistencySayWhatTheyRead() {
+    @DisplayName("C6 every read reports which state it saw, and how stale that may be")
+    void readsOfEachConsistencyReportTheirPosition() {
         String index = group.put("/v1/registry/reads", "hello").json().path("index").asText();
         for (String consistency : List.of("linearizable", "lease", "local", "at-least")) {
             String entry = consistency.equals("at-least") ? "&index=" + index : "";
@@ -83,7 +83,7 @@ class RegistryHttpTest {
     }
 
     @Test
-    void aValueIsAnyBytesOrNone() {
+    void aValueMayBeBinaryOrEmpty() {
         byte[] bytes = {0, -1, 13, 10, -128};
         group.send(group.request("/v1/registry/bytes").PUT(BodyPublishers.ofByteArray(bytes)));
         assertThat(group.get("/v1/registry/bytes").response().body()).isEqualTo(bytes);
@@ -138,7 +138,7 @@ class RegistryHttpTest {
     }
 
     @Test
-    void aPutIfNoneMatchMakesAKeyOnce() {
+    void aPutIfNoneMatchCreatesAKeyOnce() {
         String[] absent = {"If-None-Match", "*"};
         assertThat(group.put("/v1/registry/once", "1", absent).status()).isEqualTo(200);
         assertProblem(group.put("/v1/registry/once", "2", absent), 412, "rejected", "has version");
@@ -157,7 +157,7 @@ class RegistryHttpTest {
     }
 
     @Test
-    void aListingHasThePrefixInOrder() {
+    void aListingReturnsMatchingKeysInOrder() {
         for (String key : new String[] {"l/b", "l/a", "l/c"}) {
             group.put("/v1/registry/" + key, "12");
         }
@@ -213,14 +213,14 @@ class RegistryHttpTest {
     }
 
     @Test
-    void whatIsNowhereIsAProblemToo() {
+    void anUnknownRouteGetsAProblemResponse() {
         assertProblem(group.get("/v2/registry/k"), 404, "rejected", "");
         assertProblem(group.get("/v1/registr"), 404, "rejected", "");
     }
 
     @Test
-    @DisplayName("C4 a value over the limit is refused, and nothing is appended")
-    void aValueOverTheLimitIsRefused() {
+    @DisplayName("C4 a value over the limit is rejected, and nothing is appended")
+    void aValueOverTheLimitIsRejected() {
         long before = lastIndex();
         assertProblem(
                 group.put("/v1/registry/big", "v".repeat(1001)), 413, "rejected", "at most 1000");
@@ -235,7 +235,7 @@ class RegistryHttpTest {
         assertThat(group.put("/v1/registry/big", "v".repeat(1000)).status()).isEqualTo(200);
     }
 
-    /** What a server says to bytes that no HTTP client would send; ours end with a lone head. */
+    /** The response to a raw request head, sent without a body. */
     private static String raw(String head) throws IOException {
         try (Socket socket = new Socket("127.0.0.1", group.port())) {
             socket.setSoTimeout(60_000);
@@ -249,7 +249,7 @@ class RegistryHttpTest {
     }
 
     @Test
-    void aLargeBodyIsRefusedBeforeItIsSent() throws IOException {
+    void aLargeBodyIsRejectedBeforeItIsSent() throws IOException {
         String head =
                 """
                 PUT /v1/registry/big HTTP/1.1
@@ -267,14 +267,14 @@ class RegistryHttpTest {
                 "GET /v1/registry/a b HTTP/1.1\nHost: x\n\n",
                 "FROB /v1/registry/k HTTP/1.1\nHost: x\n\n"
             })
-    void whatIsNoRequestIsAProblemToo(String head) throws IOException {
+    void aMalformedRequestGetsAProblemResponse(String head) throws IOException {
         assertThat(raw(head))
                 .containsPattern("^HTTP/1\\.[01] (400|405) ")
                 .contains("application/problem+json", "\"outcome\":\"rejected\"");
     }
 
     @Test
-    void aStatusHasItsPromisedNames() {
+    void theStatusHasItsDocumentedFields() {
         JsonNode status = group.get("/v1/status").json();
         assertThat(status.fieldNames())
                 .toIterable()
@@ -313,7 +313,7 @@ class RegistryHttpTest {
     }
 
     @Test
-    void thePageIsThere() {
+    void theStatusPageIsServed() {
         Answer page = group.get("/");
         assertThat(page.status()).isEqualTo(200);
         assertThat(page.header("Content-Type")).startsWith("text/html");
@@ -321,8 +321,8 @@ class RegistryHttpTest {
     }
 
     @Test
-    @DisplayName("N1 a snapshot on demand is at the entry that the answer names")
-    void aSnapshotIsAtTheEntryThatTheAnswerNames() {
+    @DisplayName("N1 a snapshot on demand is taken at the entry that the response names")
+    void aSnapshotIsTakenAtTheReportedEntry() {
         long before = lastIndex();
         Answer taken = group.send(group.request("/v1/snapshot").POST(BodyPublishers.noBody()));
         assertThat(taken.status()).as(taken.toString()).isEqualTo(200);

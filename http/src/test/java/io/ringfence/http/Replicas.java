@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Replicas of a group in epoch 5, as a node tells of them. */
+/** Replica statuses of a group in epoch 5, as a node reports them. */
 public final class Replicas {
     private static final ServingState SERVING = new ServingState.Serving(Term.of(5));
     private static final String DIGEST = "9f31c2a07be4";
@@ -54,14 +54,14 @@ public final class Replicas {
         return leader.as(replica);
     }
 
-    /** Its node answers, and last heard from the replica so long ago. */
+    /** A replica on a reachable node, whose status has the given age. */
     public static ReplicaStatus answering(String replica, long ageMillis) {
         Replicas slow = new Replicas();
         slow.ageMillis = ageMillis;
         return slow.as(replica);
     }
 
-    /** It has 200 entries less. */
+    /** An unreachable replica that lags by 200 entries. */
     public static ReplicaStatus away(String replica, long ageMillis) {
         Replicas away = new Replicas();
         away.last = 1_000;
@@ -70,7 +70,7 @@ public final class Replicas {
         return away.as(replica);
     }
 
-    /** It led the epoch before. */
+    /** The leader of the previous epoch. */
     public static ReplicaStatus lostLeader(String replica) {
         Replicas lost = new Replicas();
         lost.role = "leader";
@@ -80,7 +80,7 @@ public final class Replicas {
         return lost.as(replica);
     }
 
-    /** It has 1,100 entries less. */
+    /** A learner that lags by 1,100 entries. */
     public static ReplicaStatus learner(String replica) {
         Replicas learner = new Replicas();
         learner.role = "learner";
@@ -173,7 +173,7 @@ public final class Replicas {
                 Optional.of("http://" + replica + ".example:8081/"));
     }
 
-    /** The same group after a change of its members. */
+    /** The replicas after a membership change. */
     public static List<ReplicaStatus> among(Members members, ReplicaStatus... replicas) {
         NamedMembers named = new NamedMembers(members, EntryId.of(5, 1_100));
         return Stream.of(replicas).map(each -> among(named, each)).toList();
@@ -224,7 +224,7 @@ public final class Replicas {
         return voters;
     }
 
-    /** The same replica with timers and outboxes. */
+    /** A copy of the status with timers and outboxes. */
     static ReplicaStatus with(ReplicaStatus s, EffectsStatus effects) {
         return new ReplicaStatus(
                 s.node(),

@@ -168,7 +168,7 @@ class RightsHttpTest {
                     POST /v1/leases/b-1                      | write-leases | b-1
                     PUT /v1/registry/a/k?lease=b-1&token=1/1 | read-leases  | b-1
                     """)
-    void rightsEndAtTheirPrefix(String request, String missing, String name) {
+    void rightsAreLimitedToTheirPrefix(String request, String missing, String name) {
         assertMissing(ask("a", request, ""), missing, name);
     }
 

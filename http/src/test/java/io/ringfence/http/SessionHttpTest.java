@@ -41,7 +41,7 @@ class SessionHttpTest {
     }
 
     @Test
-    @DisplayName("C1 a write that is sent again in its session has the first answer")
+    @DisplayName("C1 a write that is retried in its session gets the first response")
     void aWriteIsAppliedOnce() {
         String session = open();
         Answer first = GROUP.put("/v1/registry/once", "1", headers(session, 1));
@@ -56,7 +56,7 @@ class SessionHttpTest {
     }
 
     @Test
-    @DisplayName("C1 so are a lease that is taken and timestamps: the first answer, and no second")
+    @DisplayName("C1 retried lease and timestamp requests also get the first response")
     void otherWritesAreAppliedOnceToo() {
         String session = open();
         String body = "{\"holder\":\"h\",\"ttlMillis\":60000}";
@@ -75,7 +75,7 @@ class SessionHttpTest {
     }
 
     @Test
-    @DisplayName("C2 a session that is no more is 410, rejected, and nothing is written")
+    @DisplayName("C2 an expired session is rejected with 410, and nothing is written")
     void anExpiredSessionIsGone() {
         Answer answer = GROUP.put("/v1/registry/never", "1", headers("1/999999", 1));
         assertThat(answer.status()).isEqualTo(410);
@@ -85,7 +85,7 @@ class SessionHttpTest {
     }
 
     @Test
-    void aSessionCanBeClosedAlsoTwice() {
+    void closingASessionIsIdempotent() {
         String session = open();
         assertThat(GROUP.put("/v1/registry/last", "1", headers(session, 1)).status())
                 .isEqualTo(200);
@@ -100,7 +100,7 @@ class SessionHttpTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0/5", "1/x", "-1/2", "1/99999999999999999999", "%0A/1"})
-    void whatIsNoSessionCannotBeClosed(String id) {
+    void anInvalidSessionIdCannotBeClosed(String id) {
         Answer refused = GROUP.delete("/v1/sessions/" + id);
         assertThat(refused.status()).as(refused.toString()).isEqualTo(400);
         assertThat(refused.json().path("outcome").asText()).isEqualTo("rejected");
@@ -117,7 +117,7 @@ class SessionHttpTest {
     }
 
     @ParameterizedTest
-    @DisplayName("C4 headers of a session that make no sense are refused")
+    @DisplayName("C4 invalid session headers are rejected")
     @CsvSource({
         "Ringfence-Session, 1/2, Ringfence-Session, 1/2",
         "Ringfence-Sequence, 1, Ringfence-Acknowledged, 1",
@@ -128,7 +128,8 @@ class SessionHttpTest {
         "Ringfence-Session, 0/0, Ringfence-Sequence, 1",
         "Ringfence-Session, 0/1, Ringfence-Sequence, 1"
     })
-    void nonsenseIsRefused(String name, String value, String other, String otherValue) {
+    void invalidSessionHeadersAreRejected(
+            String name, String value, String other, String otherValue) {
         Answer answer = GROUP.put("/v1/registry/no", "1", name, value, other, otherValue);
         assertThat(answer.status()).as(answer.toString()).isEqualTo(400);
         assertThat(answer.json().path("outcome").asText()).isEqualTo("rejected");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The status page in a real browser; {@code -Dpictures} leaves pictures of it in {@code
+ * The status page in a real browser. {@code -Dpictures} saves screenshots in {@code
  * target/status-page}.
  */
 @Tag("ci")
@@ -199,7 +199,7 @@ class StatusPageTest {
     }
 
     @Test
-    void detailsAreThereForWhoeverOpensThem() throws IOException {
+    void detailsAreShownWhenExpanded() throws IOException {
         open(
                 Replicas.follower("r1"),
                 Replicas.leader("r2", Optional.empty()),
@@ -239,7 +239,7 @@ class StatusPageTest {
     }
 
     @Test
-    void aLeaderThatIsLostIsNoSecondLeader() throws IOException {
+    void aLostLeaderIsNotShownAsASecondLeader() throws IOException {
         open(
                 Replicas.leader("r1", Optional.empty()),
                 Replicas.follower("r2"),
@@ -255,7 +255,7 @@ class StatusPageTest {
     }
 
     @Test
-    void learnersStandApartWithWhatTheyWaitFor() throws IOException {
+    void learnersAreShownSeparatelyWithWhatTheyWaitFor() throws IOException {
         TreeMap<ReplicaId, Members.Aim> learners = new TreeMap<>();
         learners.put(ReplicaId.of("r4"), Members.Aim.toReplace(ReplicaId.of("r2")));
         learners.put(ReplicaId.of("r5"), Members.Aim.NONE);
@@ -280,7 +280,7 @@ class StatusPageTest {
     }
 
     @Test
-    void aChangeOfVotersIsShownWhileItIsUnderWay() throws IOException {
+    void aVoterChangeIsShownWhileInProgress() throws IOException {
         Members members =
                 new Members(
                         Replicas.voters("r1", "r2", "r4"),
@@ -307,7 +307,7 @@ class StatusPageTest {
     }
 
     @Test
-    void aReplicaThatReceivesASnapshotShowsHowFarItIs() throws IOException {
+    void aReplicaThatReceivesASnapshotShowsItsProgress() throws IOException {
         open(
                 Replicas.leader("r1", Optional.empty()),
                 Replicas.follower("r2"),
@@ -322,7 +322,7 @@ class StatusPageTest {
     }
 
     @Test
-    void aStateThatDiffersIsSeenWithoutTheDetails() throws IOException {
+    void aDivergedStateIsVisibleWithoutExpandingDetails() throws IOException {
         open(
                 Replicas.leader("r1", Optional.empty()),
                 Replicas.follower("r2"),
@@ -332,7 +332,7 @@ class StatusPageTest {
     }
 
     @Test
-    void aGroupWithoutAQuorumNamesWhoIsMissing() throws IOException {
+    void aGroupWithoutAQuorumNamesTheMissingVoters() throws IOException {
         open(Replicas.leader("r1", Optional.empty()), Replicas.follower("r2"));
         node.shows(
                 List.of(
@@ -355,7 +355,7 @@ class StatusPageTest {
     }
 
     @Test
-    void whatOthersWriteIsTextAndNoMarkup() throws IOException {
+    void untrustedTextIsNotRenderedAsMarkup() throws IOException {
         String reason = "<img src=x onerror=alert(1)> & <b>so</b>";
         open(
                 Replicas.searching("r1", reason),
@@ -368,7 +368,7 @@ class StatusPageTest {
     }
 
     @Test
-    void aNodeThatIsInNoGroupSaysSoAndWhatIsShownIsOld() throws IOException {
+    void aNodeWithoutAGroupSaysSoAndMarksTheDataAsStale() throws IOException {
         openHealthy();
         node.refuses("the node is joining the cluster again");
         browser.await("!document.getElementById(\"banner\").hidden");
@@ -385,7 +385,7 @@ class StatusPageTest {
     }
 
     @Test
-    void aNodeThatDoesNotAnswerLeavesAPageThatSaysHowOldItIs() throws IOException {
+    void thePageShowsItsAgeWhenTheNodeIsUnresponsive() throws IOException {
         open(Replicas.leader("r1", Optional.empty()), Replicas.follower("r2"));
         node.close();
         browser.await("!document.getElementById(\"banner\").hidden");
@@ -396,7 +396,7 @@ class StatusPageTest {
     }
 
     @Test
-    void aRealNodeServesIt() {
+    void aRealNodeServesThePage() {
         try (HttpGroup group = new HttpGroup()) {
             group.goesUp();
             assertThat(group.put("/v1/registry/k", "v").status()).isEqualTo(200);
@@ -414,7 +414,7 @@ class StatusPageTest {
     }
 
     @Test
-    void aNodeThatWantsATokenIsShownItByThePage() throws IOException {
+    void thePageSendsATokenToANodeThatRequiresOne() throws IOException {
         Token token = Token.of("s3cret.token");
         try (HttpGroup group = new HttpGroup(HttpListening.at("127.0.0.1", 0).withToken(token))) {
             group.goesUp();
@@ -443,7 +443,7 @@ class StatusPageTest {
     }
 
     @Test
-    void aNodeThatWantsATokenFromNowOnLeavesWhatIsShown() throws IOException {
+    void thePageKeepsItsDataWhenATokenBecomesRequired() throws IOException {
         open(Replicas.leader("r1", Optional.empty()), Replicas.follower("r2"));
         node.wants("s3cret");
         browser.await("!document.getElementById(\"banner\").hidden");
@@ -455,7 +455,7 @@ class StatusPageTest {
     }
 
     @Test
-    void aTokenIsTakenByANodeThatHasNothingToShow() throws IOException {
+    void aTokenIsAcceptedByANodeWithoutAGroup() throws IOException {
         node = new CannedNode(List.of(Replicas.follower("r1")));
         node.wants("s3cret");
         node.refuses("the node is joining the cluster");

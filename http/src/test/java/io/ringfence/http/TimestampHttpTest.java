@@ -17,7 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class TimestampHttpTest {
-    /** The application's machine as it was when each timestamp was a command. */
+    /** The built-in state machine of an older release, in which each timestamp was a command. */
     private static final class Older
             implements StateMachine<Suite.State, SuiteCommand, SuiteReply> {
         @Override
@@ -47,7 +47,7 @@ class TimestampHttpTest {
         }
     }
 
-    /** Takes some, which have to be greater than the last; gives the last of them. */
+    /** Takes timestamps, asserts that they exceed {@code last}, and returns the greatest. */
     private static long take(HttpGroup group, int count, long last, String... headers) {
         var request = group.request("/v1/timestamps?timeout=30s&count=" + count);
         if (headers.length > 0) request.headers(headers);
@@ -64,12 +64,13 @@ class TimestampHttpTest {
     }
 
     @Test
-    @DisplayName("C8 they increase whether a session has them written or the leader gives them")
-    void withAndWithoutASessionTheyIncrease() {
+    @DisplayName(
+            "C8 timestamps increase whether they come from the log or from the leader's memory")
+    void timestampsIncreaseWithAndWithoutASession() {
         try (HttpGroup group = new HttpGroup()) {
             group.goesUp();
             long last = take(group, 1, 0);
-            // The leader writes an entry from time to time, and not one for each timestamp.
+            // The leader writes an entry only occasionally, not one per timestamp.
             boolean given = false;
             for (int i = 0; i < 50 && !given; i++) {
                 long before = committed(group);
@@ -96,7 +97,7 @@ class TimestampHttpTest {
     }
 
     @Test
-    void aLeaderOfAnOlderVersionHasThemWritten() {
+    void anOlderLeaderAllocatesTimestampsThroughTheLog() {
         try (HttpGroup group = new HttpGroup()) {
             group.goesUp(new Older());
             long last = take(group, 1, 0);

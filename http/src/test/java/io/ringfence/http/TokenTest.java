@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TokenTest {
     @Test
-    void itIsItselfAndNothingElse() {
+    void aTokenMatchesOnlyItsExactText() {
         Token token = Token.of("s3cret-._~+/==");
         assertThat(token.is("s3cret-._~+/==")).isTrue();
         assertThat(token.is("s3cret-._~+/=")).isFalse();
@@ -29,7 +29,7 @@ class TokenTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", " ", "two words", "s3cret\n", "s3=cret", "gehéim"})
-    void whatIsNoTokenIsRefusedAndNotRepeated(String text) {
+    void anInvalidTokenIsRejectedAndNotQuoted(String text) {
         assertThatThrownBy(() -> Token.of(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("a token is one word of")
@@ -37,7 +37,7 @@ class TokenTest {
     }
 
     @Test
-    void aFileHoldsOneOnEachLineAndAnyWillDo(@TempDir Path directory) throws IOException {
+    void everyLineOfAFileIsAValidToken(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("token"), " s3cret\r\n\nnext\n");
         Token token = Token.read(file);
         assertThat(token.is("s3cret")).isTrue();
@@ -47,7 +47,7 @@ class TokenTest {
     }
 
     @Test
-    void aFileThatWindowsSavedIsReadOrNamed(@TempDir Path directory) throws IOException {
+    void aFileSavedOnWindowsIsReadOrReported(@TempDir Path directory) throws IOException {
         Path marked = Files.writeString(directory.resolve("marked"), "\uFEFFs3cret\r\n");
         assertThat(Token.read(marked).header()).isEqualTo("Bearer s3cret");
         Path wide = directory.resolve("wide");
@@ -67,7 +67,7 @@ class TokenTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", "s3cret and more\n", "s3cret\ns3=cret\n"})
-    void aFileWithoutOneIsNamed(String text, @TempDir Path directory) throws IOException {
+    void aFileWithoutATokenIsReported(String text, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("token"), text);
         assertThatThrownBy(() -> Token.read(file))
                 .hasMessageStartingWith("the token file " + file + " holds no token")
@@ -124,7 +124,7 @@ class TokenTest {
     }
 
     @Test
-    void itHidesItsText() {
+    void toStringHidesTheSecret() {
         assertThat(Token.of("s3cret")).hasToString("Token(...)");
         assertThat(HttpListening.at("h", 1).withToken(Token.of("s3cret")).toString())
                 .doesNotContain("s3cret");

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Several keys changed as one, over HTTP. */
+/** Atomic changes of several keys, over HTTP. */
 class TransactionHttpTest {
     @AutoClose private static final HttpGroup GROUP = HttpGroup.serving();
 
@@ -29,7 +29,7 @@ class TransactionHttpTest {
     }
 
     @Test
-    void checksDecideWhatIsDone() {
+    void checksSelectTheBranch() {
         String body =
                 "{'if':[{'key':'t/a','absent':true}],'then':[{'put':'t/a','value':'\u00fc'},"
                         + "{'put':'t/b','valueBase64':'/w=='}],'else':[{'get':'t/a'},{'get':'t/b'},"
@@ -54,7 +54,7 @@ class TransactionHttpTest {
     }
 
     @Test
-    void aSessionHasItDoneOnce() {
+    void aTransactionInASessionIsAppliedOnce() {
         String session =
                 GROUP.send(GROUP.request("/v1/sessions").POST(BodyPublishers.noBody()))
                         .json()
@@ -71,10 +71,10 @@ class TransactionHttpTest {
         assertThat(done(transaction(body)).path("succeeded").asBoolean()).isFalse();
     }
 
-    /** As many bytes as the node reads, and as a command may have. */
+    /** Exceeds both the body limit and the command size limit. */
     @ParameterizedTest
     @ValueSource(ints = {2 * 1024 * 1024, 256 * 1024})
-    void oneThatIsTooLargeIsToldTheLimitOfTransactions(int bytes) {
+    void anOversizedTransactionReportsTheTransactionLimit(int bytes) {
         String value = "x".repeat(bytes);
         Answer answer =
                 GROUP.send(transaction("{'then':[{'put':'large','value':'" + value + "'}]}"));
@@ -85,7 +85,7 @@ class TransactionHttpTest {
         assertThat(answer.json().path("bytesMax").asInt()).isEqualTo(262_144);
     }
 
-    /** Of a body, each says what it is. */
+    /** Each error names the kind of body. */
     @ParameterizedTest
     @CsvSource({
         "/v1/registry/k, PUT, a value has at most 1000 bytes",
@@ -93,7 +93,7 @@ class TransactionHttpTest {
         "/v1/leader/transfer, POST, a request to move the leader has at most 4096 bytes",
         "/v1/members/add, POST, a change of members has at most 65536 bytes"
     })
-    void whateverIsTooLargeIsToldItsOwnLimit(String path, String method, String detail) {
+    void eachOversizedBodyReportsItsOwnLimit(String path, String method, String detail) {
         BodyPublisher large = BodyPublishers.ofString("x".repeat(70_000));
         Answer answer = GROUP.send(GROUP.request(path).method(method, large));
         assertThat(answer.status()).as(answer.toString()).isEqualTo(413);
@@ -120,7 +120,7 @@ class TransactionHttpTest {
                 "[] | this is not a JSON object",
                 "{ | the body is not JSON"
             })
-    void whatMakesNoSenseIsRefused(String body, String detail) {
+    void anInvalidTransactionIsRejected(String body, String detail) {
         Answer answer = GROUP.send(transaction(body));
         assertThat(answer.status()).as(answer.toString()).isEqualTo(400);
         assertThat(answer.json().path("detail").asText()).contains(detail);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a request says is stored and looked for as it was meant, or refused. */
+/** Text in a request is stored and looked up exactly, or else rejected. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UsersTextHttpTest {
     @AutoClose private static final HttpGroup GROUP = HttpGroup.serving();
@@ -42,16 +42,16 @@ class UsersTextHttpTest {
                 "/v1/members/add | {'replicas':['caf\u00e9']} | line 1",
                 "/v1/leader/transfer | {'to':'caf\u00e9'} | line 1"
             })
-    void aBodyThatIsNotUtf8IsRefused(String path, String latin1, String line) {
+    void aBodyThatIsNotUtf8IsRejected(String path, String latin1, String line) {
         byte[] body =
                 latin1.replace('\'', '"').replace('~', '\n').getBytes(StandardCharsets.ISO_8859_1);
         assertRefused(post(path, body), line + " is not UTF-8");
         assertThat(GROUP.get("/v1/registry/latin").status()).isEqualTo(404);
     }
 
-    /** JSON can write what no UTF-8 can. */
+    /** JSON can express text that UTF-8 cannot. */
     @Test
-    void halfACharacterIsNoValue() {
+    void anUnpairedSurrogateIsRejected() {
         String half = "{\"then\":[{\"put\":\"half\",\"value\":\"\\ud83d\"}]}";
         assertRefused(post("/v1/transactions", half), "value");
         assertThat(GROUP.get("/v1/registry/half").status()).isEqualTo(404);
@@ -65,18 +65,18 @@ class UsersTextHttpTest {
                 "/v1/leases?prefix=caf%E9",
                 "/v1/watch?from=1&prefix=caf%E9"
             })
-    void aQueryThatIsNotUtf8IsRefused(String target) {
+    void aQueryThatIsNotUtf8IsRejected(String target) {
         assertRefused(GROUP.get(target), "the query is not UTF-8");
     }
 
     @Test
-    void aKeyIsPutUnderNoOtherLease() {
+    void aKeyIsNeverAttachedToTheWrongLease() {
         Answer answer = GROUP.put("/v1/registry/under?lease=caf%E9&token=1/1", "v");
         assertRefused(answer, "the query is not UTF-8");
     }
 
     @Test
-    void theCharacterThatStandsForOthersIsOneToo() {
+    void theReplacementCharacterIsValidText() {
         assertThat(GROUP.put("/v1/registry/%EF%BF%BD", "v").status()).isEqualTo(200);
         JsonNode listing = GROUP.get("/v1/registry?prefix=%EF%BF%BD").json();
         assertThat(listing.path("items")).hasSize(1);
@@ -94,14 +94,14 @@ class UsersTextHttpTest {
                 "/v1/members/remove | {'replicas':['r3'],'replicas':['r1']} | 'replicas'",
                 "/v1/leader/transfer | {'to':'r1','to':'r2'} | 'to'"
             })
-    void aNameThatStandsTwiceInJsonIsRefused(String path, String body, String name) {
+    void aDuplicateJsonKeyIsRejected(String path, String body, String name) {
         assertThat(GROUP.put("/v1/registry/k", "v").status()).isEqualTo(200);
         assertRefused(post(path, body.replace('\'', '"')), "Duplicate field " + name);
         assertThat(GROUP.get("/v1/registry/k").text()).isEqualTo("v");
     }
 
     @Test
-    void nothingFollowsTheJson() {
+    void trailingContentAfterJsonIsRejected() {
         String two = "{\"then\":[{\"get\":\"k\"}]}{\"then\":[{\"put\":\"second\",\"value\":\"\"}]}";
         assertRefused(post("/v1/transactions", two), "the body is not JSON");
     }

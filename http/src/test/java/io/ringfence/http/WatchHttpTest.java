@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads of the JDK's client cannot be interrupted: a thread of its own can be left behind. */
+/**
+ * Reads of the JDK's client cannot be interrupted, so tests run on a thread that can be abandoned.
+ */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WatchHttpTest {
     private static HttpGroup group;
@@ -82,14 +84,14 @@ class WatchHttpTest {
         }
     }
 
-    /** As {@code ringfence.http.watches} has it here. */
+    /** The value of {@code ringfence.http.watches} in this test. */
     private static final int WATCHES = 20;
 
     @Test
-    void oneWatchTooManyIsRefusedAndNobodyElse() throws Exception {
+    void onlyTheWatchOverTheLimitIsRejected() throws Exception {
         List<Stream> watches = new ArrayList<>();
         try {
-            // Those of other tests count until the node has seen that they are closed.
+            // Watches of other tests count until the node notices that they are closed.
             for (int i = 0; i < WATCHES; i++) {
                 group.eventually(
                         () -> assertThat(group.get("/v1/watch?from=x").status()).isEqualTo(400));
@@ -112,8 +114,8 @@ class WatchHttpTest {
     }
 
     @Test
-    @DisplayName("C7 a watch from an index tells each change of its keys, once and in order")
-    void eachChangeIsTold() throws Exception {
+    @DisplayName("C7 a watch from an index delivers each change of its keys, once and in order")
+    void eachChangeIsDelivered() throws Exception {
         long first = put("w/a", "1");
         put("other", "1");
         long second = put("w/b", "é");
@@ -146,7 +148,7 @@ class WatchHttpTest {
     }
 
     @Test
-    @DisplayName("C7 keys that go together with their lease are one event, with a line for each")
+    @DisplayName("C7 keys that expire with their lease are one event, with a line for each")
     void keysThatExpireTogetherAreOneEvent() throws Exception {
         JsonNode token = lease("POST", "e", "{\"holder\":\"h\",\"ttlMillis\":60000}");
         String id = token.path("epoch").asText() + "/" + token.path("index").asText();
@@ -171,7 +173,7 @@ class WatchHttpTest {
     }
 
     @Test
-    @DisplayName("C7 from behind a listing's index on there is no gap and nothing twice")
+    @DisplayName("C7 a watch that starts after a listing's index has no gap and no duplicate")
     void aListingSaysFromWhereToWatch() throws Exception {
         put("l/a", "1");
         JsonNode listing = group.get("/v1/registry?prefix=l/").json();
@@ -184,7 +186,7 @@ class WatchHttpTest {
     }
 
     @Test
-    void aWatchFromNowOnBeginsWithItsPosition() throws Exception {
+    void aWatchFromNowStartsWithItsPosition() throws Exception {
         long before = put("n/a", "1");
         try (Stream watch = new Stream("/v1/watch?prefix=n/")) {
             String position = watch.block().get(0);
@@ -196,7 +198,7 @@ class WatchHttpTest {
     }
 
     @Test
-    void anIdleWatchIsKeptAliveAndToldHowFarAllElseIs() throws Exception {
+    void anIdleWatchGetsKeepAlivesAndTheLogPosition() throws Exception {
         try (Stream watch = new Stream("/v1/watch?prefix=idle/")) {
             assertThat(watch.block()).hasSize(1);
             assertThat(watch.block()).containsExactly(": alive");
@@ -210,8 +212,8 @@ class WatchHttpTest {
     }
 
     @Test
-    @DisplayName("C7 what is no longer kept is 410, and says from where on changes are there")
-    void whatIsNotKeptIsGone() {
+    @DisplayName("C7 a compacted index is 410, with the first index that is still available")
+    void aCompactedIndexIsGone() {
         for (int i = 0; i < 60; i++) put("gone/" + i, "x".repeat(1_000));
         Answer answer = group.get("/v1/watch?from=1");
         assertThat(answer.status()).as(answer.toString()).isEqualTo(410);
@@ -222,7 +224,7 @@ class WatchHttpTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"from=x", "from=-1", "from="})
-    void whatIsNoIndexIsRefused(String query) {
+    void anInvalidIndexIsRejected(String query) {
         assertThat(group.get("/v1/watch?" + query).status()).isEqualTo(400);
     }
 

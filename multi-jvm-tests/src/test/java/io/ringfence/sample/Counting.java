@@ -21,19 +21,19 @@ import scala.collection.immutable.IndexedSeq;
 import scala.concurrent.Future;
 
 /**
- * A sharded entity beside a replica, one on each node. It counts in memory alone, and writes each
- * count as a line: so it shows whether it lives on.
+ * A sharded entity beside a replica, one on each node. It counts only in memory and prints each
+ * count, which shows whether it was restarted.
  */
 public final class Counting extends AbstractExtensionId<Counting.Started>
         implements ExtensionIdProvider {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** What its lines begin with, before the count. */
+    /** The prefix of its output lines. */
     public static String prefix(String system) {
         return "in the memory of " + system + ": ";
     }
 
-    /** There is nothing to ask of it. */
+    /** The entity takes no requests. */
     public static final class Started implements Extension {}
 
     private static final class Counter extends AbstractActorWithTimers {
@@ -59,7 +59,7 @@ public final class Counting extends AbstractExtensionId<Counting.Started>
         }
     }
 
-    /** A message is the id of its entity, and of that one's shard. */
+    /** A message is the id of both its entity and its shard. */
     private static final class Ids implements ShardRegion.MessageExtractor {
         @Override
         public String entityId(Object message) {
@@ -77,7 +77,7 @@ public final class Counting extends AbstractExtensionId<Counting.Started>
         }
     }
 
-    /** A shard lives on the node that asked for it first. */
+    /** A shard is allocated to the node that requests it first. */
     private static final class WhereAsked extends AbstractShardAllocationStrategy {
         @Override
         public Future<ActorRef> allocateShard(

@@ -6,7 +6,7 @@ import io.ringfence.machines.RegistryCommand;
 import io.ringfence.machines.RegistryReply;
 import java.util.Arrays;
 
-/** The registry's, but that no machine can make anything of a put whose key says so. */
+/** The registry's codec, except that it makes a put with a marked key undecodable. */
 final class GarblingCodec implements Codec<RegistryCommand, RegistryReply> {
     private static final String GARBLED = "garbled/";
 

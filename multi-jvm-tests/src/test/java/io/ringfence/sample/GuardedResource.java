@@ -15,16 +15,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Something that a lease guards, such as a disk: it takes lines of {@code HOLDER EPOCH INDEX} over
- * TCP, each a write with the holder's token, and answers each with {@code accepted} or {@code
- * fenced}. It knows nothing of leases but the highest token that it was ever used with.
+ * A resource that a lease guards, such as a disk. It reads writes as lines of {@code HOLDER EPOCH
+ * INDEX} over TCP, and responds with {@code accepted} or {@code fenced}. It knows nothing about
+ * leases except the highest token that it has seen.
  */
 public final class GuardedResource implements AutoCloseable {
     private final ServerSocket gateway;
     private final List<Write> writes = new ArrayList<>();
     private TokenFence fence = TokenFence.NEW;
 
-    /** A write that arrived, in the order in which they did. */
+    /** A write that arrived. */
     public record Write(String holder, long epoch, long index, boolean accepted) {
         /** Whether its token is older than the other's. */
         public boolean isOlderThan(Write other) {
@@ -36,7 +36,7 @@ public final class GuardedResource implements AutoCloseable {
         this.gateway = gateway;
     }
 
-    /** At a free port of this machine. */
+    /** Listens on a free local port. */
     public static GuardedResource open() {
         try {
             ServerSocket gateway = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
@@ -52,7 +52,7 @@ public final class GuardedResource implements AutoCloseable {
         return gateway.getLocalPort();
     }
 
-    /** All that arrived up to now. */
+    /** All writes so far, in order of arrival. */
     public synchronized List<Write> writes() {
         return List.copyOf(writes);
     }

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Wants a lease for ever, and while it holds it writes to what that guards. Between its look at the
- * lease and the write there is some work to do: whoever is paused there does not know it. Ends with
- * its process.
+ * Competes for a lease until its process exits, and writes to the guarded resource while it holds
+ * the lease. It does some work between checking the lease and writing, and cannot notice a pause
+ * there.
  */
 public final class LeaseWorker {
     private static final Duration TTL = Duration.ofMillis(1_500);

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Leases by HTTP, at one node after the other. */
+/** Leases over HTTP, trying one node after another. */
 final class LeasesOverHttp {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -101,7 +101,7 @@ final class LeasesOverHttp {
                 json.required("holder").asText(), json.required("expiresInMillis").longValue());
     }
 
-    /** At which entry, HTTP does not say of every answer, and nobody here asks. */
+    /** Not every HTTP response names its entry, and no caller here needs it. */
     private static Outcome<LeaseReply> done(LeaseReply reply) {
         return new Outcome.Done<>(reply, EntryId.ZERO);
     }

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program with many counters, each a group of its own, that it increments without end. For each
- * line that it reads, it says of every counter the leader, the writes that were done, and the
- * longest time without one since the last line.
+ * An application that keeps incrementing many counters, each a group of its own. For each line of
+ * input it prints every counter's leader, its completed writes, and the longest gap between writes
+ * since the previous line.
  */
 public final class ManyGroups {
     private static final Duration WITHIN = Duration.ofSeconds(60);
@@ -70,7 +70,7 @@ public final class ManyGroups {
         }
     }
 
-    /** Of one counter, one after the other. */
+    /** The sequential writes to one counter. */
     private static final class Writes {
         private final HostedGroup<CounterCommand, CounterReply> group;
         private final long pauseMillis;
@@ -99,7 +99,9 @@ public final class ManyGroups {
             doneAtNanos = System.nanoTime();
         }
 
-        /** None if that is not known within a second, before the question itself gives up. */
+        /**
+         * No leader if the status takes more than a second, so that the report does not time out.
+         */
         CompletableFuture<String> leader() {
             return group.handle()
                     .toCompletableFuture()

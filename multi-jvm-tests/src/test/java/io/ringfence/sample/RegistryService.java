@@ -19,10 +19,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Asks the registry by the actor API for what it reads, and tells the answers in whatever order
- * they come. A line is {@code ID get KEY}, {@code ID delete KEY CONDITION} or {@code ID put KEY
- * CONDITION VALUE}, where the condition is a version, 0 for absent and -1 for none. Ends with its
- * input.
+ * Sends each line of input to the registry through the actor API, and prints the responses as they
+ * arrive. A line is {@code ID get KEY}, {@code ID delete KEY CONDITION} or {@code ID put KEY
+ * CONDITION VALUE}, where the condition is a version, 0 for absent and -1 for none. Exits at the
+ * end of its input.
  */
 public final class RegistryService {
     private static final Duration WITHIN = Duration.ofSeconds(2);

@@ -20,9 +20,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Puts what it reads, lines of {@code KEY VALUE}, into the registry by the actor API, and tells
- * what became of each: {@code KEY done EPOCH INDEX}, {@code KEY rejected WHY} or {@code KEY unknown
- * WHY}. What has a key that begins with {@code garbled/} no machine can read. Ends with its input.
+ * Puts each input line, {@code KEY VALUE}, into the registry through the actor API, and prints the
+ * outcome: {@code KEY done EPOCH INDEX}, {@code KEY rejected WHY} or {@code KEY unknown WHY}. A key
+ * that starts with {@code garbled/} makes the command undecodable. Exits at the end of its input.
  */
 public final class SampleService {
     private static final Duration WITHIN = Duration.ofSeconds(10);

@@ -29,11 +29,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A service without a replica whose cluster singleton Akka starts under a lease in the group: the
- * singleton writes to what the lease guards, with its token. Ends with its process.
+ * A service without a replica, whose Cluster Singleton runs under a lease from the group. The
+ * singleton writes to the guarded resource with its fencing token, until the process exits.
  */
 public final class SingletonService extends AbstractBehavior<SingletonService.Work> {
-    /** The lease is as it comes: it ends 20 s after the last renewal. */
+    /** The lease has its default TTL of 20 s. */
     private static final String SETTINGS =
             """
             akka.cluster.singleton {
@@ -45,7 +45,7 @@ public final class SingletonService extends AbstractBehavior<SingletonService.Wo
     private static final String NAME = "writer";
     private static final Duration PAUSE = Duration.ofMillis(25);
 
-    /** What the singleton does again and again. */
+    /** The singleton's periodic message. */
     enum Work {
         WRITE,
         STOP

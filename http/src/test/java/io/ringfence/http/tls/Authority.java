@@ -59,7 +59,7 @@ public final class Authority {
     }
 
     /**
-     * @param directory that exists, for its files
+     * @param directory an existing directory for the CA's files
      */
     public static Authority in(Path directory, String name) {
         Authority authority = new Authority(directory, name);
@@ -69,17 +69,17 @@ public final class Authority {
         return authority;
     }
 
-    /** What others are told to trust. */
+    /** The CA certificate that peers trust. */
     public Path certificate() {
         return directory.resolve(name + ".ca.pem");
     }
 
-    /** For a server that is reached at loopback, and for whoever talks to it. */
+    /** Issues a certificate for a server on loopback, and for its clients. */
     public PemFiles issue(String file) {
         return issue(file, Request.of("CN=ringfence"));
     }
 
-    /** As public authorities issue them: with the extended key usage serverAuth only. */
+    /** Issues a certificate as public CAs do: for serverAuth only. */
     PemFiles issueForServer(String file) {
         byte[] serverAuth = Der.identifier("2b06010505070301");
         byte[] usage = Der.sequence(Der.identifier("551d25"), Der.octets(Der.sequence(serverAuth)));

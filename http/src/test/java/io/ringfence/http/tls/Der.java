@@ -19,7 +19,7 @@ final class Der {
 
     private Der() {}
 
-    /** The parts one after the other, behind their tag and their length of less than 64 KiB. */
+    /** A tag, a length below 64 KiB, and the concatenated parts. */
     static byte[] value(int tag, byte[]... parts) {
         int length = 0;
         for (byte[] part : parts) length += part.length;

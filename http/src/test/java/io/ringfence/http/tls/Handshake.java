@@ -8,13 +8,13 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
-/** A client and a server of TLS that shake hands in memory. */
+/** A TLS handshake between a client and a server, in memory. */
 final class Handshake {
     private static final int ROUNDS_MAX = 100;
 
     private Handshake() {}
 
-    /** The one that the server shows. */
+    /** The certificate that the server presents. */
     static X509Certificate certificate(ServerTls tls, Path authority) throws SSLException {
         SSLEngine server = tls.engine();
         SSLEngine client = Tls.context(Optional.empty(), Optional.of(authority)).createSSLEngine();

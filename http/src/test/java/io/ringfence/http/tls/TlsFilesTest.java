@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is wrong with files of certificates and keys is one sentence that names the file. */
+/** An invalid certificate or key is reported in one sentence that names the file. */
 class TlsFilesTest {
     @TempDir private static Path directory;
 
@@ -46,7 +46,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void filesThatFitAreTaken() {
+    void validFilesAreAccepted() {
         PeerIdentity.check(node, authority.certificate());
         SSLEngine engine = engines(node, Optional.empty()).engine();
         assertThat(engine.getUseClientMode()).isFalse();
@@ -56,7 +56,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void whatIsMissingOrIsSomethingElseIsNamed() throws IOException {
+    void aMissingOrInvalidFileIsNamed() throws IOException {
         Path nowhere = directory.resolve("nowhere.pem");
         Path text = written("text.pem", "Nothing to see.\n");
         Path empty = written("empty.pem", "");
@@ -72,7 +72,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void aKeyInItsFileIsNotRepeatedInAMessage() throws IOException {
+    void noMessageQuotesAKey() throws IOException {
         Path damaged =
                 written("damaged.key", Files.readString(node.key()).replace("BEGIN", "BEGAN"));
         assertThatThrownBy(() -> Pem.privateKey(damaged))
@@ -80,7 +80,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void aKeyOfAnotherCertificateIsRefused() {
+    void aKeyOfAnotherCertificateIsRejected() {
         PemFiles second = authority.issue("second", usual().withNewKey("RSA"));
         PemFiles curved = authority.issue("curved", usual().withNewKey("EC"));
         assertRefused(new PemFiles(node.certificate(), second.key()), "is not that of");
@@ -90,7 +90,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void whatIsOutOfItsTimeIsRefused() {
+    void aCertificateOutsideItsValidityIsRejected() {
         PemFiles past = issued("past", Duration.ofDays(-100));
         PemFiles future = issued("future", Duration.ofDays(1));
         assertRefused(past, past.certificate() + " expired at ");
@@ -106,7 +106,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void nodesAreToldBeforeTheyTryWhatTheOthersWouldRefuse() {
+    void aCertificateThatPeersWouldRejectIsReportedUpFront() {
         assertRefused(
                 () -> PeerIdentity.check(node, other.certificate()),
                 "is not signed by the one in " + other.certificate());
@@ -122,7 +122,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void filesThatAreReplacedAreInForceForNewConnectionsAndUselessOnesAreNot() throws Exception {
+    void replacedFilesApplyToNewConnectionsUnlessInvalid() throws Exception {
         PemFiles first = authority.issue("first");
         X509Certificate before = Pem.certificates(first.certificate()).get(0);
         ServerTls tls = engines(first, Optional.empty());

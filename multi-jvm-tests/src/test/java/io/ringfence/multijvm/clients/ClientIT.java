@@ -26,9 +26,9 @@ class ClientIT {
 
     @Test
     @DisplayName(
-            "a program without Akka writes in a session while the leader, the one node that it was"
-                    + " told of, is killed: each write is done, and is there once")
-    void eachWriteOfASessionIsThereOnce(TestCluster cluster) {
+            "a client without Akka writes in a session while the leader, its only configured node,"
+                    + " is killed: each write is applied exactly once")
+    void eachWriteOfASessionIsAppliedOnce(TestCluster cluster) {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
         try (ServiceJvm program = ServiceJvm.overHttp(cluster, cluster.node(old.replica()))) {
             for (int i = 0; i < WRITES; i++) program.put("client/" + i);

@@ -11,11 +11,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Writes that are sent at a pace, whether or not those before are answered; each key once. */
+/** An open-loop load: writes each key once at a fixed rate, without waiting for responses. */
 final class Flood {
     private static final Duration SILENCE = Duration.ofSeconds(60);
 
-    /** Of each value: so that it shows in memory when a node keeps what it refused. */
+    /** Pads each value, so that the heap shows it if a node retains rejected writes. */
     private static final String PADDING = "x".repeat(100 * 1024);
 
     private final NodeClient client;
@@ -24,7 +24,7 @@ final class Flood {
     private final List<CompletableFuture<Attempt>> sent = new ArrayList<>();
 
     /**
-     * @param outstandingMax at most so many have no answer; more wait to be sent
+     * @param outstandingMax the limit of requests in flight; further ones wait to be sent
      */
     Flood(NodeClient client, String prefix, int outstandingMax) {
         this.client = client;
@@ -32,7 +32,7 @@ final class Flood {
         this.places = new Semaphore(outstandingMax);
     }
 
-    /** Sends for so long, and waits for all answers. Each write has exactly one. */
+    /** Sends for the given time, and waits for all responses. Each write gets exactly one. */
     Tally run(int perSecond, Duration time) {
         long began = System.nanoTime();
         long next = began;

@@ -23,10 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/**
- * More clients that watch, and say nothing else, than a node has room for. They come at once, and
- * none of them hangs up.
- */
+/** More idle watchers than a node allows. They connect at once, and none of them disconnects. */
 @Isolated("its clients need the processors")
 @Tag("release")
 class ManyWatchesIT {
@@ -45,8 +42,8 @@ class ManyWatchesIT {
             new ClusterExtension(ClusterPlan.one("watches").patient());
 
     @Test
-    @DisplayName("4,200 idle watches leave a node room for its health, for reads and for writes")
-    void aNodeKeepsRoomForEverybodyElse(TestCluster cluster) throws IOException {
+    @DisplayName("with 4,200 idle watches a node still serves health checks, reads and writes")
+    void aNodeStillServesOtherClients(TestCluster cluster) throws IOException {
         Node node = cluster.node("r1");
         List<Socket> clients = new ArrayList<>();
         List<String> answers = new ArrayList<>();
@@ -69,7 +66,7 @@ class ManyWatchesIT {
         }
     }
 
-    /** The status. Who is refused is also disconnected. */
+    /** The status. A rejected client is also disconnected. */
     private static String answer(Socket client) throws IOException {
         client.setSoTimeout(120_000);
         BufferedReader lines =

@@ -21,10 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/**
- * A node that takes few requests at a time, over a slow disk: so a machine that is slow itself can
- * offer it far more.
- */
+/** A node with a low request limit and a slow disk, so that even a slow machine can overload it. */
 @Isolated("it measures what the machine can take, and offers a multiple")
 @Tag("release")
 class OverloadIT {
@@ -39,19 +36,19 @@ class OverloadIT {
     private static final String SLOW_JOURNAL =
             "CREATE TRIGGER slow BEFORE INSERT ON event_journal EXECUTE FUNCTION slow()";
 
-    /** How many writes it takes at a time; what it refuses may be far more. */
+    /** How many writes the node accepts at a time. It may reject far more. */
     private static final int TAKEN = 2;
 
     private static final int OUTSTANDING = 100;
     private static final int TIMES = 10;
 
-    /** Somewhat more, for the sender may be late. */
+    /** Includes a margin, because the sender may be late. */
     private static final int PACE = 15;
 
     private static final int TOO_MANY = 429;
     private static final int READS_MAX = 1_000;
 
-    /** It serves in a third of that; a thousand values that it refused would not fit in. */
+    /** The node needs a third of this heap, and could not retain a thousand rejected values. */
     private static final String HEAP = "-Xmx96m";
 
     private static final Duration MEASURE = Duration.ofSeconds(5);
@@ -69,8 +66,8 @@ class OverloadIT {
 
     @Test
     @DisplayName(
-            "C3 at ten times the load that it takes each request has one outcome, counted at both"
-                    + " ends, and then it serves")
+            "C3 at ten times its capacity each request has one outcome, counted at both ends, and"
+                    + " the node serves afterwards")
     void eachRequestHasOneOutcome(TestCluster cluster) {
         Node node = cluster.node("r1");
         NodeClient client = node.client();
@@ -94,20 +91,20 @@ class OverloadIT {
         Report.line("offered %.1f times its capacity (target %d)", offered / capacity, TIMES);
         assertThat(refused).isPositive();
         assertThat(flood.acknowledged()).isNotEmpty();
-        // What each client was told, against what the replica holds.
+        // Compare each client's outcome with the replica's state.
         flood.verify(client.listAll("flood/"), key -> value(client, key));
         calm.verify(client.listAll("calm/"), key -> value(client, key));
         assertThat(node.process().complaints()).noneMatch(line -> line.contains("OutOfMemory"));
     }
 
-    /** Answered or not. */
+    /** The rate of requests sent, whether or not they got a response. */
     private static double begunPerSecond(Tally tally) {
         LongSummaryStatistics sent =
                 tally.attempts().stream().mapToLong(Attempt::sentNanos).summaryStatistics();
         return (sent.getCount() - 1) * 1e9 / (sent.getMax() - sent.getMin());
     }
 
-    /** Sixteen readers at a time may be too many as well for a node with such limits. */
+    /** Retries, because sixteen concurrent readers may also exceed these limits. */
     private static String value(NodeClient client, String key) {
         Answer<Value> answer = client.get(key);
         for (int again = 0; again < READS_MAX && answer.isRejected(TOO_MANY); again++) {

@@ -84,9 +84,9 @@ class ServiceIT {
     @Test
     @Tag("release")
     @DisplayName(
-            "C11 a command on which the machine throws: failed, nothing changes and nothing stops,"
-                    + " on all replicas alike, also after they start again")
-    void whatTheMachineThrowsOnChangesNothing(TestCluster cluster) {
+            "C11 a command on which the state machine throws fails on all replicas alike, also"
+                    + " after a restart: nothing changes and nothing stops")
+    void aCommandThatThrowsChangesNothing(TestCluster cluster) {
         try (ServiceJvm service = ServiceJvm.start(cluster)) {
             service.put("c11/before");
             service.put("garbled/c11");

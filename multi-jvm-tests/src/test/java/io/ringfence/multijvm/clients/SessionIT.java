@@ -39,9 +39,8 @@ class SessionIT {
 
     @Test
     @DisplayName(
-            "C1 C2 a leader is killed before it answers: sent again in the session, a write is"
-                    + " applied once, also later and after a snapshot was installed, until it"
-                    + " expires")
+            "C1 C2 a leader is killed before it responds: a write that is retried in its session is"
+                + " applied once, also after a snapshot was installed, until the session expires")
     void whatIsSentAgainIsAppliedOnce(TestCluster cluster) {
         Map<Ticket, Attempt> all;
         Map.Entry<Ticket, Attempt> repeated;
@@ -73,7 +72,7 @@ class SessionIT {
         tally.verify(cluster.node("r1").client());
     }
 
-    /** A write in an entry of the killed leader, sent again when that leader was dead, and told. */
+    /** A write in an entry of the killed leader, whose retry was acknowledged after the kill. */
     private static Map.Entry<Ticket, Attempt> answeredBeforeAndAfterAKill(
             TestCluster cluster, SessionLoad load) {
         for (int kills = 1; kills <= KILLS_MAX; kills++) {
@@ -97,7 +96,7 @@ class SessionIT {
         throw new AssertionError("no write was done and not told in " + KILLS_MAX + " kills");
     }
 
-    /** Level it need not be: clients write all the time. */
+    /** The node need not catch up fully, because clients keep writing. */
     private static void awaitFollows(TestCluster cluster, Node node, ReplicaView leader) {
         cluster.await(
                 node.replica() + " follows " + leader.replica(),

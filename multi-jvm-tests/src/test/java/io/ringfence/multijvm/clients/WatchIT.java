@@ -29,9 +29,9 @@ class WatchIT {
 
     @Test
     @DisplayName(
-            "C7 the leader is killed, and then the node that serves the watch: each change is told"
-                    + " once and in order")
-    void eachChangeIsToldOnce(TestCluster cluster) {
+            "C7 the leader is killed, and then the node that serves the watch: each change is"
+                    + " delivered once and in order")
+    void eachChangeIsDeliveredOnce(TestCluster cluster) {
         ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
         Node serving = cluster.others(leader.replica()).get(0);
         long from = leader.commitIndex() + 1;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What concurrent clients are told through all faults can be explained. */
+/** The history of concurrent clients is linearizable under every kind of fault. */
 class HistoryIT {
     private static final int CLIENTS = 8;
     private static final int STUBBORN = 2;
@@ -33,8 +33,8 @@ class HistoryIT {
 
     @Test
     @DisplayName(
-            "C5 F12 kills, pauses and partitions of the leader, two singletons at once among them:"
-                    + " the history is linearizable")
+            "C5 F12 kills, pauses and partitions of the leader, including two leader actors at"
+                    + " once: the history is linearizable")
     void theHistoryIsLinearizable(TestCluster cluster) {
         List<Door> gateways = HttpDoor.several(cluster, CLIENTS, STUBBORN);
         try (HistoryLoad load = HistoryLoad.start(cluster, "c5", gateways);

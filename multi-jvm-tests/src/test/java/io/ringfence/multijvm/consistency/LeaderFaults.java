@@ -10,22 +10,22 @@ import io.ringfence.multijvm.harness.load.HistoryLoad;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** What befalls the leader, once each, while clients get on without it, and then with it again. */
+/** Injects faults into the leader. Clients make progress without it, and then with it again. */
 record LeaderFaults(TestCluster cluster, HistoryLoad load) {
     private static final int ANSWERS_BETWEEN = 250;
     private static final Duration AT_MOST = TestCluster.FAILOVER;
 
-    /** It is killed, and started again. */
+    /** Kills the leader, and restarts it. */
     void kill() {
         befall("killed", cluster::kill, dead -> {}, cluster::start);
     }
 
-    /** It is paused until others have led for a while. */
+    /** Pauses the leader until another node has led for a while. */
     void pause() {
         befall("paused", cluster::pause, asleep -> {}, cluster::resume);
     }
 
-    /** Nothing passes between it and the others until these have led for a while. */
+    /** Partitions the leader until another node has led for a while. */
     void cutOff() {
         befall(
                 "cut off",
@@ -34,7 +34,7 @@ record LeaderFaults(TestCluster cluster, HistoryLoad load) {
                 replica -> cluster.network().heal());
     }
 
-    /** Nobody downs it on its own side: a leader actor is there, beside the one that leads. */
+    /** The old leader is not downed on its own side, so two leader actors exist at once. */
     private void isSecondSingleton(String replica) {
         assertThat(cluster.node(replica).view())
                 .hasValueSatisfying(view -> assertThat(view.isPlaced()).isTrue());

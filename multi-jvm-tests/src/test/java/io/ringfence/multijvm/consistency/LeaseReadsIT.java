@@ -25,14 +25,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Leaders that answer reads by themselves for a second after a majority confirmed them. */
+/** Leaders with a read lease of one second. */
 class LeaseReadsIT {
     private static final String LEASE = "lease";
     private static final int CLIENTS = 8;
     private static final int STUBBORN = 2;
     private static final int ASKED_WHILE_PAUSED = 10;
 
-    /** Of those that wait at the paused node's door: longer than the pause. */
+    /** The timeout of requests to the paused node, which outlasts the pause. */
     private static final Duration PATIENCE = Duration.ofSeconds(25);
 
     @RegisterExtension
@@ -68,7 +68,7 @@ class LeaseReadsIT {
         List<CompletableFuture<Answer<Value>>> reads = readAtTheDoor(home);
         cluster.resume(old.replica());
         for (CompletableFuture<Answer<Value>> read : reads) {
-            // Whoever was not answered is told so, and nobody is told what was.
+            // A read may fail, but must not return the old value.
             if (read.join() instanceof Answer.Done<Value> done) {
                 assertThat(done.value().text()).isEqualTo("new");
             } else {
@@ -86,14 +86,14 @@ class LeaseReadsIT {
                 .toList();
     }
 
-    /** How many reads the leader on that node answered by its lease. */
+    /** How many reads the leader on that node served under its read lease. */
     private static double byLease(Node home) {
         Metrics metrics = new Metrics(home.client().metrics().done());
         return metrics.value("ringfence_reads_by_lease_total");
     }
 
     @Test
-    @DisplayName("C5 reads by lease are linearizable through a kill and a pause of the leader")
+    @DisplayName("C5 lease reads are linearizable through a kill and a pause of the leader")
     void theHistoryIsLinearizable(TestCluster cluster) {
         List<Door> gateways = HttpDoor.several(cluster, CLIENTS, STUBBORN, LEASE);
         try (HistoryLoad load = HistoryLoad.start(cluster, "c5-lease", gateways)) {

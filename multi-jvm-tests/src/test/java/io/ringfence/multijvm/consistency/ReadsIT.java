@@ -21,7 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Reads that a node's own replica answers. */
+/** Reads that a node's local replica serves. */
 @SharesCluster
 class ReadsIT {
     private static final int WRITES = 50;
@@ -30,7 +30,7 @@ class ReadsIT {
     @RegisterExtension
     static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.PATIENT);
 
-    /** A number that was written, and when that was known. */
+    /** A number that was written, and when the write was acknowledged. */
     private record Known(long number, long atNanos) {}
 
     @Test
@@ -64,14 +64,14 @@ class ReadsIT {
 
     @Test
     @DisplayName(
-            "C6 ages told with local reads are true, also of who was paused, and of who is alone")
-    void agesAreTrue(TestCluster cluster) {
+            "C6 local reads report their staleness correctly, also on a paused or isolated node")
+    void reportedAgesAreCorrect(TestCluster cluster) {
         ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
         NodeClient home = cluster.node(leader.replica()).client();
         List<Node> others = cluster.others(leader.replica());
         Node asked = others.get(0);
         List<Known> known = new ArrayList<>();
-        // From here on the key is there, however old the state is.
+        // From here on the key exists, however stale the state is.
         long first = write(home, known).index();
         asked.client().get("age", "at-least&index=" + first).done();
         for (int i = 0; i < WRITES; i++) {
@@ -85,10 +85,10 @@ class ReadsIT {
 
         for (int i = 0; i < WRITES; i++) trueAge(asked, known);
 
-        // Who is left alone has no leader, and answers; its state only grows older.
+        // The last node has no leader but still responds, from a state that only grows older.
         cluster.awaitLevel(TestCluster.FORMING);
         long fresh = System.nanoTime();
-        // After a start it knows no more than when its last entry was written, until it has asked.
+        // After a start the node knows only the time of its last entry, until it has polled.
         cluster.await(
                 "it has asked the leader",
                 TestCluster.FAILOVER,
@@ -100,7 +100,7 @@ class ReadsIT {
                 "a local read is as old as its node is alone",
                 TestCluster.FAILOVER,
                 () -> trueAge(asked, known).filter(a -> a > PAUSE.toMillis()).isPresent());
-        // The state was younger than the pause at some moment since then, however slow all is.
+        // However slow the machine is, the state was younger than the pause at some point since.
         long age = trueAge(asked, known).orElseThrow();
         long since = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - fresh);
         assertThat(age).isLessThanOrEqualTo(since + 2 * PAUSE.toMillis());
@@ -114,8 +114,8 @@ class ReadsIT {
     }
 
     /**
-     * All that was known to be done longer ago than the age says is in the answer; empty when the
-     * node gives none now.
+     * Asserts that a read includes every write that was acknowledged longer ago than its reported
+     * age. Empty if the node does not serve the read.
      */
     private static Optional<Long> trueAge(Node asked, List<Known> known) {
         long began = System.nanoTime();

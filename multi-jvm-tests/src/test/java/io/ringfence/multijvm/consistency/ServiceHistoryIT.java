@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The same of clients of the actor API, at the keys that others ask for over HTTP. */
+/** Linearizability for clients of the actor API that share keys with HTTP clients. */
 @SharesCluster
 @Tag("release")
 class ServiceHistoryIT {
-    /** One of those whose door is the service. */
+    /** One of the clients that use the service as their gateway. */
     private static final String SERVED = "c2";
 
     private static final int SERVED_MIN = 50;

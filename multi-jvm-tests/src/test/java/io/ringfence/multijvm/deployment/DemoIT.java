@@ -42,9 +42,8 @@ class DemoIT {
 
     @Test
     @DisplayName(
-            "the demo serves, gets over a kill -9 of its leader, and leaves nothing running but"
-                    + " what was stored")
-    void theDemoKeepsItsPromises() {
+            "the demo serves, survives a kill -9 of its leader, and leaves only its data behind")
+    void theDemoWorksAsDocumented() {
         start();
         JsonNode ready = await("ready");
         JsonNode leader = node(ready, true);

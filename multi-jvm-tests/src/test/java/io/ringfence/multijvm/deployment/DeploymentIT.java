@@ -23,12 +23,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What stands in {@code docs/deploy}, checked as far as it can be without a cluster or a host. */
+/** Checks the files in {@code docs/deploy}, as far as possible without Kubernetes or systemd. */
 class DeploymentIT {
     private static final Path FILES = Path.of("../docs/deploy");
     private static final Manifest MANIFEST = Manifest.read(FILES.resolve("kubernetes.yaml"));
 
-    /** Below this the container has what is its own. */
+    /** Stands for the container's file system. */
     @TempDir Path root;
 
     @Test
@@ -57,7 +57,7 @@ class DeploymentIT {
             for (String pod : further) {
                 assertThat(pods.process(pod).exitCode(TestCluster.FORMING)).isZero();
             }
-            // A container that ends is started again, until its pod is there no more.
+            // A container that exits is restarted until its pod is deleted.
             further.forEach(pods::start);
             further.forEach(pods::awaitAlive);
             pods.delete(further);
@@ -72,7 +72,7 @@ class DeploymentIT {
     }
 
     @Test
-    @DisplayName("each variable of the files is an option of the command node")
+    @DisplayName("each variable in the files is an option of the node command")
     void eachVariableIsAnOption() throws IOException {
         NodeProcess asked = NodeProcess.start(List.of("node", "--help"), root, "help");
         assertThat(asked.exitCode(TestCluster.FORMING)).isZero();
@@ -92,7 +92,7 @@ class DeploymentIT {
 
     @Test
     @DisplayName("the manifest gives each replica a stable id and a volume, and keeps a quorum")
-    void theManifestHoldsTogether() {
+    void theManifestIsConsistent() {
         JsonNode set = MANIFEST.set();
         Map<String, String> variables = MANIFEST.environment("ringfence-1");
         assertThat(variables.get("RINGFENCE_REPLICA")).isEqualTo("ringfence-1");
@@ -128,8 +128,7 @@ class DeploymentIT {
     }
 
     @Test
-    @DisplayName(
-            "the unit starts the command node, with the variables of a file, and stops in order")
+    @DisplayName("the unit runs the node command with an environment file, and stops it gracefully")
     void theUnitStartsANode() throws IOException {
         Map<String, String> unit = settings("ringfence.service");
         assertThat(unit.get("ExecStart")).endsWith("-jar /opt/ringfence/ringfence.jar node");
@@ -142,8 +141,8 @@ class DeploymentIT {
     }
 
     @Test
-    @DisplayName("who follows the steps for systemd has each file that the node reads")
-    void theStepsMakeEachFile() throws IOException {
+    @DisplayName("the steps for systemd create every file that the node reads")
+    void theStepsCreateEachFile() throws IOException {
         String steps =
                 Files.readAllLines(FILES.resolve("ringfence.service")).stream()
                         .filter(line -> line.startsWith("#   "))
@@ -155,14 +154,14 @@ class DeploymentIT {
     }
 
     @Test
-    @DisplayName("the manifest's image is the one that the Containerfile's command makes")
-    void theImageIsTheOneThatIsMade() throws IOException {
+    @DisplayName("the manifest uses the image that the Containerfile's command builds")
+    void theManifestUsesTheBuiltImage() throws IOException {
         String image = MANIFEST.container().path("image").asText();
         assertThat(Files.readString(FILES.resolve("Containerfile"))).contains(" -t " + image + " ");
     }
 
     @Test
-    @DisplayName("on a machine that is too small for a server, a node has G1 all the same")
+    @DisplayName("a node uses G1 even on a machine that is not server-class")
     void theCollectorIsNamed() throws IOException {
         for (String file : List.of("Containerfile", "ringfence.service")) {
             String command = Files.readString(FILES.resolve(file));
@@ -183,7 +182,7 @@ class DeploymentIT {
         }
     }
 
-    /** Of a file with lines NAME=VALUE, the last of each name. */
+    /** Parses NAME=VALUE lines. The last value of a name wins. */
     private static Map<String, String> settings(String file) throws IOException {
         Map<String, String> all = new LinkedHashMap<>();
         for (String line : Files.readAllLines(FILES.resolve(file))) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nodes without seeds, which find one another by their HTTP (Akka's Cluster Bootstrap). */
+/** Nodes without seeds, which discover one another over HTTP (Akka Cluster Bootstrap). */
 @Tag("release")
 class FormingIT {
     private TestCluster cluster;
@@ -51,7 +51,7 @@ class FormingIT {
         }
     }
 
-    /** The others found another one while it sleeps: it is in the old one, alone. */
+    /** While a node is paused the others form a new cluster, and leave it alone in the old one. */
     private void assertAPausedNodeFindsTheNewCluster() {
         cluster.pause("r1");
         cluster.kill("r2");
@@ -63,8 +63,9 @@ class FormingIT {
     }
 
     @Test
-    @DisplayName("by TLS and with a token they find one another too, and strangers learn no more")
-    void nodesFindOneAnotherByTls() {
+    @DisplayName(
+            "discovery also works with TLS and a token, and reveals nothing more to other clients")
+    void nodesDiscoverOneAnotherOverTls() {
         cluster = TestCluster.prepare(TlsPlan.make("forming-tls").plan());
         try {
             start("r1", "r2", "r3");

@@ -11,12 +11,12 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A Java of this machine that is new enough for Ringfence. */
+/** An installed JDK that is recent enough for Ringfence. */
 record Jdk(Path home, int version) {
     private static final int OLDEST = 17;
     private static final Path OWN = Path.of(System.getProperty("java.home"));
 
-    /** Where systems and people put them, beside the one that runs this test. */
+    /** Common install locations, searched in addition to that of the running JDK. */
     private static final List<Path> PLACES =
             List.of(
                     OWN.resolveSibling(""),
@@ -24,12 +24,12 @@ record Jdk(Path home, int version) {
                     Path.of(System.getProperty("user.home"), ".sdkman/candidates/java"),
                     Path.of(System.getProperty("user.home"), ".jdks"));
 
-    /** The one that runs this test. */
+    /** The JDK that runs this test. */
     static Jdk own() {
         return new Jdk(OWN, Runtime.version().feature());
     }
 
-    /** One of each version, the oldest first. */
+    /** One JDK per version, oldest first. */
     static List<Jdk> all() {
         TreeMap<Integer, Jdk> found = new TreeMap<>();
         found.put(own().version(), own());
@@ -55,7 +55,7 @@ record Jdk(Path home, int version) {
         }
     }
 
-    /** As the installation tells it: {@code JAVA_VERSION="17.0.15"}. */
+    /** Reads {@code JAVA_VERSION="17.0.15"} from the installation. */
     private static int version(Path home) {
         Properties release = new Properties();
         try (InputStream in = Files.newInputStream(home.resolve("release"))) {

@@ -15,12 +15,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The options of the JVM that the launcher and the documents name, with each JDK that is here. */
+/** The JVM options in the launcher and the documents, with each installed JDK. */
 class JvmOptionsTest {
     private static final List<String> FILES =
             List.of("ringfence", "docs/deploy/Containerfile", "docs/deploy/ringfence.service");
 
-    /** Whole words; those that name a file of the moment are left out. */
+    /** Matches complete options, except those that name a temporary file. */
     private static final Pattern OPTION =
             Pattern.compile("(?<=[\\s\"`(])(?:-XX:|--sun-)[\\w+:=-]+(?=[\\s\"`)])");
 
@@ -30,7 +30,7 @@ class JvmOptionsTest {
 
     @ParameterizedTest
     @MethodSource("filesAndJdks")
-    void aJvmTakesAllOptionsOfAFileWithoutAWarning(String file, Jdk jdk) throws IOException {
+    void aJvmAcceptsAllOptionsOfAFileWithoutAWarning(String file, Jdk jdk) throws IOException {
         List<String> command = new ArrayList<>(List.of(jdk.java().toString()));
         Matcher options = OPTION.matcher(Files.readString(Path.of("..", file)));
         while (options.find()) command.add(options.group());

@@ -25,9 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code ./ringfence} with each JDK that is here. */
+/** {@code ./ringfence} with each installed JDK. */
 class LauncherIT {
-    /** How long a command waits for its answer, with its {@code --timeout} of 100 ms. */
+    /** How long a command with a {@code --timeout} of 100 ms waits for a response. */
     private static final Duration ANSWER = Duration.ofMillis(5_100);
 
     /** Like a clone that was built. */
@@ -54,7 +54,8 @@ class LauncherIT {
     }
 
     @Test
-    @DisplayName("a node starts and is backed up, a watch goes on, and the JVM warns of nothing")
+    @DisplayName(
+            "a node starts and is backed up, a watch keeps running, and the JVM prints no warning")
     void aNodeAndItsCommandsWork() {
         verify(Jdk.own());
     }

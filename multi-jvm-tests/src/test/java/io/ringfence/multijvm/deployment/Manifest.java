@@ -13,11 +13,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * {@code docs/deploy/kubernetes.yaml}, as a cluster would read it.
- *
- * @param objects in their order
- */
+/** {@code docs/deploy/kubernetes.yaml}, as Kubernetes would read it. */
 record Manifest(List<JsonNode> objects) {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\((\\w+)\\)");
 
@@ -31,7 +27,7 @@ record Manifest(List<JsonNode> objects) {
         }
     }
 
-    /** The only one of that kind and name. */
+    /** The only object with that kind and name. */
     JsonNode object(String kind, String name) {
         List<JsonNode> found =
                 objects.stream()
@@ -58,7 +54,7 @@ record Manifest(List<JsonNode> objects) {
         return pods(set().at("/spec/replicas").asInt());
     }
 
-    /** Those that there are once it is scaled to that many. */
+    /** The pod names at the given scale. */
     List<String> pods(int replicas) {
         List<String> names = new ArrayList<>();
         for (int i = 0; i < replicas; i++) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** As {@code docker --user} and OpenShift start a node. Only root can be another user. */
+/** Starts a node as {@code docker --user} and OpenShift do. Switching users needs root. */
 @Tag("release")
 class NamelessUserIT {
     private static final String ID = "54321";

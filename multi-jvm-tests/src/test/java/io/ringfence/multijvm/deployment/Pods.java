@@ -22,9 +22,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.hc.client5.http.classic.methods.HttpGet;
 
-/** The pods of a manifest as processes here, each with addresses of this machine. */
+/** Runs the pods of a manifest as local processes, with local addresses. */
 final class Pods implements AutoCloseable {
-    /** The exit code of a JVM that SIGTERM ended. */
+    /** The exit code of a JVM after SIGTERM. */
     static final int TERMINATED = 143;
 
     private static final String TOKEN = "a.token";
@@ -37,8 +37,8 @@ final class Pods implements AutoCloseable {
     private final Map<String, NodeProcess> processes = new TreeMap<>();
 
     /**
-     * @param pods that there may ever be
-     * @param root below which each has its volume
+     * @param pods every pod that the test may start
+     * @param root the parent directory of their volumes
      */
     Pods(Manifest manifest, List<String> pods, Path root) {
         this.manifest = manifest;
@@ -58,7 +58,7 @@ final class Pods implements AutoCloseable {
         return pod + "." + manifest.set().at("/spec/serviceName").asText() + ":25520";
     }
 
-    /** Runs its container, on the volume that it had before, if any. */
+    /** Runs the pod's container, on its previous volume if it had one. */
     void start(String pod) {
         Map<String, String> variables = manifest.environment(pod);
         variables.replaceAll((name, value) -> here(value));
@@ -103,13 +103,13 @@ final class Pods implements AutoCloseable {
         return NodeClient.at(http.get(pod), ClientAccess.of(options));
     }
 
-    /** Until all of its probes succeed. */
+    /** Waits until all probes of the pod succeed. */
     void awaitReady(String pod) {
         awaitAlive(pod);
         await(pod, "readinessProbe");
     }
 
-    /** Until it is not killed for being silent. */
+    /** Waits until the liveness probe succeeds. */
     void awaitAlive(String pod) {
         await(pod, "startupProbe");
         await(pod, "livenessProbe");
@@ -124,7 +124,7 @@ final class Pods implements AutoCloseable {
                 () -> process(pod).lastLines(30));
     }
 
-    /** As a probe sees it, which shows no token. */
+    /** The status for a probe, which sends no token. */
     private static int status(int port, String path) {
         HttpGet request = new HttpGet("http://127.0.0.1:" + port + path);
         try {
@@ -134,7 +134,7 @@ final class Pods implements AutoCloseable {
         }
     }
 
-    /** Asks them to end, all at once, and expects that within the time that they are given. */
+    /** Terminates the pods at once, and expects them to exit within their grace period. */
     void delete(List<String> pods) {
         Duration grace =
                 Duration.ofSeconds(manifest.pod().path("terminationGracePeriodSeconds").asLong());

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One node, a group of its own, beside which others are started that must not run. */
+/** A single-node group, beside which misconfigured nodes try to start. */
 class StartupIT {
     private static final Duration END = TestCluster.FORMING;
 
@@ -34,7 +34,7 @@ class StartupIT {
 
     private static int started;
 
-    /** {@code CommandLineTest} has more options, without a JVM for each. */
+    /** {@code CommandLineTest} covers more options, without a JVM for each. */
     @ParameterizedTest(name = "{0} {1}")
     @CsvSource({
         "--colour, blue, --colour",
@@ -42,9 +42,8 @@ class StartupIT {
         "--voters, 'r2,r3', r1",
         "--replica, '', replica"
     })
-    @DisplayName("an option that makes no sense is named in one line, and nothing runs")
-    void anOptionThatMakesNoSenseIsNamed(
-            String option, String value, String named, TestCluster cluster) {
+    @DisplayName("an invalid option is reported in one line, and nothing starts")
+    void anInvalidOptionIsNamed(String option, String value, String named, TestCluster cluster) {
         List<String> words = words(cluster, elsewhere(cluster));
         int known = words.indexOf(option);
         if (known >= 0) words.subList(known, known + 2).clear();
@@ -114,8 +113,8 @@ class StartupIT {
     }
 
     @Test
-    @DisplayName("F18 a second process on one data directory is told who has it; the first goes on")
-    void aSecondProcessOnOneDirectoryIsRefused(TestCluster cluster) {
+    @DisplayName("F18 a second process on a data directory learns its owner, which keeps running")
+    void aSecondProcessOnOneDirectoryIsRejected(TestCluster cluster) {
         Node node = cluster.node("r1");
         List<String> words = words(cluster, node.dataDirectory());
         assertThat(complaint(cluster, words))
@@ -127,8 +126,8 @@ class StartupIT {
     }
 
     @Test
-    @DisplayName("a node with other positions of snapshots is not let in, and both are named")
-    void aNodeWithOtherSettingsIsNotLetIn(TestCluster cluster) throws IOException {
+    @DisplayName("a node with other snapshot positions cannot join, and both values are named")
+    void aNodeWithOtherSettingsCannotJoin(TestCluster cluster) throws IOException {
         Path file = Files.createTempFile(cluster.directory(), "other", ".conf");
         Files.writeString(file, "ringfence.snapshots.tail-entries = 17");
         List<String> words = words(cluster, elsewhere(cluster));
@@ -147,8 +146,8 @@ class StartupIT {
     }
 
     @Test
-    @DisplayName("a node that counts other voters is not let in, and both lists are named")
-    void aNodeWithOtherVotersIsNotLetIn(TestCluster cluster) {
+    @DisplayName("a node with other voters cannot join, and both lists are named")
+    void aNodeWithOtherVotersCannotJoin(TestCluster cluster) {
         List<String> words = words(cluster, elsewhere(cluster));
         words.set(words.indexOf("--replica") + 1, "r3");
         words.set(words.indexOf("--voters") + 1, "r3,r2,r1");
@@ -164,7 +163,7 @@ class StartupIT {
 
     @Test
     @DisplayName("the data directory of another replica is refused with both named")
-    void theDirectoryOfAnotherReplicaIsRefused(TestCluster cluster) {
+    void theDirectoryOfAnotherReplicaIsRejected(TestCluster cluster) {
         cluster.node("r1").client().put("mine", "r1's").done();
         assertThat(cluster.stop("r1")).isIn(0, 143);
         List<String> words = words(cluster, cluster.node("r1").dataDirectory());
@@ -177,7 +176,7 @@ class StartupIT {
 
     @Test
     @DisplayName("the data directory of another group is refused with both named")
-    void theDirectoryOfAnotherGroupIsRefused(TestCluster cluster) throws IOException {
+    void theDirectoryOfAnotherGroupIsRejected(TestCluster cluster) throws IOException {
         Path identity = Path.of("replica.properties");
         Path directory = Files.createDirectories(elsewhere(cluster));
         String ours = Files.readString(cluster.node("r1").dataDirectory().resolve(identity));
@@ -206,11 +205,11 @@ class StartupIT {
         }
     }
 
-    /** As on a busy machine, which may take longer to start than there is time for that. */
+    /** As on a busy machine, where a start may exceed the timeout. */
     @Test
     @DisplayName(
-            "a node that has no time to find its cluster goes on trying, with the same database")
-    void aNodeThatFindsNoClusterGoesOn(TestCluster cluster) throws IOException {
+            "a node that does not find its cluster in time keeps trying, with the same database")
+    void aNodeThatFindsNoClusterKeepsTrying(TestCluster cluster) throws IOException {
         Path file = Files.createTempFile(cluster.directory(), "hasty", ".conf");
         Files.writeString(file, "akka.cluster.shutdown-after-unsuccessful-join-seed-nodes = 1 ms");
         List<String> words = words(cluster, elsewhere(cluster));
@@ -218,7 +217,7 @@ class StartupIT {
         words.addAll(List.of("--config", file.toString()));
         NodeProcess process = start(cluster, words);
         try {
-            // The database takes 20 connections, and each try has two.
+            // The database allows 20 connections, and each attempt opens two.
             Await.until(
                     "it has tried 15 times",
                     END.multipliedBy(2),
@@ -240,7 +239,7 @@ class StartupIT {
         return lines.stream().filter(line -> line.contains(url)).toList();
     }
 
-    /** Starts what cannot run, and gives the one line in which it said so. */
+    /** Starts a node that must fail, and returns its one-line error. */
     private static String complaint(TestCluster cluster, List<String> words) {
         NodeProcess process = start(cluster, words);
         try {
@@ -254,7 +253,7 @@ class StartupIT {
         }
     }
 
-    /** After a mistake in the command, where to read more. */
+    /** Whether the line is the pointer to the help that follows a usage error. */
     private static boolean isHint(String line) {
         return line.equals("See ringfence node --help");
     }
@@ -267,7 +266,7 @@ class StartupIT {
         return cluster.directory().resolve("other-" + started);
     }
 
-    /** What would start a node of the same replica in that directory, at ports of its own. */
+    /** The arguments for a node with the same replica id in that directory, on other ports. */
     private static List<String> words(TestCluster cluster, Path dataDirectory) {
         Node node = cluster.node("r1");
         List<String> words = new ArrayList<>(cluster.arguments(node));

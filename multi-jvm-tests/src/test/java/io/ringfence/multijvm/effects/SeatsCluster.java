@@ -90,7 +90,7 @@ final class SeatsCluster implements AutoCloseable {
                 () -> get(node, "/health/ready").path("ready").asBoolean());
     }
 
-    /** Stops the node in order, and starts it with that release. */
+    /** Stops the node gracefully, and starts it with that release. */
     void replace(Node node, SeatsRelease release) {
         node.stop(PATIENCE);
         start(node, release);
@@ -103,7 +103,7 @@ final class SeatsCluster implements AutoCloseable {
         TestCluster.delete(node.dataDirectory());
     }
 
-    /** A missing node if the request fails. */
+    /** A JSON {@code MissingNode} if the request fails. */
     JsonNode get(Node node, String path) {
         Answer<JsonNode> answer =
                 node.client().within(Duration.ofSeconds(5)).raw("GET", path, new byte[0]);

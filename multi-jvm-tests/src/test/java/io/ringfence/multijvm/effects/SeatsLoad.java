@@ -26,8 +26,8 @@ final class SeatsLoad implements AutoCloseable {
     private final AtomicInteger numbers = new AtomicInteger();
 
     /**
-     * @param row of its seats, which no other load of the cluster has
-     * @param confirms whether every second seat is held for long, and confirmed
+     * @param row the row of its seats, unique to this load
+     * @param confirms whether every second seat gets a long hold, and is confirmed
      */
     SeatsLoad(SeatsCluster cluster, String row, boolean confirms) {
         this.cluster = cluster;

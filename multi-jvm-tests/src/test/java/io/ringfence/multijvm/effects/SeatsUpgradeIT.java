@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Releases of the service under load, from one without timers on a Ringfence without them. */
+/** Upgrades the service under load, starting from a release and a Ringfence without timers. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SeatsUpgradeIT {
     private static SeatsCluster cluster;

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * {@code mvn verify -Psoak}: the leader is killed while another node is coming back, at any moment
- * of that, on a machine that has other work. Two of three run and reach each other, so they serve.
+ * {@code mvn verify -Psoak}: on a busy machine, kills the leader at a random moment while another
+ * node restarts. The remaining two nodes must serve.
  */
 @Tag("soak")
 @SharesCluster
@@ -28,13 +28,13 @@ class AnyMomentSoakIT {
     private static final int KILLS = Integer.getInteger("kills", 10);
     private static final long SEED = Long.getLong("seed", System.nanoTime());
 
-    /** The target, from when both nodes are up. */
+    /** The target, measured from when both nodes are up. */
     private static final Duration SERVES = Duration.ofSeconds(5);
 
-    /** Of a start, until the node has long followed. */
+    /** The window after a start, which lasts until the node has long been a follower. */
     private static final int MOMENTS_MILLIS = 15_000;
 
-    /** Writes that may be acknowledged after the kill, and were before it. */
+    /** Writes that were in flight at the kill, and may be acknowledged after it. */
     private static final int UNDER_WAY = 2;
 
     @RegisterExtension
@@ -43,8 +43,8 @@ class AnyMomentSoakIT {
     private final Random random = new Random(SEED);
 
     @Test
-    @DisplayName("two that run serve, whenever the third was killed")
-    void twoThatRunServe(TestCluster cluster) {
+    @DisplayName("the two running nodes serve, whenever the third was killed")
+    void theTwoRunningNodesServe(TestCluster cluster) {
 
         Thread hog = new Thread(AnyMomentSoakIT::spin, "hog");
         hog.start();
@@ -60,7 +60,7 @@ class AnyMomentSoakIT {
         }
     }
 
-    /** How long nobody served though two were there. */
+    /** Returns how long the group was unavailable although two nodes were up. */
     private Duration killWhileAnotherComes(TestCluster cluster, WriteLoad load) {
         ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
         List<Node> others = cluster.others(leader.replica());

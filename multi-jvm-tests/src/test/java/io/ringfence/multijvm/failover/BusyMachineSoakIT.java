@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code mvn verify -Psoak}: a machine on which everything else wants all processors, too. */
+/** {@code mvn verify -Psoak}: a machine whose CPUs are saturated by other work. */
 @Tag("soak")
 @SharesCluster
 class BusyMachineSoakIT {
@@ -32,7 +32,7 @@ class BusyMachineSoakIT {
     static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("busy"));
 
     @Test
-    @DisplayName("a busy machine costs no write and no node, in the profile fast")
+    @DisplayName("a busy machine loses no write and no node, in the fast profile")
     void nothingButTimeIsLost(TestCluster cluster) {
         ReplicaView before = cluster.awaitLeader(TestCluster.FAILOVER);
         Lives lives = Lives.of(cluster, cluster.nodes());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What the profile promises that every node has unless told otherwise. */
+/** The guarantees of the default profile. */
 @Isolated("other JVMs would lengthen the pause")
 @SharesCluster
 @Tag("release")
@@ -29,7 +29,7 @@ class DefaultProfileIT {
     static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.DEFAULT);
 
     @Test
-    @DisplayName("a leader whose process is paused for 2 s goes on leading")
+    @DisplayName("a leader whose process is paused for 2 s keeps its leadership")
     void aPauseOfTwoSecondsChangesNoLeader(TestCluster cluster) {
         ReplicaView before = cluster.awaitLeader(TestCluster.FAILOVER);
         try (WriteLoad load = WriteLoad.startMoving(cluster, "pause", 2, 50, PAUSE.plus(PAUSE))) {

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * What it cost that a leader was killed.
+ * The measured cost of killing a leader.
  *
- * @param signalNanos when, as {@link System#nanoTime} tells it
+ * @param signalNanos the time of the signal, by {@link System#nanoTime}
  * @param outage from the signal to the first write that was acknowledged after it
- * @param gap in which nothing was acknowledged, as the clients saw it
- * @param outcomes from the signal until every write under way had an outcome
- * @param phases how many ms each phase of the failover took, in their order
+ * @param gap the time without acknowledgements, as the clients saw it
+ * @param outcomes from the signal until every write in flight had an outcome
+ * @param phases how many ms each phase of the failover took, in order
  */
 record Kill(
         long signalNanos,

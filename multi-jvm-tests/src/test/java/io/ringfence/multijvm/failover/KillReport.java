@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** What kills of leaders cost together, as a person reads it. */
+/** A human-readable summary of several leader kills. */
 final class KillReport {
     private static final int BUCKET_MILLIS = 50;
     private static final int MILLIS_PER_MARK = 5;
@@ -30,12 +30,12 @@ final class KillReport {
         phases().forEach((phase, each) -> Report.line("  %s", phaseLine(phase, each)));
     }
 
-    /** So many of a hundred took no longer. */
+    /** The given percentile of the outages. */
     Duration outage(int percent) {
         return percentile(sorted(Kill::outage), percent);
     }
 
-    /** The median and the longer ones of a time that each kill took. */
+    /** The median and the upper percentiles of one measure. */
     String summary(Function<Kill, Duration> of) {
         List<Duration> sorted = sorted(of);
         return "median %d ms, p90 %d ms, p99 %d ms, longest %d ms"

@@ -20,7 +20,7 @@ class LeaderKillIT {
     static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.SHORT_LOG);
 
     @Test
-    @DisplayName("a leader is killed under load, twice: every acknowledged write is there, once")
+    @DisplayName("a leader is killed twice under load: every acknowledged write is applied once")
     void nothingAcknowledgedIsLostWithALeader(TestCluster cluster) {
         List<Kill> kills = LeaderKills.run(cluster, "kill", 2);
         new KillReport(kills).print("a killed leader");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code mvn verify -Psoak}: what a change of leader costs, measured often. */
+/** {@code mvn verify -Psoak}: measures many failovers. */
 @Tag("soak")
 class LeaderKillSoakIT {
     private static final int KILLS = Integer.getInteger("kills", 10);
@@ -23,8 +23,7 @@ class LeaderKillSoakIT {
     @ParameterizedTest(name = "profile {0}")
     @ValueSource(strings = {"fast", "default"})
     @DisplayName(
-            "a leader is killed under load, again and again: every acknowledged write is there,"
-                    + " once")
+            "a leader is killed repeatedly under load: every acknowledged write is applied once")
     void nothingAcknowledgedIsLostWithTenLeaders(String profile) {
         ClusterPlan plan = ClusterPlan.three("soak-" + profile).withProfile(profile);
         try (TestCluster cluster = TestCluster.start(plan)) {

@@ -20,7 +20,9 @@ import java.util.Map;
  * acknowledged.
  */
 final class LeaderKills {
-    /** Those whose write the dead leader had wait for its outcome; others go on. */
+    /**
+     * Clients whose write reached the dead leader wait for its outcome, while the others continue.
+     */
     private static final int CLIENTS = 8;
 
     private static final int WRITES_PER_SECOND = 50;
@@ -33,13 +35,13 @@ final class LeaderKills {
         this.cluster = cluster;
     }
 
-    /** What each kill cost; afterwards every write has been accounted for. */
+    /** Returns the cost of each kill, after verifying every write. */
     static List<Kill> run(TestCluster cluster, String prefix, int kills) {
         return run(cluster, prefix, kills, () -> {});
     }
 
     /**
-     * @param stopOthers ends what else writes: only then do the replicas become level
+     * @param stopOthers stops any other load, without which the replicas never converge
      */
     static List<Kill> run(TestCluster cluster, String prefix, int kills, Runnable stopOthers) {
         LeaderKills story = new LeaderKills(cluster);
@@ -72,7 +74,8 @@ final class LeaderKills {
                 old.replica() + " is back and follows",
                 TestCluster.FORMING,
                 () -> cluster.node(old.replica()).view().filter(this::follows).isPresent());
-        // It follows before it is a member. To Akka the next kill would be that of a majority.
+        // A node follows before it is an Akka member. Akka would see the next kill as the loss of a
+        // majority.
         cluster.await("it is a member", TestCluster.FORMING, () -> back.welcomes() > welcomes);
         Kill kill = cost(load.tally(), old, leader, killedNanos);
         kills.add(kill);
@@ -90,7 +93,7 @@ final class LeaderKills {
                 phases(leader.failover(), outage));
     }
 
-    /** How long each took, and what is not in any: before the loss was seen, and the write. */
+    /** The duration of each phase, and of the rest: failure detection and the write itself. */
     private static Map<String, Long> phases(Map<String, Long> ends, Duration outage) {
         Map<String, Long> phases = new LinkedHashMap<>();
         long before = 0;
@@ -103,7 +106,9 @@ final class LeaderKills {
         return phases;
     }
 
-    /** Under load nobody is ever quite level; but it has applied more than when it was killed. */
+    /**
+     * Under load no replica is ever fully caught up, so this checks for progress since the kill.
+     */
     private boolean follows(ReplicaView view) {
         return cluster.leader()
                 .filter(l -> l.servingEpoch() == view.servingEpoch())

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class PauseIT {
     private static final int ASKED_WHILE_PAUSED = 5;
 
-    /** Of those that wait at the paused node's door: longer than the pause. */
+    /** The timeout of requests to the paused node, which outlasts the pause. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @RegisterExtension
@@ -40,7 +40,7 @@ class PauseIT {
     @Tag("promise")
     @DisplayName(
             "F10 the old leader is paused, another leads; it returns: no stale write, no stale"
-                    + " read, and it has its actor system still")
+                    + " read, and it keeps its actor system")
     void theOldLeaderReturnsAndIsHarmless(TestCluster cluster) {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
         Node home = cluster.node(old.replica());
@@ -110,7 +110,7 @@ class PauseIT {
                 .toList();
     }
 
-    /** What the old leader was asked while it slept is done in a later epoch, or it says so. */
+    /** A request sent to the paused leader completes in a later epoch, or reports a failure. */
     private static void assertNothingStale(
             ReplicaView old, List<CompletableFuture<Attempt>> asked, NodeClient other) {
         Tally tally = new Tally("door", asked.stream().map(CompletableFuture::join).toList());
@@ -166,8 +166,8 @@ class PauseIT {
     }
 
     @Test
-    @DisplayName("a node that began a cluster of its own, since it saw no other, joins the others")
-    void aNodeApartJoinsTheOthers(TestCluster cluster) {
+    @DisplayName("a node that formed its own cluster, since it saw no other, joins the others")
+    void aSplitOffNodeJoinsTheOthers(TestCluster cluster) {
         Node first = cluster.node("r1");
         first.client().put("apart", "before").done();
         long joined = setApart(cluster, first);
@@ -179,7 +179,7 @@ class PauseIT {
     @Test
     @Tag("release")
     @DisplayName("a node leaves a cluster of its own although another node is paused meanwhile")
-    void aNodeApartJoinsWhileAnotherIsPaused(TestCluster cluster) {
+    void aSplitOffNodeJoinsWhileAnotherIsPaused(TestCluster cluster) {
         Node first = cluster.node("r1");
         Node second = cluster.node("r2");
         long joined = setApart(cluster, first);
@@ -199,8 +199,10 @@ class PauseIT {
 
     @Test
     @Tag("release")
-    @DisplayName("two of three nodes form a group while the first seed takes connections, paused")
-    void aPausedSeedKeepsNobodyFromForming(TestCluster cluster) {
+    @DisplayName(
+            "two of three nodes form a group while the first seed is paused but accepts"
+                    + " connections")
+    void aPausedSeedDoesNotBlockClusterFormation(TestCluster cluster) {
         ReplicaView before = cluster.awaitLeader(TestCluster.FAILOVER);
         cluster.node("r2").client().put("seed", "before").done();
         cluster.pause("r1");
@@ -216,7 +218,7 @@ class PauseIT {
         cluster.awaitLevel(TestCluster.FORMING);
     }
 
-    /** Has the first seed found a cluster of its own, and tells how often it has joined one. */
+    /** Makes the first seed form its own cluster, and returns how often it has joined one. */
     private static long setApart(TestCluster cluster, Node first) {
         long before = cluster.downings(first);
         cluster.kill("r1");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A cluster that keeps Akka's Split Brain Resolver, set to down nobody while the test runs. */
+/** A cluster that keeps Akka's Split Brain Resolver, set to down no node during the test. */
 class ResolverIT {
     private static final int KILLS = Integer.getInteger("kills", 2);
 
@@ -39,7 +39,7 @@ class ResolverIT {
             "G1 a leader is killed in a cluster with Akka's resolver, again and again: another"
                     + " leads at once, for clients with and without a replica, and the killed node"
                     + " returns")
-    void nobodyWaitsForTheResolver(TestCluster cluster) {
+    void failoverDoesNotWaitForTheResolver(TestCluster cluster) {
         try (ServiceLoad service = new ServiceLoad(cluster, RESOLVER, NEVER)) {
             service.begin();
             // A service does not join again by itself when the only node that knows it is killed.

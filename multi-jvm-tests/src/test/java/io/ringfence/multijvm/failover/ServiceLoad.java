@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** A service without a replica that writes at a steady pace, and waits for no earlier outcome. */
+/** A service without a replica that writes at a fixed rate, without waiting for outcomes. */
 final class ServiceLoad implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(20);
     private static final Call WRITE = new Call.Put("value", Guard.none());
@@ -35,7 +35,7 @@ final class ServiceLoad implements AutoCloseable {
         this.gateway = ServiceDoor.open(cluster, jvm);
     }
 
-    /** Waits until the service has joined, and then begins. */
+    /** Waits until the service has joined, and starts the load. */
     void begin() {
         cluster.await("the service writes", TestCluster.FORMING, this::write);
         pace.scheduleAtFixedRate(
@@ -49,7 +49,9 @@ final class ServiceLoad implements AutoCloseable {
         return done;
     }
 
-    /** From then until the first write that was sent later is acknowledged. Waits for it. */
+    /**
+     * The time from {@code nanos} until a write sent after it is acknowledged. Blocks until then.
+     */
     Duration outageSince(long nanos) {
         cluster.await(
                 "a write of the service is acknowledged",
@@ -65,7 +67,7 @@ final class ServiceLoad implements AutoCloseable {
                 .min(Comparator.naturalOrder());
     }
 
-    /** From then until each write that was sent in the time of that outage has an outcome. */
+    /** The time from {@code nanos} until each write sent during the outage has an outcome. */
     Duration outcomesSince(long nanos) {
         long end = nanos + outageSince(nanos).toNanos();
         return Duration.ofNanos(
@@ -76,7 +78,7 @@ final class ServiceLoad implements AutoCloseable {
                         .orElseThrow());
     }
 
-    /** Waits until one more write is acknowledged, and begins no further write. */
+    /** Waits until one more write is acknowledged, and stops sending. */
     void stop() {
         outageSince(System.nanoTime());
         pace.shutdownNow();

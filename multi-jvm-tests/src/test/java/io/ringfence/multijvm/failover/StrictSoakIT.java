@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * {@code mvn verify -Psoak}: whatever can befall a minority befalls it, one thing after the other,
- * while clients write. It asks for nothing but that all be right in the end.
+ * {@code mvn verify -Psoak}: injects every kind of fault into a minority, one after another, while
+ * clients write. It checks only correctness, at the end.
  */
 @Tag("soak")
 @SharesCluster
@@ -38,7 +38,7 @@ class StrictSoakIT {
     private static final int COUNTERS = 4;
     private static final int INCREMENTS = 25;
 
-    /** Writes that a fault lasts, and then the time without one. */
+    /** How many writes a fault lasts, and also the interval after it. */
     private static final int WRITES_MEANWHILE = 300;
 
     private static final Duration AT_MOST = Duration.ofMinutes(3);
@@ -48,7 +48,7 @@ class StrictSoakIT {
             new ClusterExtension(
                     ClusterPlan.three("strict").withNetwork().withConfig("short-log.conf"));
 
-    /** What befalls one replica, and how it ends. */
+    /** A fault of one replica, and its repair. */
     private enum Fault {
         KILLED(TestCluster::kill, TestCluster::start),
         WIPED(TestCluster::killAndWipe, TestCluster::start),
@@ -56,7 +56,7 @@ class StrictSoakIT {
         CUT_OFF(
                 (cluster, replica) -> cluster.network().isolate(replica, Link.State.BLACK_HOLE),
                 (cluster, replica) -> cluster.network().heal()),
-        /** The node starts it again by itself. */
+        /** The node restarts its database by itself. */
         DATABASE_KILLED(TestCluster::killDatabase, (cluster, replica) -> {});
 
         private final BiConsumer<TestCluster, String> begin;
@@ -109,7 +109,7 @@ class StrictSoakIT {
             fault.begin.accept(cluster, replica);
             load.awaitMore(WRITES_MEANWHILE, AT_MOST);
             fault.end.accept(cluster, replica);
-            // One at a time: a majority of sound replicas is what the promise is made for.
+            // One fault at a time, because the guarantees assume a healthy majority.
             cluster.awaitBack(replica, AT_MOST);
             load.awaitMore(WRITES_MEANWHILE, AT_MOST);
         }

@@ -24,27 +24,27 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A program of three nodes with many groups, each with a replica on every node. */
+/** An application with three nodes and many groups, each with a replica on every node. */
 class ManyGroupsIT {
     private static final Path DIRECTORY =
             Path.of("target", "multi-jvm", "many-groups").toAbsolutePath();
 
-    /** The JVMs and their databases start at once, on whatever processors there are. */
+    /** The JVMs and their databases start at once, however few CPUs there are. */
     private static final Duration START = TestCluster.FORMING;
 
     private static final Duration EVEN_TARGET = Duration.ofSeconds(10);
 
     private static final Duration FIFTY_TARGET = Duration.ofSeconds(60);
 
-    /** The longest gap between the writes of a group that lost nothing. */
+    /** The longest gap between the writes of a group whose leader survived. */
     private static final Duration GAP_TARGET = Duration.ofSeconds(1);
 
-    /** Between the writes of each group at each node. */
+    /** The pause between writes, per group and node. */
     private static final long PAUSE_MILLIS = 200;
 
     private static final String[] PATIENT = ClusterPlan.patientSettings().toArray(String[]::new);
 
-    /** So many writes show that a group goes on. */
+    /** The number of writes that shows that a group makes progress. */
     private static final long FURTHER = 10;
 
     private static final String SESSIONS =
@@ -91,7 +91,7 @@ class ManyGroupsIT {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** How many leaders each node has, as that one says. */
+    /** The number of leaders per node, as the given node reports it. */
     private static Map<String, Long> leaders(ManyGroupsNode node) {
         return node.groups().values().stream()
                 .collect(Collectors.groupingBy(Seen::leader, TreeMap::new, Collectors.counting()));
@@ -130,7 +130,8 @@ class ManyGroupsIT {
     }
 
     @Test
-    @DisplayName("G8 the journal of one group is damaged: the others on that node go on")
+    @DisplayName(
+            "G8 the journal of one group is damaged: the other groups on that node keep serving")
     void aDamagedJournalHarmsItsOwnGroupOnly() {
         start(4, PAUSE_MILLIS);
         ManyGroupsNode damaged = nodes.get(1);
@@ -171,7 +172,7 @@ class ManyGroupsIT {
                                                         "continues without r2 of group g02")));
     }
 
-    /** Until each group has done so many more by that node. */
+    /** Waits until each group has completed that many more writes through the node. */
     private void awaitWrites(ManyGroupsNode node, long more) {
         Map<String, Seen> before = node.groups();
         assertThat(before).isNotEmpty();

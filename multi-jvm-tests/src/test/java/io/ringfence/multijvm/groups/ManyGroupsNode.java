@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A node of a program with many groups ({@link ManyGroups}), and what it says of them. */
+/** A node that runs {@link ManyGroups}, and its reports. */
 final class ManyGroupsNode {
     private static final Duration ANSWER = Duration.ofMinutes(1);
 
@@ -27,11 +27,11 @@ final class ManyGroupsNode {
     private int asked;
 
     /**
-     * One group as that node sees it.
+     * One group as the node sees it.
      *
-     * @param leader the replica on its node; {@code -} without one
-     * @param writes done by this node since its start
-     * @param gapMillis the longest time without one since the last question
+     * @param leader the replica on the leader's node; {@code -} without a leader
+     * @param writes completed by this node since its start
+     * @param gapMillis the longest time without a write since the last poll
      */
     record Seen(String leader, long writes, long gapMillis) {}
 
@@ -45,7 +45,7 @@ final class ManyGroupsNode {
     }
 
     /**
-     * @param settings of Ringfence, as {@code -D} takes them
+     * @param settings Ringfence settings, in the form that {@code -D} takes
      */
     void start(int groups, long pauseMillis, String... settings) {
         List<String> jvm = new ArrayList<>(SharedClasses.options());
@@ -53,7 +53,8 @@ final class ManyGroupsNode {
         jvm.add("-Dringfence.replica=" + place.replica());
         jvm.add("-Dakka.remote.artery.canonical.hostname=127.0.0.1");
         jvm.add("-Dakka.remote.artery.canonical.port=" + place.port());
-        // All of them: an only seed that was downed would found a cluster, and never leave it.
+        // All nodes are seeds: a single seed that was downed would form its own cluster and stay in
+        // it.
         for (int i = 0; i < seeds.size(); i++) {
             String address = seeds.get(i).address();
             jvm.add("-Dakka.cluster.seed-nodes." + i + "=akka://ringfence@" + address);

@@ -14,9 +14,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A team with a cluster does what {@code docs/use/existing-cluster.md} says, and sees what it says.
- */
+/** Follows {@code docs/use/existing-cluster.md}, and checks the output that the page shows. */
 class ExistingClusterIT {
     private static final List<String> REPLICAS = List.of("r1", "r2", "r3");
 
@@ -35,8 +33,8 @@ class ExistingClusterIT {
     }
 
     @Test
-    @DisplayName("G9 each file, command and answer of the page on existing clusters is as it says")
-    void thePageIsTrue() throws IOException {
+    @DisplayName("G9 each file, command and output on the page about existing clusters is correct")
+    void thePageIsCorrect() throws IOException {
         Map<String, String> ports = new TreeMap<>();
         for (int port = 2551; port <= 2554; port++) {
             ports.put(Integer.toString(port), Integer.toString(Ports.free()));

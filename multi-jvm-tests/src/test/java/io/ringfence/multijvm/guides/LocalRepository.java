@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A local repository of Maven in which a newcomer has installed our modules: all else that the
- * build of these tests has is there by links.
+ * A local Maven repository in which our modules are installed as a newcomer would do it. All other
+ * artifacts are links into the repository of this build.
  */
 final class LocalRepository {
     /** How one installs our modules from a clone. */
@@ -27,7 +27,7 @@ final class LocalRepository {
     private static final Path ROOT = TARGET.resolve("local-repository");
     private static final Path CHECKOUT = TARGET.resolve("checkout");
 
-    /** What a build made, and is spared here; it makes the rest again, jars above all. */
+    /** The build output that is reused. Everything else is built again, above all the jars. */
     private static final Set<String> COMPILED = Set.of("classes");
 
     /** The build that runs these tests compiles the sources, and checks their layout. */
@@ -39,7 +39,7 @@ final class LocalRepository {
 
     private LocalRepository() {}
 
-    /** Makes it as the README says, unless a story before this one did. */
+    /** Creates the repository as the README says, unless an earlier test did. */
     static synchronized void makeOnce() throws IOException {
         if (made) return;
         assertThat(Path.of("../README.md")).content().contains(INSTALL);
@@ -55,9 +55,9 @@ final class LocalRepository {
     }
 
     /**
-     * Another one, with the modules of a release.
+     * Another repository, with the modules of a release.
      *
-     * @param ours the directory of our group in that release
+     * @param ours the directory of our Maven group in that release
      */
     static Path with(Path ours) throws IOException {
         Path root = TARGET.resolve("release-repository");
@@ -68,13 +68,13 @@ final class LocalRepository {
 
     private static void linkAllButOurs(Path root) throws IOException {
         delete(root);
-        // Maven tells it to each test.
+        // Maven passes this property to each test.
         Path outer = Path.of(System.getProperty("localRepository"));
         link(outer, root, "io");
         link(outer.resolve("io"), root.resolve("io"), "ringfence");
     }
 
-    /** Has Maven do it in that directory, with this repository. */
+    /** Runs a Maven command in that directory, with this repository. */
     static Terminal run(String command, Path directory, String name) {
         return run(ROOT, command, directory, name);
     }
@@ -87,7 +87,7 @@ final class LocalRepository {
                 name);
     }
 
-    /** The links, and nothing that they lead to. */
+    /** Deletes links without following them. */
     private static void delete(Path root) throws IOException {
         if (!Files.exists(root)) return;
         try (Stream<Path> all = Files.walk(root)) {

@@ -26,9 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A project outside of ours embeds two groups, and its operators have for them what they have for
- * ours. Where there is a Chromium, pictures of the status page are left in {@code
- * target/status-page}.
+ * An external project embeds two groups, and its operators get the same tools as for our node. If
+ * Chromium is installed, screenshots of the status page are saved in {@code target/status-page}.
  */
 class OwnProjectIT {
     private static final Path SOURCES = Path.of("src", "test", "project");
@@ -73,7 +72,7 @@ class OwnProjectIT {
         nodes.put(replica, Terminal.run(line.toString(), root, replica));
     }
 
-    /** What {@code ./ringfence} says of a group, asked at the node of a replica. */
+    /** Runs {@code ./ringfence} for a group against a replica's node, and returns the output. */
     private String ringfence(String replica, String group, String words) {
         Terminal command = command(replica, group, words);
         assertThat(command.exitCode())
@@ -114,7 +113,7 @@ class OwnProjectIT {
                 .orElse("");
     }
 
-    /** Looks at the page of a group, and leaves a picture. */
+    /** Checks the status page of a group, and saves a screenshot. */
     private void look(String replica, String group, String shown, String picture) throws Exception {
         Optional<Path> program = Chromium.program();
         if (program.isEmpty()) return;
@@ -128,8 +127,8 @@ class OwnProjectIT {
     }
 
     @Test
-    @DisplayName("a project of its own has pages, commands, backups and metrics for two groups")
-    void operatorsHaveForItWhatTheyHaveForOurs() throws Exception {
+    @DisplayName("an external project has pages, commands, backups and metrics for two groups")
+    void anExternalProjectGetsAllOperatorTools() throws Exception {
         build();
         for (String replica : List.of("r1", "r2", "r3")) {
             ports.put(replica, Ports.free());

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code scripts/release} makes, and a project outside of ours that depends on it. */
+/** The output of {@code scripts/release}, and an external project that depends on it. */
 @Tag("release")
 class ReleaseIT {
     private static final String VERSION = "9.8.7";
@@ -92,7 +92,7 @@ class ReleaseIT {
 
     @Test
     @DisplayName("each module has sources, Javadoc, signatures and checksums, and no tests")
-    void itHasWhatMavenCentralAsksFor() throws IOException {
+    void theReleaseMeetsMavenCentralsRequirements() throws IOException {
         try (Stream<Path> files = Files.walk(RELEASED.resolve("repository"))) {
             assertThat(files.filter(file -> file.toString().matches(".*\\.(jar|pom|xml)")))
                     .containsExactlyInAnyOrderElementsOf(artifacts());
@@ -119,7 +119,7 @@ class ReleaseIT {
     }
 
     @Test
-    void theBomHasRingfenceAndAkkaAlone() throws IOException {
+    void theBomListsOnlyRingfenceAndAkka() throws IOException {
         String bom = Files.readString(file("bom", ".pom"));
         assertThat(bom).doesNotContain("<parent>");
         assertThat(JARS).allMatch(module -> bom.contains(">ringfence-" + module + "<"));

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
-/** A process of {@code examples/spring-boot}. Answers are whole, with their status lines. */
+/** A process of {@code examples/spring-boot}. Responses include their status lines. */
 final class SpringNode implements AutoCloseable {
     private static final String ORDER =
             """
@@ -69,7 +69,8 @@ final class SpringNode implements AutoCloseable {
     }
 
     /**
-     * @param meanwhile runs when the server has taken the request, and before it asks the group
+     * @param meanwhile runs after the server has accepted the request, and before it calls the
+     *     group
      */
     String order(Runnable meanwhile) throws IOException {
         try (Socket socket = send(ORDER)) {

@@ -9,23 +9,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The programs that a page starts, each at a terminal with a name. */
+/** The processes that a page starts, each in a named terminal. */
 final class Terminals {
     private final Path root;
     private final Map<String, Terminal> terminals = new TreeMap<>();
     private final Map<String, String> processes = new TreeMap<>();
 
     /**
-     * @param root of the page's project
+     * @param root the directory of the page's project
      */
     Terminals(Path root) {
         this.root = root;
     }
 
     /**
-     * Starts all, and then waits until each says its process.
+     * Starts all commands, and waits until each prints its process id.
      *
-     * @param commands by the names of their terminals
+     * @param commands by terminal name
      */
     void start(Map<String, String> commands) {
         commands.forEach((name, command) -> terminals.put(name, Terminal.run(command, root, name)));
@@ -38,13 +38,13 @@ final class Terminals {
         processes.put(name, words[1]);
     }
 
-    /** Ends that one in order, as Ctrl-C does, and starts another program in its place. */
+    /** Stops the terminal's process gracefully, as Ctrl-C does, and starts another command. */
     void replace(String name, String command) {
         terminals.get(name).end();
         start(Map.of(name, command));
     }
 
-    /** Lines {@code r1> what is typed}, each followed by its answer. */
+    /** Plays lines like {@code r1> input}, each followed by the expected output. */
     void talk(List<String> dialogue) {
         for (int i = 0; i < dialogue.size(); i += 2) {
             String[] typed = dialogue.get(i).split("> ");
@@ -54,13 +54,13 @@ final class Terminals {
         }
     }
 
-    /** Runs a command that names a {@code PROCESS}: that of this terminal. */
+    /** Runs a command in which {@code PROCESS} stands for the terminal's process id. */
     void kill(String command, String name) {
         String kill = command.replace("PROCESS", processes.get(name));
         assertThat(Terminal.run(kill, root, "kill").exitCode()).isZero();
     }
 
-    /** Ends all, and the databases of those replicas. */
+    /** Stops all processes, and the databases of those replicas. */
     void endAll(List<String> replicas) {
         killAll();
         for (String replica : replicas) {
@@ -69,7 +69,7 @@ final class Terminals {
         }
     }
 
-    /** Kills the programs alone. */
+    /** Kills the processes, but not their databases. */
     void killAll() {
         terminals.values().forEach(Terminal::kill);
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A newcomer does what {@code docs/use/tutorial.md} says, and sees what it says. */
+/** Follows {@code docs/use/tutorial.md}, and checks the output that the page shows. */
 class TutorialIT {
     private static final List<String> REPLICAS = List.of("r1", "r2", "r3");
 
@@ -34,8 +34,8 @@ class TutorialIT {
     }
 
     @Test
-    @DisplayName("each file, command and answer of the tutorial is as it says")
-    void theTutorialIsTrue() throws IOException {
+    @DisplayName("each file, command and output in the tutorial is correct")
+    void theTutorialIsCorrect() throws IOException {
         TutorialPage page =
                 TutorialPage.read(
                         "tutorial.md", Map.of("2551", port(), "2552", port(), "2553", port()));
@@ -76,7 +76,7 @@ class TutorialIT {
         }
     }
 
-    /** The page on changes shows how the project's test finds one. */
+    /** The page on changes shows how the project's test finds this mistake. */
     private static void makeMistake(TutorialProject project) throws IOException {
         TutorialPage page = TutorialPage.read("state-machines.md", Map.of());
         page.takeOnly("## A test finds mistakes");

@@ -14,16 +14,16 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A page of {@code docs}, of which each block is handed out once. */
+/** A page in {@code docs}. Each of its code blocks can be taken once. */
 final class TutorialPage {
     private static final String CHANGE = "diff";
     private static final Pattern FILE = Pattern.compile("`([\\w/.-]+)`:$");
     private static final Set<String> NO_FILE = Set.of("", "sh", CHANGE);
 
     /**
-     * @param heading that it is below
-     * @param before the last line of text before it
-     * @param language empty for what is said at terminals
+     * @param heading the heading above the block
+     * @param before the last line of text before the block
+     * @param language empty for terminal sessions
      */
     private record Block(String heading, String before, String language, String text) {}
 
@@ -32,8 +32,8 @@ final class TutorialPage {
     private TutorialPage() {}
 
     /**
-     * @param name of its file
-     * @param replaced what stands for something else here: ports, as on the page
+     * @param name the file name
+     * @param replaced substitutions, such as for the ports on the page
      */
     static TutorialPage read(String name, Map<String, String> replaced) {
         TutorialPage page = new TutorialPage();
@@ -70,12 +70,12 @@ final class TutorialPage {
         }
     }
 
-    /** Leaves out all blocks but those directly below that heading. */
+    /** Drops all blocks except those directly below that heading. */
     void takeOnly(String heading) {
         blocks.removeIf(block -> !block.heading.equals(heading));
     }
 
-    /** What stands in files, by their names in the project. */
+    /** File contents, by their paths in the project. */
     Map<String, String> takeFiles() {
         Map<String, String> files = new TreeMap<>();
         for (Block block : List.copyOf(blocks)) {
@@ -87,7 +87,7 @@ final class TutorialPage {
         return files;
     }
 
-    /** The next changes of files, by the names of these. */
+    /** The next diffs, by file path. */
     Map<String, String> takeChanges() {
         Map<String, String> changes = new TreeMap<>();
         while (!blocks.isEmpty() && blocks.get(0).language.equals(CHANGE)) {
@@ -98,12 +98,12 @@ final class TutorialPage {
         return changes;
     }
 
-    /** The next command of a shell. */
+    /** The next shell command. */
     String takeCommand() {
         return take("sh").strip();
     }
 
-    /** What is typed and answered next, a line each. */
+    /** The lines of the next terminal session. */
     List<String> takeDialogue() {
         return take("").lines().toList();
     }
@@ -116,7 +116,7 @@ final class TutorialPage {
         return blocks.remove(0).text;
     }
 
-    /** Whether all of it was used. */
+    /** Whether every block was taken. */
     boolean isDone() {
         return blocks.isEmpty();
     }

@@ -16,12 +16,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The project that a page makes, built by Maven. */
+/** The Maven project that a page creates. */
 final class TutorialProject {
     private static final Pattern VERSION =
             Pattern.compile("<artifactId>([^<]+)</artifactId>\\s*<version>([^<]+)</version>");
 
-    /** It may have to fetch plugins that our own build does without. */
+    /** The build may have to fetch plugins that our own build does not use. */
     private static final Duration BUILD = Duration.ofMinutes(15);
 
     private final Path root;
@@ -30,9 +30,6 @@ final class TutorialProject {
         this.root = root;
     }
 
-    /**
-     * @param files by their names
-     */
     void write(Map<String, String> files) {
         files.forEach(
                 (name, text) -> {
@@ -45,12 +42,12 @@ final class TutorialProject {
                 });
     }
 
-    /** With the files of a project that is in our checkout. */
+    /** Copies the files of a project in our checkout. */
     void copy(Path sources) throws IOException {
         try (Stream<Path> files = Files.walk(sources)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Path name = sources.relativize(file);
-                // What somebody made who tried it in place.
+                // Skip the output of a build that was run in place.
                 if (name.getNameCount() > 1 && !name.startsWith("src")) continue;
                 write(Map.of(name.toString(), Files.readString(file)));
             }
@@ -58,7 +55,7 @@ final class TutorialProject {
     }
 
     /**
-     * @param changes by the names of the files, each with lines as a diff has them
+     * @param changes diffs, by file path
      */
     void change(Map<String, String> changes) throws IOException {
         for (Map.Entry<String, String> change : changes.entrySet()) {
@@ -82,7 +79,7 @@ final class TutorialProject {
                 .collect(joining());
     }
 
-    /** What its {@code pom.xml} names a version of, our own build has in the same. */
+    /** Asserts that the versions in the project's {@code pom.xml} match our own build. */
     void checkVersions() throws IOException {
         Map<String, String> named = versions(root.resolve("pom.xml"));
         assertThat(named.values().remove("1")).as("its own version is 1").isTrue();
@@ -100,16 +97,13 @@ final class TutorialProject {
     }
 
     /**
-     * Has Maven do it. The project's own test runs with fewer seeds.
-     *
-     * @param command of Maven's
-     * @return what Maven said
+     * Runs a Maven command, and returns its output. The project's own test runs with fewer seeds.
      */
     String build(String command) {
         return build(command, 0);
     }
 
-    /** The same when Maven finds a mistake. */
+    /** Runs a Maven command that must fail, and returns its output. */
     String buildInVain(String command) {
         return build(command, 1);
     }

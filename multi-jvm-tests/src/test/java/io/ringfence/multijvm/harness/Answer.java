@@ -3,20 +3,19 @@ package io.ringfence.multijvm.harness;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.function.Function;
 
-/** What came of a request, which is exactly one of three. */
+/** The outcome of a request: done, rejected or unknown. */
 public sealed interface Answer<T> {
-    /** It was done. */
     record Done<T>(T value) implements Answer<T> {}
 
     /**
      * Certainly nothing was applied.
      *
-     * @param status of HTTP; {@link #UNREACHED} when nobody listened
-     * @param problem the whole answer
+     * @param status the HTTP status; {@link #UNREACHED} if the connection failed
+     * @param problem the response body
      */
     record Rejected<T>(int status, String detail, JsonNode problem) implements Answer<T> {}
 
-    /** It may have been applied, or may yet be. */
+    /** The request may have been applied, or may still be. */
     record Unknown<T>(String reason) implements Answer<T> {}
 
     int UNREACHED = 0;
@@ -25,12 +24,11 @@ public sealed interface Answer<T> {
         return this instanceof Done;
     }
 
-    /** Whether it was rejected with that status. */
     default boolean isRejected(int status) {
         return this instanceof Rejected<T> rejected && rejected.status() == status;
     }
 
-    /** The value of what has to be done by now. */
+    /** The value. Fails unless the outcome is {@link Done}. */
     default T done() {
         if (this instanceof Done<T> done) return done.value();
         throw new AssertionError("not done: " + this);

@@ -5,12 +5,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Waits until something is so, and at most so long. */
+/** Polls a condition until it holds or times out. */
 public final class Await {
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration LONG_PAUSE = Duration.ofMillis(300);
 
-    /** A longer pause is at most this part of the time that was waited. */
+    /** A longer poll interval is at most the time already waited, divided by this. */
     private static final int PARTS = 10;
 
     private Await() {}
@@ -20,7 +20,7 @@ public final class Await {
     }
 
     /**
-     * @param situation is told when the time is over
+     * @param situation describes the state, for the message after a timeout
      */
     public static void until(
             String what, Duration atMost, BooleanSupplier condition, Supplier<String> situation) {
@@ -28,8 +28,8 @@ public final class Await {
     }
 
     /**
-     * The same for what stays so. The longer it takes, the more seldom it is looked at: JVMs that
-     * start need the processor time that answering takes.
+     * Polls with backoff, for a condition that stays true. Starting JVMs need the CPU time that
+     * responding would take.
      */
     static void untilLasting(
             String what, Duration atMost, BooleanSupplier condition, Supplier<String> situation) {
@@ -56,7 +56,7 @@ public final class Await {
         return last.get().done();
     }
 
-    /** Whether it became so in time. */
+    /** Whether the condition became true in time. */
     public static boolean holds(Duration atMost, BooleanSupplier condition) {
         return holds(atMost, condition, PAUSE);
     }

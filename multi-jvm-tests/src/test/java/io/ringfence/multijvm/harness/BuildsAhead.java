@@ -12,14 +12,14 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Runs the builds that stories need while other stories wait for timeouts. {@link ClusterOrder} has
- * those with such a build come late.
+ * Runs the builds that tests need while other tests wait for timeouts. {@link ClusterOrder}
+ * schedules the tests with such a build late.
  */
 public final class BuildsAhead implements TestExecutionListener {
     /** Lowers the priority of a command. At the lowest, a busy machine would starve it. */
     public static final String WHEN_IDLE = "nice -n 5 ";
 
-    /** A static method that builds something once, however often and by whom it is called. */
+    /** Marks a static method that builds something once, however often it is called. */
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.METHOD)
     public @interface Build {}

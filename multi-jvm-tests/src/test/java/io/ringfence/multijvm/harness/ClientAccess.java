@@ -12,19 +12,19 @@ import java.util.Optional;
 /**
  * How clients reach nodes.
  *
- * @param token that they show
+ * @param token the bearer token that they send
  */
 public record ClientAccess(HttpTransport http, String scheme, Optional<String> token) {
     private static final Duration CONNECT = Duration.ofSeconds(2);
 
-    /** The handshake counts as a part of it, and is work. */
+    /** Includes the TLS handshake, which needs CPU time. */
     private static final Duration CONNECT_TLS = Duration.ofSeconds(10);
 
     private static final ClientAccess PLAIN =
             new ClientAccess(
                     new HttpTransport(CONNECT, Optional.empty()), "http", Optional.empty());
 
-    /** As nodes want it that were started with those options. */
+    /** The access that nodes with those options require. */
     public static ClientAccess of(List<String> options) {
         Optional<Path> authority = file("--tls-ca", options);
         Optional<String> token = file("--http-token-file", options).map(ClientAccess::text);

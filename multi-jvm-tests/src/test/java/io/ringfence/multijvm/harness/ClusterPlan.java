@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Which cluster a story wants.
+ * The cluster that a test needs.
  *
- * @param name of its directory below {@code target/multi-jvm}
- * @param replicas that found the group, one node for each
- * @param later replicas that may join the group; the seeds name their nodes from the beginning
+ * @param name its directory below {@code target/multi-jvm}
+ * @param replicas the initial voters, one per node
+ * @param later replicas that may join later; their nodes are seeds from the start
  * @param profile {@code default} or {@code fast}
- * @param options further ones of the command {@code node}, for every node
- * @param jvm options of every node's JVM, beside those that all have
- * @param network whether a {@link Network} stands between the nodes
- * @param clocks what is added to the wall clock of a replica's node; those not named are right
+ * @param options additional options of the {@code node} command, for every node
+ * @param jvm additional JVM options, for every node
+ * @param network whether traffic between the nodes goes through a {@link Network}
+ * @param clocks the wall clock offset of a replica's node; zero if absent
  */
 public record ClusterPlan(
         String name,
@@ -33,15 +33,15 @@ public record ClusterPlan(
     private static final Optional<String> MEASURED =
             Optional.ofNullable(System.getProperty("profile"));
 
-    /** Shared by tests in which no leader falls silent. */
+    /** Shared by tests in which no leader becomes unresponsive. */
     public static final ClusterPlan PATIENT = three("patient").patient();
 
     /** Shared by tests that need the timeouts of the profile {@code default}. */
     public static final ClusterPlan DEFAULT = three("default-profile").withProfile("default");
 
     /**
-     * The same with a snapshot every 200 entries, and 50 entries kept behind it. All tests of
-     * {@code mvn verify} share it. No pause outlasts its downing margin.
+     * A snapshot every 200 entries, with 50 entries kept behind it. All tests of {@code mvn verify}
+     * share it. No pause outlasts its downing margin.
      */
     public static final ClusterPlan SHORT_LOG =
             three("short-log")
@@ -57,7 +57,7 @@ public record ClusterPlan(
         return founded(name, "r1", "r2", "r3");
     }
 
-    /** One node, which is a group of its own. */
+    /** A single-node group. */
     public static ClusterPlan one(String name) {
         return founded(name, "r1");
     }
@@ -78,7 +78,7 @@ public record ClusterPlan(
     }
 
     /**
-     * @param resource a file of settings
+     * @param resource a configuration file
      */
     public ClusterPlan withConfig(String resource) {
         Path file = Path.of("target", "test-classes", resource).toAbsolutePath();
@@ -99,7 +99,7 @@ public record ClusterPlan(
     }
 
     /**
-     * With timeouts so long that a busy machine causes no election. A leader whose process ends is
+     * Sets timeouts so long that a busy machine causes no election. A leader whose process exits is
      * still replaced at once.
      */
     public ClusterPlan patient() {
@@ -124,7 +124,7 @@ public record ClusterPlan(
         return new ClusterPlan(name, replicas, later, profile, options, jvm, network, offsets);
     }
 
-    /** Options of that replica's JVM. */
+    /** The JVM options of that replica's node. */
     List<String> jvmOf(String replica) {
         if (!clocks.containsKey(replica)) return jvm;
         List<String> all = new ArrayList<>(jvm);

@@ -2,7 +2,7 @@ package io.ringfence.multijvm.harness;
 
 import org.apache.hc.core5.http.HttpRequest;
 
-/** What must be so for a write to happen, as a header of the request. */
+/** The precondition of a write, as a request header. */
 public record Condition(String header, String value) {
     public static final Condition NONE = new Condition("", "");
     public static final Condition ABSENT = new Condition("If-None-Match", "*");

@@ -2,7 +2,7 @@ package io.ringfence.multijvm.harness;
 
 import java.time.Duration;
 
-/** The largest heap that any node of a cluster had, whenever it was looked at. */
+/** Samples the heap usage of a cluster's nodes, and keeps the maximum. */
 public final class HeapWatch {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
@@ -14,7 +14,7 @@ public final class HeapWatch {
         this.cluster = cluster;
     }
 
-    /** May be called often: it looks now and then. */
+    /** May be called often: it samples only now and then. */
     public void look() {
         if (System.nanoTime() - lookedNanos < PAUSE.toNanos()) return;
         for (Node node : cluster.responsive()) {

@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code journal inspect} tells of the replica of a node that does not run. */
+/** The output of {@code journal inspect} for the replica of a stopped node. */
 public record Inspection(JsonNode json) {
     private static final Duration PATIENCE = TestCluster.FORMING;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Of one in which nothing is missing or damaged. */
+    /** Inspects a replica in which nothing may be missing or damaged. */
     public static Inspection ofSound(Node node, Path logs) {
         String directory = node.dataDirectory().toString();
         List<String> words = List.of("journal", "inspect", "--json", "--data-dir", directory);
@@ -33,7 +33,7 @@ public record Inspection(JsonNode json) {
         return json.required("remembers").textValue();
     }
 
-    /** The last events, but for votes: whoever asks a sound replica for one gets it. */
+    /** The last events without votes, which a healthy replica may grant at any time. */
     public List<String> lastButVotes() {
         List<String> lines = new ArrayList<>();
         json.required("last").forEach(line -> lines.add(line.textValue()));
@@ -45,7 +45,7 @@ public record Inspection(JsonNode json) {
         return json.required("events").intValue();
     }
 
-    /** A line for each that is there, whole or not, or should be. */
+    /** One line per snapshot, whether it is complete, incomplete or missing. */
     public List<String> snapshots() {
         List<String> lines = new ArrayList<>();
         json.required("snapshots").forEach(line -> lines.add(line.textValue()));

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Asks a JVM about itself, with the JDK's {@code jcmd}. */
+/** Runs the JDK's {@code jcmd} against a JVM. */
 final class Jcmd {
     private static final int SECONDS_MAX = 10;
     private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
@@ -16,7 +16,8 @@ final class Jcmd {
     private Jcmd() {}
 
     /**
-     * @param file takes what it says; nothing when the JVM is gone, or does not answer in time
+     * @param file receives the output, which is empty if the JVM is gone or does not respond in
+     *     time
      */
     static String ask(long pid, Path file, String... words) {
         List<String> command = new ArrayList<>(List.of(JCMD.toString(), Long.toString(pid)));

@@ -2,7 +2,7 @@ package io.ringfence.multijvm.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** Who leads, as the answer to an operator tells it. */
+/** The leader and its epoch, from the response to an operator request. */
 public record Leadership(String leader, long epoch) {
     static Leadership of(JsonNode json) {
         return new Leadership(

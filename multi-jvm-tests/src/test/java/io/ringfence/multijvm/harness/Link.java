@@ -10,26 +10,25 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** The way from one node to another: all connections that the first one opened to the second. */
+/** The link from one node to another: all connections that the first opened to the second. */
 public final class Link {
     /**
-     * What happens to what is sent. TCP hides it that a packet was lost: what a program sees of
-     * that are bytes that come late, and connections that end.
+     * What happens to the traffic. TCP hides packet loss, so an application sees only late bytes
+     * and broken connections.
      */
     public sealed interface State {
-        /** It arrives. */
+        /** Traffic passes. */
         State WHOLE = new Whole();
 
-        /** It is held back, and nobody is told: as if packets were dropped, until they are not. */
+        /** Traffic is held back silently, as if packets were dropped until the link heals. */
         State BLACK_HOLE = new BlackHole();
 
         /** Connections break, and new ones are refused. */
         State CUT = new Cut();
 
-        /** How much longer something is held back; {@code HELD} while the state lasts. */
+        /** How much longer data is held back; {@code HELD} while the state lasts. */
         long holdNanos(Passage passage);
 
-        /** See {@link #WHOLE}. */
         record Whole() implements State {
             @Override
             public long holdNanos(Passage passage) {
@@ -37,7 +36,6 @@ public final class Link {
             }
         }
 
-        /** See {@link #BLACK_HOLE}. */
         record BlackHole() implements State {
             @Override
             public long holdNanos(Passage passage) {
@@ -45,7 +43,6 @@ public final class Link {
             }
         }
 
-        /** See {@link #CUT}. */
         record Cut() implements State {
             @Override
             public long holdNanos(Passage passage) {
@@ -54,10 +51,9 @@ public final class Link {
         }
 
         /**
-         * It arrives so much later, in the order in which it was sent; new connections as well. As
-         * much as ever passes in a time.
+         * Data and new connections are delayed, in order. Throughput is not limited.
          *
-         * @param jitter at most so much more, by chance
+         * @param jitter the maximum random extra delay
          */
         record Delayed(Duration least, Duration jitter) implements State {
             @Override
@@ -68,11 +64,10 @@ public final class Link {
         }
 
         /**
-         * All connections break at once, again and again, and new ones are taken: what becomes of a
-         * connection that lost too much.
+         * All connections are reset repeatedly, as after heavy packet loss. New ones are accepted.
          *
-         * @param mean of the times between, which are as long as those of independent accidents
-         * @param seed out of which they come
+         * @param mean the mean of the exponentially distributed intervals
+         * @param seed for the random intervals
          */
         record Resetting(Duration mean, long seed) implements State {
             @Override
@@ -81,7 +76,7 @@ public final class Link {
             }
         }
 
-        /** A whole link and a black hole by turns, whole first. */
+        /** Alternates between a healthy link and a black hole, starting healthy. */
         record Flapping(Duration whole, Duration blackHole) implements State {
             @Override
             public long holdNanos(Passage passage) {
@@ -93,15 +88,15 @@ public final class Link {
     }
 
     /**
-     * Of something that wants to pass.
+     * Data that waits to pass.
      *
-     * @param waitedNanos since it was sent
-     * @param stateNanos since the link is in its state
-     * @param chance its own: from 0 to 1
+     * @param waitedNanos the time since it was sent
+     * @param stateNanos the time since the link entered its state
+     * @param chance a random number from 0 to 1, fixed for this data
      */
     record Passage(long waitedNanos, long stateNanos, double chance) {}
 
-    /** Until the link is in another state. */
+    /** Held until the link changes its state. */
     static final long HELD = Long.MAX_VALUE;
 
     private final Set<Socket> connections = new HashSet<>();
@@ -129,7 +124,8 @@ public final class Link {
             while (true) {
                 double share = -Math.log(1 - random.nextDouble());
                 next += (long) (resetting.mean().toNanos() * share);
-                // The very state that was set: an equal one that came later has its own thread.
+                // Compares by identity, because an equal state that was set later has its own
+                // thread.
                 while (state == resetting && System.nanoTime() - next < 0) {
                     TimeUnit.NANOSECONDS.timedWait(this, next - System.nanoTime());
                 }
@@ -146,7 +142,7 @@ public final class Link {
         all.forEach(Link::reset);
     }
 
-    /** Takes part in the link's fate from now on; false when it is cut. */
+    /** Subjects the sockets to the link's faults. Returns false if the link is cut. */
     synchronized boolean join(Socket... sockets) {
         if (state == State.CUT) return false;
         connections.addAll(Set.of(sockets));
@@ -158,9 +154,9 @@ public final class Link {
     }
 
     /**
-     * Waits until what was sent then may pass.
+     * Waits until data sent at that time may pass.
      *
-     * @param chance its own: from 0 to 1
+     * @param chance a random number from 0 to 1, fixed for this data
      */
     synchronized void awaitPassage(long sentNanos, double chance) throws InterruptedException {
         while (true) {
@@ -172,13 +168,13 @@ public final class Link {
         }
     }
 
-    /** Ends a connection as a machine does that knows nothing of it. */
+    /** Closes a connection with a TCP reset. */
     static void reset(Socket socket) {
         try {
             if (isOpen(socket)) socket.setSoLinger(true, 0);
             socket.close();
         } catch (IOException e) {
-            // It ended just before, on the other side or in another thread: it was to end.
+            // The peer or another thread may have closed it just before, which is fine.
             if (isOpen(socket)) throw new IllegalStateException("cannot end " + socket, e);
         }
     }

@@ -4,11 +4,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Which lives nodes live, and under which leader: equal as long as none of it is another. */
+/**
+ * The leader and each node's incarnation. Equal as long as no election, restart or downing
+ * happened.
+ */
 public record Lives(String leader, long epoch, Map<String, Life> ofNodes) {
     /**
-     * @param joinings how often its process replaced its actor system
-     * @param downings how often a node downed it
+     * @param joinings how often the process replaced its actor system
+     * @param downings how often the node was downed
      */
     public record Life(long pid, long joinings, long downings) {}
 

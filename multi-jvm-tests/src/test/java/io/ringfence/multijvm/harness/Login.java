@@ -12,7 +12,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How to log in to the PostgreSQL of a node, while it runs. */
+/** The credentials for the PostgreSQL of a running node. */
 public record Login(String url, String user, String password) {
     private static final int PORT_LINE = 3;
 
@@ -28,12 +28,11 @@ public record Login(String url, String user, String password) {
         }
     }
 
-    /** As the words of a command. */
+    /** As command-line options. */
     public List<String> options() {
         return List.of("--jdbc-url", url, "--jdbc-user", user, "--jdbc-password", password);
     }
 
-    /** Runs statements, one after the other. */
     public void run(String... statements) {
         try (Connection connection = DriverManager.getConnection(url, user, password);
                 Statement statement = connection.createStatement()) {
@@ -43,7 +42,7 @@ public record Login(String url, String user, String password) {
         }
     }
 
-    /** Does something while a transaction is open in which that statement ran. */
+    /** Runs the statement in a transaction, which stays open while the work runs. */
     public void during(String sql, Runnable work) {
         try (Connection connection = DriverManager.getConnection(url, user, password);
                 Statement statement = connection.createStatement()) {
@@ -56,7 +55,7 @@ public record Login(String url, String user, String password) {
         }
     }
 
-    /** The first column of what a query gives. */
+    /** The first column of a query's result. */
     public List<String> column(String query) {
         try (Connection connection = DriverManager.getConnection(url, user, password);
                 Statement statement = connection.createStatement();

@@ -8,23 +8,23 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * An operator who changes the members of the group, and is told who votes then. While nobody leads,
- * or when it is unknown what became of a change, the operator asks again.
+ * Changes the membership as an operator would, and returns the resulting voters. It retries while
+ * there is no leader, or when the outcome is unknown.
  *
- * @param node which is asked; another one each time, perhaps
+ * @param node supplies the node for each attempt
  */
 public record MemberRequests(Supplier<NodeClient> node) {
     private static final Duration CHANGE = Duration.ofSeconds(60);
     private static final Duration OUTCOME = CHANGE.multipliedBy(2);
     private static final int NOT_SERVING = 503;
 
-    /** At the node that leads. */
+    /** Sends the requests to the leader's node. */
     public static MemberRequests of(TestCluster cluster) {
         return new MemberRequests(
                 () -> cluster.node(cluster.awaitLeader(TestCluster.FAILOVER).replica()).client());
     }
 
-    /** Starts further replicas, and has them vote, all from the same moment on. */
+    /** Starts additional replicas, and promotes them in one change. */
     public static List<String> join(TestCluster cluster, String... replicas) {
         start(cluster, replicas);
         MemberRequests members = of(cluster);
@@ -32,7 +32,7 @@ public record MemberRequests(Supplier<NodeClient> node) {
         return members.change("promote", replicas);
     }
 
-    /** Starts a further replica, and has it vote in the place of another one. */
+    /** Starts an additional replica, which replaces a voter. */
     public static List<String> replace(TestCluster cluster, String replica, String with) {
         start(cluster, with);
         return of(cluster).replace(replica, with);
@@ -63,12 +63,12 @@ public record MemberRequests(Supplier<NodeClient> node) {
         return voters(post("replace", both));
     }
 
-    /** Why the group cannot change so. */
+    /** The reason why the group rejects that change. */
     public String refusal(String change, String replica) {
         return post(change, replicas(replica)).rejected().detail();
     }
 
-    /** The entry that changed the members last. */
+    /** The entry of the last membership change. */
     public String changedAt() {
         JsonNode members = outcome(() -> node.get().raw("GET", "/v1/members", new byte[0])).done();
         return members.required("epoch").asText() + "/" + members.required("index").asText();

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /** What a node exports, in Prometheus's text format. */
 public record Metrics(String text) {
-    /** Of the one series of that name with those labels. */
+    /** The value of the only series with that name and those labels. */
     public double value(String name, String... labels) {
         List<String> found =
                 text.lines()

@@ -15,10 +15,9 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A network between nodes in which each direction between two of them can fail by itself. Before
- * each node stands a proxy, at the address that the others know; whose connection it takes, it
- * tells by the address that it comes from, for every node opens its connections from one of its
- * own.
+ * A network in which each direction between two nodes can fail independently. Each node sits behind
+ * a proxy, at the address that the others know. The proxy identifies the caller by its source
+ * address, which is unique to each node.
  */
 public final class Network implements AutoCloseable {
     private record Way(String from, String to) {}
@@ -37,17 +36,17 @@ public final class Network implements AutoCloseable {
         for (Node node : nodes) proxies.put(node.replica(), new Proxy(node));
     }
 
-    /** The address from which a node is to open its connections. */
+    /** The source address of a node's connections. */
     String sourceOf(String replica) {
         return "127.0.1." + (1 + replicas.indexOf(replica));
     }
 
-    /** Where a node is to listen. */
+    /** The port on which the node listens behind its proxy. */
     int portOf(String replica) {
         return proxies.get(replica).behind;
     }
 
-    /** What one node sends to another. */
+    /** The link from one node to another. */
     public Link link(String from, String to) {
         return links.get(new Way(from, to));
     }
@@ -79,7 +78,7 @@ public final class Network implements AutoCloseable {
         proxies.values().forEach(Proxy::close);
     }
 
-    /** Stands before one node. */
+    /** The proxy in front of one node. */
     private final class Proxy {
         private final String to;
         private final int behind = Ports.free();
@@ -107,7 +106,7 @@ public final class Network implements AutoCloseable {
             else daemon(caller + " to " + to, () -> connect(caller, link));
         }
 
-        /** Nothing for whoever is no node, such as one that only looks whether somebody listens. */
+        /** No link for a caller that is not a node, such as a port probe. */
         private Link linkOf(Socket caller) {
             String source = caller.getInetAddress().getHostAddress();
             return replicas.stream()
@@ -161,7 +160,7 @@ public final class Network implements AutoCloseable {
         void run() throws IOException, InterruptedException;
     }
 
-    /** Runs it until it is done, or its connection ends. */
+    /** Runs the job until it finishes or its connection closes. */
     private static Thread daemon(String name, Job job) {
         Thread thread = new Thread(() -> runToTheEnd(job), name);
         thread.setDaemon(true);
@@ -173,7 +172,7 @@ public final class Network implements AutoCloseable {
         try {
             job.run();
         } catch (IOException e) {
-            // A connection that ends is what stories are about: both its sides see it.
+            // Tests break connections on purpose, and both ends notice it.
             Thread.currentThread().setName("ended: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

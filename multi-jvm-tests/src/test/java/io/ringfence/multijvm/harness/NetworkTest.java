@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The network of the stories, between two sockets. */
+/** The test network, between two sockets. */
 class NetworkTest {
     private static final int AT_MOST_MILLIS = 20_000;
     private static final Duration DELAY = Duration.ofMillis(300);
@@ -56,15 +56,15 @@ class NetworkTest {
     }
 
     @Test
-    @DisplayName("what is sent over a whole link arrives, in both directions of a connection")
-    void aWholeLinkPasses() throws IOException {
+    @DisplayName("a healthy link passes data in both directions of a connection")
+    void aHealthyLinkPassesData() throws IOException {
         assertPasses();
         called.getOutputStream().write(7);
         assertThat(caller.getInputStream().read()).isEqualTo(7);
     }
 
     @Test
-    @DisplayName("a delayed link gives everything in its order, none of it earlier than it says")
+    @DisplayName("a delayed link delivers everything in order, and nothing early")
     void aDelayKeepsTheOrder() throws IOException {
         network.link("r1", "r2").set(new Link.State.Delayed(DELAY, SHORT));
         long[] sent = new long[50];
@@ -80,8 +80,8 @@ class NetworkTest {
     }
 
     @Test
-    @DisplayName("a delay is one of each byte's, and none of all bytes together")
-    void aDelayDoesNotLimitWhatPasses() throws IOException {
+    @DisplayName("a delay applies to each byte, and does not accumulate")
+    void aDelayDoesNotLimitThroughput() throws IOException {
         network.link("r1", "r2").set(new Link.State.Delayed(DELAY, Duration.ZERO));
         byte[] much = new byte[8 << 20];
         long began = System.nanoTime();
@@ -103,14 +103,14 @@ class NetworkTest {
     }
 
     @Test
-    @DisplayName("the way back is one of its own: a delay of it does not touch what comes")
-    void directionsAreDelayedByThemselves() throws IOException {
+    @DisplayName("a delay in one direction does not affect the other")
+    void directionsAreDelayedIndependently() throws IOException {
         network.link("r2", "r1").set(new Link.State.Delayed(Duration.ofDays(1), Duration.ZERO));
         assertPasses();
     }
 
     @Test
-    @DisplayName("both ends see that a connection was reset, and a new one is taken")
+    @DisplayName("both ends see a connection reset, and a new connection is accepted")
     void aResetIsSeenByBothEnds() throws IOException {
         network.link("r1", "r2").set(new Link.State.Resetting(Duration.ofMillis(20), 7));
         assertEnds(caller);
@@ -121,8 +121,8 @@ class NetworkTest {
     }
 
     @Test
-    @DisplayName("a link that was told to be whole resets nothing any more")
-    void resetsEnd() throws IOException {
+    @DisplayName("a healed link resets no more connections")
+    void resetsStopWhenTheLinkHeals() throws IOException {
         Duration mean = Duration.ofMillis(20);
         network.link("r1", "r2").set(new Link.State.Resetting(mean, 7));
         assertEnds(caller);
@@ -133,7 +133,7 @@ class NetworkTest {
     }
 
     @Test
-    @DisplayName("a cut link ends connections, and one that is whole again takes new ones")
+    @DisplayName("a cut link closes connections, and accepts new ones once healed")
     void aCutEndsConnections() throws IOException {
         network.between("r1", "r2", Link.State.CUT);
         assertEnds(caller);
@@ -144,7 +144,7 @@ class NetworkTest {
     }
 
     @Test
-    @DisplayName("a black hole keeps what is sent, and gives it when the link is whole again")
+    @DisplayName("a black hole holds data back, and delivers it once healed")
     void aBlackHoleHoldsBack() throws IOException {
         network.isolate("r2", Link.State.BLACK_HOLE);
         caller.getOutputStream().write(1);
@@ -155,8 +155,8 @@ class NetworkTest {
     }
 
     @Test
-    @DisplayName("a flapping link is a black hole every other time, until it is told to be whole")
-    void aFlappingLinkIsWholeAndHoleByTurns() throws IOException {
+    @DisplayName("a flapping link is periodically a black hole, until it is healed")
+    void aFlappingLinkAlternates() throws IOException {
         Duration hole = Duration.ofDays(1);
         network.link("r1", "r2").set(new Link.State.Flapping(SHORT, hole));
         assertSilentFor(SHORT.multipliedBy(2));
@@ -167,8 +167,8 @@ class NetworkTest {
     }
 
     @Test
-    @DisplayName("what a flapping link holds back is the rest of its black hole")
-    void aFlappingLinkGivesWhatItHeldBack() {
+    @DisplayName("a flapping link holds data back only for the rest of the black hole")
+    void aFlappingLinkDeliversWhatItHeldBack() {
         Link.State state = new Link.State.Flapping(Duration.ofNanos(3), Duration.ofNanos(10));
         assertThat(List.of(0L, 2L, 3L, 12L, 13L, 15L, 16L))
                 .map(age -> state.holdNanos(new Link.Passage(0, age, 0)))

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A replica's place: its ports and its directory, and the process that runs there now, if any. */
+/** A replica's ports and directory, and its current process, if any. */
 public final class Node {
     private static final Duration STOP = Duration.ofMinutes(2);
 
-    /** For the outcome of a request: a young JVM on a busy machine takes seconds. */
+    /** The request timeout. A cold JVM on a busy machine takes seconds. */
     private static final Duration OUTCOME = Duration.ofSeconds(20);
 
     private final String replica;
@@ -21,7 +21,7 @@ public final class Node {
     private boolean paused;
     private volatile boolean stopped;
 
-    /** One whose clients need nothing to be let in. */
+    /** A node without TLS or tokens. */
     public Node(String replica, Path directory) {
         this(replica, directory, ClientAccess.of(List.of()));
     }
@@ -71,12 +71,12 @@ public final class Node {
         return process;
     }
 
-    /** How often it has replaced its actor system, up to now. */
+    /** How often the node has replaced its actor system. */
     public long joinings() {
         return linesWith("joining the cluster again");
     }
 
-    /** How often a cluster has let it in, up to now. */
+    /** How often a cluster has welcomed the node. */
     public long welcomes() {
         return linesWith("Welcome from");
     }
@@ -89,7 +89,7 @@ public final class Node {
         return process != null && process.isAlive();
     }
 
-    /** It is there, and not paused. */
+    /** Whether the node is running and not paused. */
     synchronized boolean isResponsive() {
         return isRunning() && !paused;
     }
@@ -106,22 +106,22 @@ public final class Node {
     }
 
     /**
-     * SIGKILL, to the node alone: its database lives on, as it does when a JVM is killed.
+     * Sends SIGKILL to the JVM only. Its database survives, as it does in a real crash.
      *
-     * @return when it was sent, as {@link System#nanoTime} tells it
+     * @return the time of the signal, by {@link System#nanoTime}
      */
     public synchronized long kill() {
         paused = false;
         return process.kill();
     }
 
-    /** SIGTERM, and waits for the end. */
+    /** Sends SIGTERM, and waits for the exit. */
     int stop() {
         return stop(STOP);
     }
 
     /**
-     * @param atMost for a process that has more to do at its end than a node
+     * @param atMost for a process whose shutdown takes longer than a node's
      */
     public int stop(Duration atMost) {
         stopped = true;
@@ -144,7 +144,7 @@ public final class Node {
         paused = false;
     }
 
-    /** Its own status; empty when it does not answer. */
+    /** The node's own status; empty if it does not respond. */
     public Optional<ReplicaView> view() {
         if (!isResponsive()) return Optional.empty();
         return status() instanceof Answer.Done<ReplicaView> done

@@ -26,16 +26,16 @@ import org.apache.hc.core5.http.NoHttpResponseException;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 
 /**
- * A client of one node, which tries everything once. Safe for use by several threads.
+ * A client of one node, which never retries. Thread-safe.
  *
- * @param within how long the node is to wait for an outcome
- * @param access by which it reaches the node, and is let in
+ * @param within how long the node waits for an outcome
+ * @param access the transport and the credentials
  */
 public record NodeClient(URI base, Duration within, ClientAccess access) {
     /** The start of the reason of an unknown outcome, if the node closed the connection. */
     public static final String CLOSED = "the connection was closed";
 
-    /** What an answer may come late before the node counts as silent. */
+    /** How late a response may be before the node counts as unresponsive. */
     private static final Duration GRACE = Duration.ofSeconds(3);
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -62,7 +62,7 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
         return exchange(request, NodeClient::written);
     }
 
-    /** The same without waiting for the answer. */
+    /** An asynchronous put. */
     public CompletableFuture<Answer<Written>> putLater(String key, String value) {
         return CompletableFuture.supplyAsync(() -> put(key, value), WAITING);
     }
@@ -74,21 +74,19 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
         return exchange(request, NodeClient::written);
     }
 
-    /** Opens a session, and tells its id. */
+    /** Opens a session, and returns its id. */
     public Answer<String> openSession() {
         return exchange(
                 request("POST", "/v1/sessions", ""), r -> json(r).required("id").textValue());
     }
 
-    /** Not done when there is no such key: rejected with 404. */
+    /** A missing key is rejected with 404. */
     public Answer<Value> get(String key) {
         return exchange(request("GET", keyPath(key), ""), Value::of);
     }
 
     /**
-     * The same from a state that may be older, or has to hold a certain entry.
-     *
-     * @param consistency as the query says it, {@code at-least&index=7} say
+     * @param consistency as in the query string, such as {@code at-least&index=7}
      */
     public Answer<Value> get(String key, String consistency) {
         return exchange(
@@ -112,9 +110,7 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
     }
 
     /**
-     * The same from a state that may be older.
-     *
-     * @param consistency as the query says it
+     * @param consistency as in the query string
      */
     public List<Registry.Item> listAll(String prefix, String consistency) {
         List<Registry.Item> all = new ArrayList<>();
@@ -139,13 +135,13 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
         return exchange(request("GET", "/v1/status", ""), r -> ReplicaView.of(json(r)));
     }
 
-    /** Has every replica take a snapshot, and tells at which index. */
+    /** Makes every replica take a snapshot, and returns its index. */
     public Answer<Long> snapshot() {
         return exchange(
                 request("POST", "/v1/snapshot", ""), r -> json(r).required("index").longValue());
     }
 
-    /** Has the leader do something, or be another, and tells who leads then. */
+    /** Posts to {@code /v1/leader/ACTION}, and returns the resulting leader. */
     public Answer<Leadership> lead(String action, String body) {
         return exchange(request("POST", "/v1/leader/" + action, body), r -> Leadership.of(json(r)));
     }
@@ -161,12 +157,12 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
         return replicas;
     }
 
-    /** What it measures, as Prometheus reads it. */
+    /** The metrics, in the Prometheus text format. */
     public Answer<String> metrics() {
         return exchange(request("GET", "/metrics", ""), NodeClient::text);
     }
 
-    /** A request that this client would not make. */
+    /** An arbitrary request. */
     public Answer<JsonNode> raw(String method, String target, byte[] body, String... headers) {
         HttpUriRequestBase request = request(method, target, body);
         for (int i = 0; i < headers.length; i += 2) request.addHeader(headers[i], headers[i + 1]);
@@ -210,7 +206,7 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
         }
     }
 
-    /** A failure that does not say its outcome breaks the promise of the interface. */
+    /** An error response without an outcome violates the API contract. */
     private static <T> Answer<T> answer(Response response, Function<Response, T> reading) {
         if (response.status() / 100 == 2) return new Answer.Done<>(reading.apply(response));
         JsonNode problem = json(response);

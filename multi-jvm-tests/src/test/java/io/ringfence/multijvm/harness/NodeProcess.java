@@ -21,7 +21,7 @@ public final class NodeProcess {
     private static final Duration KILL = Duration.ofMinutes(1);
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
-    /** Small, for there are three of them at a time, and quick to start rather than quick later. */
+    /** Small, because three run at a time, and tuned for start-up time rather than throughput. */
     private static final List<String> JVM =
             List.of(
                     "-Xmx256m",
@@ -31,7 +31,7 @@ public final class NodeProcess {
                     "-Dringfence.log.membership=INFO",
                     "-XX:+IgnoreUnrecognizedVMOptions");
 
-    /** As the serial collector tells it, or G1. */
+    /** As the serial collector or G1 reports it. */
     private static final Pattern USED_HEAP =
             Pattern.compile("(?:generation|garbage-first heap) +total \\d+K, used (\\d+)K");
 
@@ -46,16 +46,16 @@ public final class NodeProcess {
     }
 
     /**
-     * @param arguments of the application
-     * @param logs appended to: {@code NAME.log} for what it says, {@code NAME.err} for complaints
+     * @param arguments the application's arguments
+     * @param logs the directory of {@code NAME.log} (stdout) and {@code NAME.err} (stderr), which
+     *     are appended to
      */
     public static NodeProcess start(List<String> arguments, Path logs, String name) {
         return start(SharedClasses.options(), arguments, logs, name);
     }
 
     /**
-     * @param jvm further options of the JVM; another {@code -jar} or {@code -cp} as the last of
-     *     them, perhaps
+     * @param jvm additional JVM options, which may end with another {@code -jar} or {@code -cp}
      */
     public static NodeProcess start(
             List<String> jvm, List<String> arguments, Path logs, String name) {
@@ -68,14 +68,14 @@ public final class NodeProcess {
     }
 
     /**
-     * @param words of the JVM's command line, behind what all of them have
+     * @param words the JVM's command line, after the common options
      */
     public static NodeProcess launch(List<String> words, Path logs, String name) {
         return launch(words, Map.of(), logs, name);
     }
 
     /**
-     * @param variables of the environment; of ours, these and no others
+     * @param variables the only Ringfence variables in the environment
      */
     public static NodeProcess launch(
             List<String> words, Map<String, String> variables, Path logs, String name) {
@@ -113,12 +113,12 @@ public final class NodeProcess {
         return process.pid();
     }
 
-    /** What it reads. */
+    /** The process's standard input. */
     public OutputStream input() {
         return process.getOutputStream();
     }
 
-    /** Ends its input, and with it a program that reads it; whatever comes, nothing runs on. */
+    /** Closes standard input, so that a process that reads it exits. Leaves nothing running. */
     public void endInput(Duration atMost) {
         try {
             input().close();
@@ -138,15 +138,15 @@ public final class NodeProcess {
         signal.send(process.toHandle());
     }
 
-    /** Asks it to end, as a service manager does. */
+    /** Sends SIGTERM, as a service manager does. */
     public void terminate() {
         process.destroy();
     }
 
     /**
-     * It and whatever it started that is still under it, such as a database in the making.
+     * Kills the process and its descendants, such as a database that is being created.
      *
-     * @return when the signal was sent, as {@link System#nanoTime} tells it
+     * @return the time of the signal, by {@link System#nanoTime}
      */
     public long kill() {
         List<ProcessHandle> below = process.descendants().toList();
@@ -157,7 +157,7 @@ public final class NodeProcess {
         return sentNanos;
     }
 
-    /** Waits for its end. */
+    /** Waits for the exit. */
     public int exitCode(Duration atMost) {
         try {
             if (process.waitFor(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -170,12 +170,12 @@ public final class NodeProcess {
         throw new AssertionError("still runs after %s%n%s".formatted(atMost, lastLines(20)));
     }
 
-    /** What {@link #output} comes from. */
+    /** The file behind {@link #output}. */
     public Path outputFile() {
         return out;
     }
 
-    /** What it and those before it under the same name said. */
+    /** The output of this process, and of earlier ones with the same name. */
     public List<String> output() {
         return lines(out);
     }
@@ -191,12 +191,12 @@ public final class NodeProcess {
                 .reduce("", (text, more) -> text + more + "\n");
     }
 
-    /** What its threads do just now, all of it in {@code NAME.threads}; what is odd is returned. */
+    /** Writes a thread dump to {@code NAME.threads}, and returns the suspicious threads. */
     String threads() {
         return ThreadDump.of(pid(), beside(".threads")).conspicuous();
     }
 
-    /** What its heap holds just now, garbage included. */
+    /** The current heap usage, including garbage. */
     public long heapBytes() {
         String said = Jcmd.ask(pid(), beside(".heap"), "GC.heap_info");
         Matcher generations = USED_HEAP.matcher(said);

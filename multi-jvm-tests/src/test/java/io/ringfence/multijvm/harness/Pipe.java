@@ -10,14 +10,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** One direction of a connection: what is read on one side is written on the other, as it may. */
+/** One direction of a connection: copies bytes from one socket to the other, as the link allows. */
 final class Pipe {
     private static final int BYTES = 64 * 1024;
 
-    /** Far more than passes within the delay of any story. */
+    /** Far more than is sent during any test's delay. */
     private static final int BYTES_IN_FLIGHT = 16 << 20;
 
-    /** The sender says nothing more. */
+    /** The sender closed its side. */
     private static final Piece END = new Piece(new byte[0], 0, 0);
 
     /** The connection broke on the sender's side. */
@@ -42,7 +42,7 @@ final class Pipe {
         this.link = link;
     }
 
-    /** Until the connection ends on either side. */
+    /** Runs until either side closes the connection. */
     void run() throws IOException, InterruptedException {
         Thread writer = new Thread(this::writeAll, "writes to " + to);
         writer.setDaemon(true);
@@ -74,7 +74,7 @@ final class Pipe {
                 out.write(piece.bytes());
                 room.release(piece.bytes().length);
             }
-            // An orderly end in place of a reset would be another fault.
+            // A graceful close instead of a reset would be a different fault.
             if (piece == BREAK) Link.reset(to);
             else to.shutdownOutput();
         } catch (IOException e) {
@@ -85,7 +85,7 @@ final class Pipe {
         }
     }
 
-    /** Nothing is to wait for room that nobody makes. */
+    /** Empties the queue, so that no thread blocks on it forever. */
     private void drain() {
         room.release(BYTES_IN_FLIGHT);
         try {

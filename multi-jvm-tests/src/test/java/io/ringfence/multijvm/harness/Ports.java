@@ -7,9 +7,8 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports for nodes. They lie below the range from which systems take the ports of outgoing
- * connections, and below those of embedded databases and of the demo, so that nobody takes a node's
- * port while the node is down.
+ * Ports for nodes. They lie below the ephemeral range, and below the ports of embedded databases
+ * and the demo, so that no other process takes a node's port while the node is down.
  */
 public final class Ports {
     private static final int FIRST = 13_000;
@@ -18,7 +17,7 @@ public final class Ports {
 
     private Ports() {}
 
-    /** One that nothing listens on, and that this process was never given before. */
+    /** An unused port that this JVM has not handed out before. */
     public static synchronized int free() {
         for (int tried = FIRST; tried < LAST; tried++) {
             next = next + 1 < LAST ? next + 1 : FIRST;
@@ -27,7 +26,7 @@ public final class Ports {
         throw new IllegalStateException("no free port from " + FIRST + " to " + LAST);
     }
 
-    /** The first of so many that follow one another. */
+    /** The first of that many consecutive free ports. */
     public static synchronized int freeInARow(int count) {
         int first = free();
         for (int port = first; port < first + count; port++) {

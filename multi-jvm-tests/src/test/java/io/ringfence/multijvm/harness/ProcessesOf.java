@@ -6,23 +6,24 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The nodes and databases that live in a directory: those whose command line names it, and what
- * they started. A database lives beside its node and survives it, so no tree of processes has all.
+ * The node and database processes of a directory: those whose command line names it, and their
+ * descendants. A database outlives its node, so no single process tree contains them all.
  *
- * @param path as it stands in command lines: a directory of ours with a slash, or one of a database
+ * @param path as it appears in command lines: one of our directories with a slash, or a database
+ *     directory
  */
 public record ProcessesOf(String path) {
     private static final Duration END = Duration.ofMinutes(1);
 
-    /** After that a database that was asked to quit is killed. */
+    /** A database that has not quit by then is killed. */
     private static final Duration QUIT = Duration.ofSeconds(5);
 
-    /** All that is below a directory. */
+    /** All processes that use a path below the directory. */
     public static ProcessesOf below(Path directory) {
         return new ProcessesOf(directory + "/");
     }
 
-    /** The PostgreSQL of a data directory, also while it is being made. */
+    /** The PostgreSQL of a data directory, also while it is being created. */
     public static ProcessesOf database(Path dataDirectory) {
         return new ProcessesOf(dataDirectory.resolve("postgres").toString());
     }
@@ -46,8 +47,8 @@ public record ProcessesOf(String path) {
     }
 
     /**
-     * All of them, in the middle of what they do, as when their machine loses power. They are
-     * stopped first: one that a database starts meanwhile would live on, and nothing names it.
+     * Kills all processes, as a power loss would. They are paused first, because a child that a
+     * database forks meanwhile would survive and could not be found.
      */
     public void kill() {
         pause();
@@ -57,19 +58,18 @@ public record ProcessesOf(String path) {
     }
 
     /**
-     * Stops all of them in the middle of what they do: they answer nothing, and hold all. Twice,
-     * for one that was started while the others were stopped; who would start more is stopped then.
+     * Pauses all processes, which keep their resources. It signals twice, to catch a child that was
+     * forked during the first round.
      */
     public void pause() {
         for (int pass = 0; pass < 2; pass++) alive().forEach(Signal.STOP::send);
     }
 
-    /** Lets them continue. */
     public void resume() {
         alive().forEach(Signal.CONT::send);
     }
 
-    /** Ends whatever lives, at the end of a story: its data is of no more use. */
+    /** Stops all processes at the end of a test, without regard to their data. */
     public void end() {
         List<ProcessHandle> all = alive();
         for (ProcessHandle process : all) {
@@ -81,7 +81,7 @@ public record ProcessesOf(String path) {
         Await.until("nothing runs in " + path, END, () -> alive().isEmpty());
     }
 
-    /** A dead process that nobody has fetched counts as alive, but has no program. */
+    /** A zombie counts as alive, but has no command. */
     private static boolean lives(ProcessHandle process) {
         return process.isAlive() && process.info().command().isPresent();
     }

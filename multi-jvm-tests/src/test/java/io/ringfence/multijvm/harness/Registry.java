@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What the registry answers over HTTP. */
+/** The registry's HTTP responses. */
 public final class Registry {
     private Registry() {}
 
-    /** A write that was done, and the entry that did it. */
+    /** An acknowledged write, and its entry. */
     public record Written(String key, long version, long epoch, long index) {
         static Written of(JsonNode body) {
             return new Written(
@@ -22,10 +22,7 @@ public final class Registry {
         }
     }
 
-    /**
-     * A value that was read, where in the group's history the reading stands, and how long ago that
-     * was the newest, at most.
-     */
+    /** A value that was read, with the log position and the maximum staleness of the read. */
     public record Value(byte[] bytes, long version, long epoch, long index, long ageMillis) {
         static Value of(Response response) {
             return new Value(
@@ -49,7 +46,7 @@ public final class Registry {
     /** A key in a listing. */
     public record Item(String key, long version, int bytes) {}
 
-    /** A page of a listing; {@code more} when there are keys behind the last. */
+    /** A page of a listing; {@code more} if further keys follow. */
     public record Page(List<Item> items, boolean more) {
         static Page of(JsonNode body) {
             List<Item> items = new ArrayList<>();

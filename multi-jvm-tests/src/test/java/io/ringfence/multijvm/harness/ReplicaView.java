@@ -5,13 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A replica as a node's status tells it.
+ * A replica, as a node's status reports it.
  *
- * @param resyncIndex of the snapshot that it receives; -1 when it receives none
- * @param resyncBytes how much it has of that; -1 when it receives none
- * @param resyncSize how much that is in all; -1 when it receives none
- * @param failover when each phase of the last one was over that ended with a leader here, in ms
- *     since the loss was detected; empty when there was none
+ * @param resyncIndex the index of the snapshot that it is receiving, or -1
+ * @param resyncBytes the bytes of that snapshot received so far, or -1
+ * @param resyncSize the total size of that snapshot, or -1
+ * @param failover when each phase of the last failover to this node ended, in ms since the failure
+ *     was detected; empty without one
  */
 public record ReplicaView(
         String replica,
@@ -65,27 +65,27 @@ public record ReplicaView(
         return phases;
     }
 
-    /** It says of itself that it is the local replica of the leader that serves. */
+    /** Whether it reports being the local replica of the serving leader. */
     public boolean leads() {
         return role.equals("leader") && servingState.equals("serving");
     }
 
-    /** It is no patient. */
+    /** Whether it is a leader or a follower, and thus not recovering. */
     boolean isVoter() {
         return role.equals("leader") || role.equals("follower");
     }
 
-    /** The leader runs at its node, whether it leads or not. */
+    /** Whether a leader actor runs on its node, elected or not. */
     public boolean isPlaced() {
         return !phase.isEmpty();
     }
 
-    /** It has at least half of the snapshot that it receives, and not all. */
+    /** Whether it has received at least half of a snapshot, but not all. */
     public boolean isMidTransfer() {
         return resyncBytes >= resyncSize / 2 && resyncBytes < resyncSize;
     }
 
-    /** It holds and has applied everything that the other one has, and the very same. */
+    /** Whether both replicas have the same log and state, and have applied every entry. */
     boolean isLevelWith(ReplicaView other) {
         return groupId.equals(other.groupId)
                 && lastEpoch == other.lastEpoch
@@ -95,7 +95,7 @@ public record ReplicaView(
                 && digest.equals(other.digest);
     }
 
-    /** It holds an entry of that leader, and takes it for the one that serves. */
+    /** Whether it has an entry from that leader, and regards the leader as serving. */
     public boolean isUnder(ReplicaView leader) {
         return servingEpoch == leader.servingEpoch() && lastEpoch == leader.lastEpoch();
     }

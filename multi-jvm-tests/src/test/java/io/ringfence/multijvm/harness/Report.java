@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
 
-/** What a story measured, printed where a person reads it. */
+/** Prints a test's measurements. */
 public final class Report {
     private static final PrintStream OUT = System.out;
 

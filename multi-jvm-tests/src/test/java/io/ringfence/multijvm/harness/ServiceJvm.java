@@ -16,18 +16,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * A JVM without a replica, which writes by the actor API, in the cluster of a group, or over HTTP.
- */
+/** A JVM without a replica. It writes through the actor API as a cluster member, or over HTTP. */
 public final class ServiceJvm implements AutoCloseable {
     private static final String NAME = "service";
     private static final String MAIN = "io.ringfence.sample.SampleService";
     private static final Duration END = Duration.ofMinutes(1);
 
-    /** Where today's build has {@code ringfence-api}. */
+    /** The current build of {@code ringfence-api}. */
     private static final Path API = Path.of("..", "api", "target");
 
-    /** Where today's build has {@code ringfence-client}. */
+    /** The current build of {@code ringfence-client}. */
     private static final Path CLIENT = Path.of("..", "client", "target");
 
     private final String name;
@@ -44,10 +42,10 @@ public final class ServiceJvm implements AutoCloseable {
     }
 
     /**
-     * Outside the cluster, with {@code ringfence-client} and its dependencies alone. It writes in a
-     * session.
+     * Starts a client outside the cluster, with only {@code ringfence-client} and its dependencies.
+     * It writes in a session.
      *
-     * @param known the one node whose address it is told
+     * @param known the only node whose address it gets
      */
     public static ServiceJvm overHttp(TestCluster cluster, Node known) {
         String name = "client";
@@ -58,13 +56,13 @@ public final class ServiceJvm implements AutoCloseable {
         return new ServiceJvm(name, NodeProcess.launch(words, cluster.directory(), name));
     }
 
-    /** So that whoever ends what a cluster left finds it. */
+    /** Marks the command line, so that the cluster's cleanup finds the process. */
     private static String home(TestCluster cluster, String name) {
         return "-Dringfence.home=" + cluster.directory() + "/" + name;
     }
 
     /**
-     * @param api where a build has the module that services depend on
+     * @param api a build of the module that services depend on
      */
     public static ServiceJvm start(TestCluster cluster, String name, Path api) {
         List<String> first = List.of(Integer.toString(Ports.free()));
@@ -72,8 +70,8 @@ public final class ServiceJvm implements AutoCloseable {
     }
 
     /**
-     * @param main a class of the tests, told its port and the nodes
-     * @param jvm options of its JVM
+     * @param main a test class, which gets its port and the nodes as arguments
+     * @param jvm its JVM options
      */
     public static NodeProcess launch(TestCluster cluster, String main, String name, String... jvm) {
         List<String> first = List.of(Integer.toString(Ports.free()));
@@ -81,8 +79,8 @@ public final class ServiceJvm implements AutoCloseable {
     }
 
     /**
-     * @param main a class of the tests
-     * @param first what it is told before the nodes
+     * @param main a test class
+     * @param first the arguments that precede the nodes
      */
     public static NodeProcess launch(
             TestCluster cluster, String main, String name, List<String> first) {
@@ -104,7 +102,7 @@ public final class ServiceJvm implements AutoCloseable {
         return NodeProcess.launch(words, cluster.directory(), name);
     }
 
-    /** The program and one module with its dependencies: nothing of a node. */
+    /** The sample and one module with its dependencies, without any node classes. */
     private static String classPath(Path program, Path module) {
         try {
             return String.join(
@@ -117,7 +115,7 @@ public final class ServiceJvm implements AutoCloseable {
         }
     }
 
-    /** Begins a write; what becomes of it is in {@link #attempts} later. */
+    /** Starts a write, whose outcome appears in {@link #attempts} later. */
     public void put(String key) {
         sentNanos.put(key, System.nanoTime());
         try {
@@ -157,7 +155,7 @@ public final class ServiceJvm implements AutoCloseable {
         return name;
     }
 
-    /** Ends its input, and with it the service; nothing runs on. */
+    /** Closes the service's input, which stops it. */
     @Override
     public void close() {
         process.endInput(END);

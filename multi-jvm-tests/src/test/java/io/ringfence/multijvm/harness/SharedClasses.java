@@ -11,19 +11,19 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The archive of a node's classes, made once: with it nodes start faster. It lies beside the jar,
- * where {@code ./ringfence} looks for it too.
+ * The class data sharing archive, created once, with which nodes start faster. It lies beside the
+ * jar, where {@code ./ringfence} also looks for it.
  */
 public final class SharedClasses {
     private static final Path DIRECTORY = Path.of("target", "multi-jvm").toAbsolutePath();
     private static final Path ARCHIVE = NodeProcess.jar().resolveSibling("ringfence.jsa");
 
-    /** It takes 10 s, and several times that when others want the processors. */
+    /** Recording takes 10 s, and several times that on a busy machine. */
     private static final Duration RECORD = Duration.ofMinutes(15);
 
     private SharedClasses() {}
 
-    /** What a JVM is told to use it. */
+    /** The JVM options that use the archive. */
     public static synchronized List<String> options() {
         if (!isFresh()) record();
         return List.of("-XX:SharedArchiveFile=" + ARCHIVE);

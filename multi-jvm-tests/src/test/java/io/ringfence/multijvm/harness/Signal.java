@@ -5,18 +5,18 @@ import java.util.concurrent.TimeUnit;
 
 /** A signal to one process, by its id. */
 public enum Signal {
-    /** Stops it in the middle of whatever it does; it notices nothing. */
+    /** Pauses the process, which cannot notice it. */
     STOP,
-    /** Lets it continue. */
+    /** Resumes the process. */
     CONT,
-    /** Ends it without a word; of PostgreSQL, with nothing flushed. */
+    /** Kills the process. PostgreSQL flushes nothing. */
     KILL,
-    /** Ends PostgreSQL at once, as a crash would, but with its shared memory given back. */
+    /** Stops PostgreSQL at once, like a crash, but releases its shared memory. */
     QUIT;
 
     private static final int SECONDS_MAX = 60;
 
-    /** That the process is gone meanwhile is no error. */
+    /** Ignores a process that has already exited. */
     public void send(ProcessHandle process) {
         try {
             Process kill =

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A shell's command that runs in a directory, and to which somebody types. */
+/** An interactive shell command that runs in a directory. */
 public final class Terminal {
     private static final Duration ANSWER = TestCluster.FORMING;
     private static final String JAVA = Path.of(System.getProperty("java.home"), "bin").toString();
@@ -32,23 +32,23 @@ public final class Terminal {
     }
 
     /**
-     * @param name of the files with what it says, {@code NAME.out} and {@code NAME.err}
+     * @param name of the output files, {@code NAME.out} and {@code NAME.err}
      */
     public static Terminal run(String command, Path directory, String name) {
-        // Small, for there are three of them, and quick to start rather than quick later.
+        // Small, because three run at a time, and tuned for start-up time.
         String small = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
         String path = JAVA + ":" + System.getenv("PATH");
         return run(command, Map.of("PATH", path, "JAVA_TOOL_OPTIONS", small), directory, name);
     }
 
     /**
-     * @param variables of the environment, beside ours
+     * @param variables additional environment variables
      */
     public static Terminal run(
             String command, Map<String, String> variables, Path directory, String name) {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", "exec " + command);
         builder.directory(directory.toFile());
-        // A newcomer's machine is no build server, where the project's test would write no history.
+        // Hide the CI variables: on a build server the project's test would write no history.
         builder.environment().keySet().removeAll(NOT_AT_HOME);
         builder.environment().putAll(variables);
         Path out = directory.resolve(name + ".out");
@@ -70,7 +70,7 @@ public final class Terminal {
         }
     }
 
-    /** The next line that it says. Waits for it. */
+    /** Waits for the next line of output. */
     public String answer() {
         int next = read;
         Await.until(
@@ -83,13 +83,13 @@ public final class Terminal {
         return lines().get(next);
     }
 
-    /** Only what ends with a line's end is said. */
+    /** Complete lines only. */
     private List<String> lines() {
         String text = text(out);
         return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
     }
 
-    /** Waits for its end. */
+    /** Waits for the exit. */
     public int exitCode() {
         return exitCode(ANSWER);
     }
@@ -99,7 +99,7 @@ public final class Terminal {
         return process.exitValue();
     }
 
-    /** Waits for its end, which has to be a good one. Nothing of it runs on. */
+    /** Waits for a successful exit, and leaves nothing running. */
     public void succeeds(Duration atMost) {
         try {
             assertThat(exitCode(atMost)).as(this::said).isZero();
@@ -108,12 +108,12 @@ public final class Terminal {
         }
     }
 
-    /** Asks it to end. */
+    /** Sends SIGTERM. */
     public void terminate() {
         process.destroy();
     }
 
-    /** Asks it to end, and waits until it did. */
+    /** Sends SIGTERM, and waits for the exit. */
     public void end() {
         terminate();
         exitCode();

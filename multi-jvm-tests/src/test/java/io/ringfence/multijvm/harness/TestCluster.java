@@ -23,10 +23,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A cluster of real nodes, one JVM with one PostgreSQL each, and what a story can do to it.
+ * A cluster of real nodes, each a JVM with a PostgreSQL, and the faults that a test can inject.
  *
- * <p>Whatever happens, nothing of it runs on: it ends with {@link #close}, or else with this JVM,
- * and what a JVM that was itself killed left behind ends before the next start.
+ * <p>No process outlives it: {@link #close} or a shutdown hook stops them, and the next start
+ * cleans up after a test JVM that was killed.
  */
 public final class TestCluster implements AutoCloseable {
     /** A deadline for nodes to start, with new databases, on a busy machine. */
@@ -48,7 +48,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<String, Node> places = new LinkedHashMap<>();
     private final String seeds;
     private final Set<String> joining = new HashSet<>();
-    // Replaced as a whole, because the load reads it meanwhile.
+    // Copy-on-write, because the load reads it concurrently.
     private volatile Map<String, Node> nodes = Map.of();
     private final Optional<Network> network;
     private final Thread lastLine = new Thread(this::end, "ends the nodes");
@@ -79,7 +79,7 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** The same with nothing started yet. */
+    /** Creates the cluster without starting any node. */
     public static TestCluster prepare(ClusterPlan plan) {
         if (!IN_USE.add(ROOT.resolve(plan.name()))) {
             throw new IllegalStateException(
@@ -102,12 +102,12 @@ public final class TestCluster implements AutoCloseable {
         return List.copyOf(nodes.values());
     }
 
-    /** Those that answer. */
+    /** The nodes that are running and not paused. */
     public List<Node> responsive() {
         return nodes.values().stream().filter(Node::isResponsive).toList();
     }
 
-    /** What stands between the nodes, of a plan that has it. */
+    /** The network between the nodes, if the plan has one. */
     public Network network() {
         return network.orElseThrow();
     }
@@ -116,11 +116,11 @@ public final class TestCluster implements AutoCloseable {
         return directory;
     }
 
-    // What can be done to it.
+    // Faults and other actions.
 
     /**
-     * A further replica. It joins the group when it is started, unless it is one of its founders.
-     * One whose name begins with {@code reader} is only read from.
+     * Adds a replica, which joins the group when it starts unless it is an initial voter. A name
+     * that starts with {@code reader} makes it read-only.
      */
     public void add(String replica) {
         Map<String, Node> more = new LinkedHashMap<>(nodes);
@@ -133,7 +133,7 @@ public final class TestCluster implements AutoCloseable {
                 replica, id -> new Node(id, directory, ClientAccess.of(plan.options())));
     }
 
-    /** A replica that the group goes on without. */
+    /** Drops a replica that was removed from the group. */
     public void forget(String replica) {
         Map<String, Node> fewer = new LinkedHashMap<>(nodes);
         fewer.remove(replica);
@@ -151,7 +151,7 @@ public final class TestCluster implements AutoCloseable {
         node(replica).start(arguments(node(replica)), jvm);
     }
 
-    /** Starts a founder that was removed as one that joins. */
+    /** Starts a removed initial voter as a joining replica. */
     public void startJoining(String replica) {
         joining.add(replica);
         start(replica);
@@ -160,7 +160,7 @@ public final class TestCluster implements AutoCloseable {
     /**
      * SIGKILL to the JVM.
      *
-     * @return when it was sent, as {@link System#nanoTime} tells it
+     * @return the time of the signal, by {@link System#nanoTime}
      */
     public long kill(String replica) {
         return node(replica).kill();
@@ -205,7 +205,7 @@ public final class TestCluster implements AutoCloseable {
         node(replica).database().kill();
     }
 
-    /** Whatever the story before left: all run, none is paused or cut off, all are level. */
+    /** Undoes the previous test's faults, and waits until all replicas have caught up. */
     public void settle() {
         network.ifPresent(Network::heal);
         for (Node node : nodes.values()) {
@@ -215,7 +215,7 @@ public final class TestCluster implements AutoCloseable {
         awaitLevel(FORMING);
     }
 
-    /** The words after {@code ringfence.jar} that start the node. */
+    /** The arguments after {@code ringfence.jar} that start the node. */
     public List<String> arguments(Node node) {
         List<String> words = new ArrayList<>(List.of("node"));
         words.addAll(List.of("--replica", node.replica()));
@@ -236,26 +236,26 @@ public final class TestCluster implements AutoCloseable {
         return words;
     }
 
-    // What can be seen of it.
+    // Observations.
 
-    /** The replica that says it leads and serves, at the highest epoch if several do. */
+    /** The replica that reports leading and serving; of several, that with the highest epoch. */
     public Optional<ReplicaView> leader() {
         return views().stream()
                 .filter(ReplicaView::leads)
                 .max(Comparator.comparingLong(ReplicaView::servingEpoch));
     }
 
-    /** What the nodes that answer say of themselves. */
+    /** The status of each node that responds. */
     public List<ReplicaView> views() {
         return responsive().stream().map(Node::view).flatMap(Optional::stream).toList();
     }
 
-    /** All nodes but that one's. */
+    /** All nodes except that replica's. */
     public List<Node> others(String replica) {
         return nodes.values().stream().filter(n -> !n.replica().equals(replica)).toList();
     }
 
-    /** How often the nodes decided, up to now, to take that one out of the cluster. */
+    /** How often the other nodes have downed that node. */
     public long downings(Node node) {
         String decision = "is downing [akka://ringfence@" + node.address() + "]";
         return nodes.values().stream()
@@ -268,18 +268,18 @@ public final class TestCluster implements AutoCloseable {
         return awaitLeaderAbove(-1, atMost);
     }
 
-    /** Waits for one of a higher epoch. */
+    /** Waits for a leader with a higher epoch. */
     public ReplicaView awaitLeaderAbove(long epoch, Duration atMost) {
         String what = epoch < 0 ? "there is a leader" : "a leader has an epoch above " + epoch;
         return awaitSeen(what, atMost, () -> leader().filter(l -> l.servingEpoch() > epoch));
     }
 
-    /** Waits until all nodes run and hold and have applied what the leader has. */
+    /** Waits until all nodes run, and have stored and applied the leader's entire log. */
     public ReplicaView awaitLevel(Duration atMost) {
         return awaitSeen("all replicas are level", atMost, this::levelLeader);
     }
 
-    /** What was seen then: a moment later a busy machine may let a node answer nobody. */
+    /** Returns the view that matched, because on a busy machine the next poll may fail. */
     private ReplicaView awaitSeen(
             String what, Duration atMost, Supplier<Optional<ReplicaView>> look) {
         AtomicReference<ReplicaView> seen = new AtomicReference<>();
@@ -295,9 +295,7 @@ public final class TestCluster implements AutoCloseable {
         return seen.get();
     }
 
-    /**
-     * Waits until a replica follows the leader of today: while clients write, none is ever level.
-     */
+    /** Waits until a replica follows the current leader. Under load it never catches up fully. */
     public void awaitBack(String replica, Duration atMost) {
         awaitLasting(
                 replica + " is back",
@@ -317,7 +315,7 @@ public final class TestCluster implements AutoCloseable {
                 .filter(l -> all.stream().allMatch(v -> v.servingEpoch() == l.servingEpoch()));
     }
 
-    /** Waits, and tells the situation when it was in vain. */
+    /** Waits for the condition, and describes the cluster if it times out. */
     public void await(String what, Duration atMost, BooleanSupplier condition) {
         Await.until(what, atMost, condition, this::describe);
     }
@@ -333,7 +331,7 @@ public final class TestCluster implements AutoCloseable {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** A failure with the situation, the end of every log and odd threads in its message. */
+    /** Adds the cluster's state, the tail of every log and suspicious threads to the failure. */
     public AssertionError withLogs(Throwable failure) {
         String threads =
                 responsive().stream()
@@ -363,7 +361,7 @@ public final class TestCluster implements AutoCloseable {
         return awaitLeaderAbove(leader.servingEpoch(), FAILOVER);
     }
 
-    // Its end.
+    // Shutdown.
 
     @Override
     public void close() {
@@ -381,7 +379,7 @@ public final class TestCluster implements AutoCloseable {
         ProcessesOf.below(directory).end();
     }
 
-    /** Logs stay, for whoever wants to read them. */
+    /** Keeps the logs. */
     private void deleteData() {
         File[] children = directory.toFile().listFiles(File::isDirectory);
         if (children == null) return;

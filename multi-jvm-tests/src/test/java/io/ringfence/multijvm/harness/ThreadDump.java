@@ -5,19 +5,20 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the threads of a JVM were doing at one moment, as {@code jcmd} tells it. */
+/** A thread dump from {@code jcmd}. */
 record ThreadDump(Path file, String text) {
     private static final int LINES_OF_A_THREAD = 14;
 
     /**
-     * @param file takes all of it
+     * @param file receives the complete dump
      */
     static ThreadDump of(long pid, Path file) {
         return new ThreadDump(file, Jcmd.ask(pid, file, "Thread.print", "-l"));
     }
 
     /**
-     * The threads that wait for a lock, for a class, or in code of ours other than where it idles.
+     * The threads that wait for a lock, for class initialization, or in our code outside its idle
+     * loops.
      */
     String conspicuous() {
         return Stream.of(text.split("\n\n"))

@@ -3,9 +3,9 @@ package io.ringfence.multijvm.harness;
 import org.apache.hc.core5.http.HttpRequest;
 
 /**
- * Which write of which session one is: the same whenever it is sent again.
+ * Identifies a write in a session, and stays the same for its retries.
  *
- * @param acknowledgedBelow the client has the answers to all below that number
+ * @param acknowledgedBelow the client has all responses below that number
  */
 public record Ticket(String session, long sequence, long acknowledgedBelow) {
     /** The first write of a session. */
@@ -13,12 +13,12 @@ public record Ticket(String session, long sequence, long acknowledgedBelow) {
         return new Ticket(session, 1, 1);
     }
 
-    /** The write after this one, whose answer one may still want to be told again. */
+    /** The next write, without acknowledging this one's response. */
     public Ticket next() {
         return new Ticket(session, sequence + 1, acknowledgedBelow);
     }
 
-    /** The write after this one, with all answers before it received for good. */
+    /** The next write, acknowledging all earlier responses. */
     public Ticket nextOfAnswered() {
         return new Ticket(session, sequence + 1, sequence + 1);
     }

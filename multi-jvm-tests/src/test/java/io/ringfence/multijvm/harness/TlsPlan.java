@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Three nodes that ask for a token, and talk by TLS only, to each other and to clients. */
+/** Three nodes that require a token, and use only TLS, with peers and with clients. */
 public record TlsPlan(Authority authority, PemFiles own, Path tokenFile, ClusterPlan plan) {
     public static final String TOKEN = "s3cret.token";
 
@@ -18,7 +18,8 @@ public record TlsPlan(Authority authority, PemFiles own, Path tokenFile, Cluster
             PemFiles own = authority.issue("node");
             Path tokenFile = Files.writeString(directory.resolve("token"), TOKEN + "\n");
             ClusterPlan plan =
-                    // Nothing here is about speed, and strangers that try again and again are work.
+                    // These tests do not measure speed, and the retries of rejected peers cost CPU
+                    // time.
                     ClusterPlan.three(name)
                             .patient()
                             .withOptions("--tls-cert", own.certificate().toString())

@@ -17,15 +17,15 @@ public final class WatchJvm implements AutoCloseable {
         this.process = process;
     }
 
-    /** What it was told of a key. */
+    /** A change that the command printed. */
     public record Change(String key, long index) {}
 
     /**
-     * @param first the node that it asks first; it knows the others too
-     * @param from the first index that it wants
+     * @param first the node that it contacts first; it also knows the others
+     * @param from the first index to watch
      */
     public static WatchJvm start(TestCluster cluster, Node first, String prefix, long from) {
-        // So that whoever ends what a cluster left finds it.
+        // Marks the command line, so that the cluster's cleanup finds the process.
         String name = "watch-" + from;
         String home = "-Dringfence.home=" + cluster.directory() + "/" + name;
         List<String> words = new ArrayList<>(SharedClasses.options());
@@ -45,7 +45,7 @@ public final class WatchJvm implements AutoCloseable {
         return "http://127.0.0.1:" + node.httpPort();
     }
 
-    /** All that it printed, in the order in which it did. */
+    /** All changes that it printed, in order. */
     public List<Change> told() {
         return process.output().stream()
                 .filter(line -> line.startsWith("{") && line.endsWith("}"))

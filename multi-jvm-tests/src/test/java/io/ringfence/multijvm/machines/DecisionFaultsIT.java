@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A leader that decides ahead of the commit, and what befalls it. */
+/** Faults of a leader that decides on speculative state, ahead of the commit. */
 @Tag("release")
 class DecisionFaultsIT {
     private static final Path WRONG = Path.of("target", "histories", "DecisionFaultsIT.txt");
@@ -24,9 +24,9 @@ class DecisionFaultsIT {
 
     @Test
     @DisplayName(
-            "E7 leaders and their databases are killed while they decide: nobody ever sees what was"
-                    + " not committed, and the history is linearizable")
-    void nobodySeesWhatWasNotCommitted() throws IOException {
+            "E7 leaders and their databases are killed while they decide: no client sees"
+                    + " uncommitted state, and the history is linearizable")
+    void noClientSeesUncommittedState() throws IOException {
         ShopRelease release = ShopRelease.of(Kind.EVENTS_ONE);
         try (ShopCluster cluster = ShopCluster.start("shop-faults", release);
                 ShopCounters counters = ShopCounters.start(cluster, 8)) {
@@ -59,7 +59,7 @@ class DecisionFaultsIT {
         }
     }
 
-    /** One answer from a decision that nobody committed does not pass. */
+    /** Asserts that the check fails for a response from an uncommitted decision. */
     private static void wouldNotice(History history) {
         Operation read =
                 history.operations().stream()

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * The upgrade of a shop whose log has events. Each story first brings its nodes to the releases
- * that it begins with: in this order there is the least to do.
+ * Upgrades of a shop whose log contains events. Each test first installs the releases that it
+ * starts from, and this order needs the fewest restarts.
  */
 @TestMethodOrder(OrderAnnotation.class)
 class EventSourcedReleasesIT {
@@ -41,8 +41,8 @@ class EventSourcedReleasesIT {
     @Test
     @Order(1)
     @DisplayName(
-            "E2 E6 a new command is rejected by a leader of the earlier release, and done by one of"
-                    + " its own; in a session, both tell the first answer again")
+            "E2 E6 a new command is rejected by a leader of the earlier release, and applied by one"
+                    + " of the later; in a session, both repeat the first response")
     void aNewCommandWaitsForItsLeader() {
         cluster.run(two, one, one);
         cluster.lead("r2");
@@ -66,8 +66,8 @@ class EventSourcedReleasesIT {
     @Test
     @Order(2)
     @DisplayName(
-            "E1 E3 E5 nodes are replaced, one goes back, and all are: each order is decided once,"
-                    + " by the leader of that moment")
+            "E1 E3 E5 nodes are upgraded, one is rolled back, and then all are upgraded: each order"
+                    + " is decided once, by the leader of that moment")
     void eachCommandIsDecidedOnce() {
         cluster.run(two, one, one);
         try (ShopLoad load = ShopLoad.start(cluster, "upgrade", 4)) {
@@ -88,8 +88,8 @@ class EventSourcedReleasesIT {
     @Test
     @Order(3)
     @DisplayName(
-            "E1 E5 a new component is in commands, events, replies and the state once it is used;"
-                    + " then the earlier release says that it needs the later one")
+            "E1 E5 a new field is in commands, events, replies and the state once it is used; then"
+                    + " the earlier release reports that it needs the later one")
     void theEarlierReleaseSaysWhatItNeeds() {
         cluster.run(two, two, two);
         JsonNode reply = cluster.submit("r1", ShopLoad.reserve("named", 1, "Ann")).done();

@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Three nodes of the shop, each of whatever release it was started with last. */
+/** Three shop nodes, each of which may run a different release. */
 public final class ShopCluster implements AutoCloseable {
     /** Settings with which a busy machine causes no election. */
     public static final String PATIENT = String.join("\n", ClusterPlan.patientSettings());
@@ -51,12 +51,12 @@ public final class ShopCluster implements AutoCloseable {
         this.settings = directory.resolve("application.conf");
     }
 
-    /** Starts all in empty directories, the oldest first, and waits until they serve. */
+    /** Starts all nodes in empty directories, the oldest first, and waits until they serve. */
     public static ShopCluster start(String name, ShopRelease release) {
         return start(name, release, PATIENT);
     }
 
-    /** The same with these settings in place of {@link #PATIENT}. */
+    /** Starts the nodes with these settings instead of {@link #PATIENT}. */
     public static ShopCluster start(String name, ShopRelease release, String settings) {
         ShopCluster cluster = new ShopCluster(name);
         Runtime.getRuntime().addShutdownHook(cluster.lastLine);
@@ -94,7 +94,7 @@ public final class ShopCluster implements AutoCloseable {
         return nodes.stream().filter(n -> n.replica().equals(replica)).findFirst().orElseThrow();
     }
 
-    /** Has these releases run, of r1 first: replaces those nodes where another one does. */
+    /** Runs these releases, starting with r1's. Restarts only the nodes that run another one. */
     public void run(ShopRelease... releases) {
         for (int i = 0; i < releases.length; i++) {
             if (!nodes.get(i).runs(releases[i])) replace(nodes.get(i).replica(), releases[i]);
@@ -102,7 +102,10 @@ public final class ShopCluster implements AutoCloseable {
         awaitBack();
     }
 
-    /** Stops it in order, starts it with that release, and waits until it follows the leader. */
+    /**
+     * Stops the node gracefully, starts it with that release, and waits until it follows the
+     * leader.
+     */
     public void replace(String replica, ShopRelease release) {
         node(replica).stop();
         begin(replica, release);
@@ -122,7 +125,7 @@ public final class ShopCluster implements AutoCloseable {
                                         && leader().equals(replica)));
     }
 
-    /** Waits for one that all that run agree on. */
+    /** Waits for a leader that all running nodes agree on. */
     String awaitLeader() {
         return awaitLeaderOtherThan("");
     }
@@ -138,7 +141,7 @@ public final class ShopCluster implements AutoCloseable {
         return leader.get();
     }
 
-    /** By what all say that run; empty while one does not answer, or they do not agree. */
+    /** The leader; empty while a running node does not respond, or the nodes disagree. */
     String leader() {
         List<String> said =
                 nodes.stream()
@@ -159,7 +162,7 @@ public final class ShopCluster implements AutoCloseable {
                 .orElseThrow(() -> new AssertionError(replica + " does not run"));
     }
 
-    /** What a node says of its own replica. */
+    /** The status of the node's own replica. */
     public JsonNode own(ShopNode node) {
         for (JsonNode replica : replicas(node)) {
             if (replica.path("replica").asText().equals(node.replica())) return replica;
@@ -175,7 +178,7 @@ public final class ShopCluster implements AutoCloseable {
         return replicas;
     }
 
-    /** Has all that run take a snapshot of the state at one entry, by which they compare it. */
+    /** Makes all running nodes take a snapshot at the same entry, and thus compare their states. */
     public void snapshot(String replica) {
         long at = ask(replica, "/snapshot", "").done().asLong();
         await(
@@ -199,8 +202,8 @@ public final class ShopCluster implements AutoCloseable {
     }
 
     /**
-     * A node goes back to the earlier release, which cannot read what is in the log. It says so,
-     * the group serves without its state, and it is whole again with the later release.
+     * Rolls a node back to the earlier release, which cannot read the log. The node reports that,
+     * the group serves without its state, and the later release repairs it.
      */
     void verifyTheEarlierReleaseWaits(String replica, ShopRelease earlier, ShopRelease later) {
         replace(replica, earlier);
@@ -215,7 +218,7 @@ public final class ShopCluster implements AutoCloseable {
         awaitEqual();
     }
 
-    /** Waits until all are there, and say that the same one leads. */
+    /** Waits until all nodes are up, and agree on the leader. */
     public void awaitBack() {
         await("all replicas have one leader", () -> !leader().isEmpty());
     }

@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Clients that order a few things, or ask how much of them is in orders: each thing is a counter.
- * They are impatient, never try again, and record everything.
+ * Clients that order a few items or query the ordered quantity, so that each item is a counter.
+ * They use a short timeout, never retry, and record the history.
  */
 final class ShopCounters implements AutoCloseable {
     private static final List<String> THINGS = List.of("tea", "rice", "salt");
@@ -42,7 +42,7 @@ final class ShopCounters implements AutoCloseable {
         return counters;
     }
 
-    /** Waits until so many more requests have an answer. */
+    /** Waits for that many more responses. */
     void awaitMore(int count) {
         int wanted = recorder.answered() + count;
         cluster.await(

@@ -13,21 +13,21 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Clients that order, each order once and in turn at all nodes, and keep what they were told: so
- * that what became of every single order can be told afterwards.
+ * Clients that send each order once, round-robin over the nodes. They keep the responses, so that
+ * every order can be verified afterwards.
  */
 public final class ShopLoad implements AutoCloseable {
-    /** More than one order may have by the rules of the second release, and of the first. */
+    /** Exceeds the quantity limit of an order in both releases. */
     private static final int QUANTITY_MAX = 6;
 
-    /** Longer than any change of leader. */
+    /** Longer than any leader change. */
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 
     private static final Duration PACE = Duration.ofMillis(80);
     private static final String RESERVE =
             "{\"Reserve\":{\"order\":\"%s\",\"thing\":\"tea\",\"quantity\":%d}}";
 
-    /** An order and what was said to it. */
+    /** An order and its outcome. */
     public record Asked(String order, long quantity, Answer<JsonNode> answer) {
         public boolean isRefusedBy(String rule) {
             return answer instanceof Answer.Rejected<JsonNode> r && r.detail().contains(rule);
@@ -55,7 +55,7 @@ public final class ShopLoad implements AutoCloseable {
         return RESERVE.formatted(order, quantity);
     }
 
-    /** The same as one of the second release does, who uses what is new. */
+    /** The command with the field that is new in the second release. */
     static String reserve(String order, long quantity, String customer) {
         return reserve(order, quantity).replace("}}", ",\"customer\":\"" + customer + "\"}}");
     }
@@ -66,7 +66,7 @@ public final class ShopLoad implements AutoCloseable {
     }
 
     /**
-     * @param name of its orders, which no other load of the cluster has
+     * @param name a prefix of its orders, unique to this load
      */
     public static ShopLoad start(ShopCluster cluster, String name, int clients) {
         ShopLoad load = new ShopLoad(cluster, name, clients);
@@ -75,7 +75,7 @@ public final class ShopLoad implements AutoCloseable {
         return load;
     }
 
-    /** Waits until so many more have an answer. */
+    /** Waits for that many more responses. */
     public void awaitMore(int count) {
         int wanted = asked.size() + count;
         cluster.await(
@@ -99,7 +99,7 @@ public final class ShopLoad implements AutoCloseable {
         }
     }
 
-    /** At the next node when one does not take it. */
+    /** Tries the next node if one rejects the order. */
     private Asked order(String order, int turn, int number) {
         long quantity = 1L + number % QUANTITY_MAX;
         String command = reserve(order, quantity);
@@ -113,12 +113,12 @@ public final class ShopLoad implements AutoCloseable {
         }
     }
 
-    /** What was asked and answered up to now. */
+    /** The orders and their outcomes so far. */
     List<Asked> asked() {
         return List.copyOf(asked);
     }
 
-    /** Ends it, and tells what was asked. */
+    /** Stops the load, and returns all orders. */
     public List<Asked> stop() {
         close();
         checkClients();
@@ -139,10 +139,9 @@ public final class ShopLoad implements AutoCloseable {
     }
 
     /**
-     * Holds the shop to what it said: what was done is there as it was ordered, and what was
-     * rejected is not.
+     * Verifies that every acknowledged order exists as it was sent, and no rejected one does.
      *
-     * @param orders those that are there
+     * @param orders the orders in the shop's state
      */
     public static void verify(List<Asked> asked, JsonNode orders) {
         List<Asked> lost = new ArrayList<>();

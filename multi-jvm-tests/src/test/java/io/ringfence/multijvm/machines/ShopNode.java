@@ -17,7 +17,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 
-/** A node of the shop, and the way to it. Who stops it in order first takes nothing more there. */
+/** A shop node and its client. A graceful stop first drains the client's requests. */
 public final class ShopNode {
     private static final Duration STOP = TestCluster.FORMING;
 
@@ -38,7 +38,7 @@ public final class ShopNode {
     }
 
     /**
-     * @param settings a file that all nodes have
+     * @param settings the configuration file that all nodes share
      */
     void start(ShopRelease release, Path settings) {
         this.release = release;
@@ -56,7 +56,7 @@ public final class ShopNode {
         return place.isRunning() && wanted.equals(release);
     }
 
-    /** As a service manager and a load balancer do it: who asked has an answer before. */
+    /** Waits for the requests in flight and then stops the node, as behind a load balancer. */
     public void stop() {
         gateway.writeLock().lock();
         try {
@@ -66,7 +66,7 @@ public final class ShopNode {
         }
     }
 
-    /** What a client gets there; nothing while the node is being stopped or is not there. */
+    /** Runs the request; empty while the node is stopping or down. */
     <T> Optional<T> ask(Function<NodeClient, T> request) {
         if (!place.isRunning() || !enter()) return Optional.empty();
         try {
@@ -76,7 +76,7 @@ public final class ShopNode {
         }
     }
 
-    /** Not past somebody who waits to stop it. */
+    /** Does not overtake a thread that waits to stop the node. */
     private boolean enter() {
         try {
             return gateway.readLock().tryLock(0, TimeUnit.SECONDS);

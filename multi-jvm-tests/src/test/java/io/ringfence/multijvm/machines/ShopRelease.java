@@ -17,15 +17,15 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * A release of a user's program, the shop below {@code src/test/releases}, as it runs.
+ * A compiled release of a user's application, the shop in {@code src/test/releases}.
  *
- * @param classPath Ringfence first, so that an archive of its classes fits
+ * @param classPath with Ringfence first, so that its class data sharing archive matches
  */
 public record ShopRelease(String name, String classPath) {
     private static final Path SOURCES = Path.of("src", "test", "releases");
     private static final Path CLASSES = Path.of("target", "releases").toAbsolutePath();
 
-    /** What the log of a shop has, and in which release. */
+    /** What the shop's log contains, and in which release. */
     public enum Kind {
         EVENTS_ONE("one", "events"),
         EVENTS_TWO("two", "events"),
@@ -41,7 +41,7 @@ public record ShopRelease(String name, String classPath) {
         }
     }
 
-    /** Compiled against today's build. */
+    /** Compiles the release against the current build. */
     public static ShopRelease of(Kind kind) throws IOException {
         return of(kind, "today", NodeProcess.jar());
     }
@@ -66,7 +66,7 @@ public record ShopRelease(String name, String classPath) {
         }
     }
 
-    /** Fails with what the compiler says. */
+    /** Fails with the compiler's output. */
     public static void compile(List<Path> sources, Path jar, Path classes) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         List<String> options =

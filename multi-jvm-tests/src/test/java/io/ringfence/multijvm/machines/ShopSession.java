@@ -3,11 +3,7 @@ package io.ringfence.multijvm.machines;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
 
-/**
- * A client of one node that numbers its commands itself, and may send each again.
- *
- * @param id of the session
- */
+/** A client of one node that numbers its commands itself, so that it can retry each. */
 public record ShopSession(ShopCluster cluster, String replica, String id) {
     public static ShopSession open(ShopCluster cluster, String replica) {
         return new ShopSession(

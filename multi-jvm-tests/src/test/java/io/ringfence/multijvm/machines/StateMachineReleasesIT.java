@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** The upgrade of a shop whose log has commands, in the order that has the least to do. */
+/** Upgrades of a shop whose log contains commands, in the order that needs the fewest restarts. */
 @TestMethodOrder(OrderAnnotation.class)
 class StateMachineReleasesIT {
     private static ShopRelease one;
@@ -38,9 +38,9 @@ class StateMachineReleasesIT {
     @Test
     @Order(1)
     @DisplayName(
-            "E1 E2 E4 a rule counts once all nodes know its version; what was done before is there"
-                    + " afterwards, and a new command is applied by all or nobody")
-    void aRuleCountsOnceAllKnowItsVersion() {
+            "E1 E2 E4 a rule is activated once all nodes know its version; earlier writes survive,"
+                    + " and a new command is applied by all replicas or none")
+    void aRuleIsActivatedOnceAllNodesKnowItsVersion() {
         cluster.run(one, one, one);
         try (ShopLoad load = ShopLoad.start(cluster, "upgrade", 4)) {
             load.awaitMore(50);
@@ -55,7 +55,7 @@ class StateMachineReleasesIT {
             cluster.await(
                     "the new rule counts",
                     () -> load.asked().stream().anyMatch(each -> each.isRefusedBy("at most 3")));
-            // It applies the commands of both versions again.
+            // The node replays the commands of both versions.
             cluster.replace("r2", two);
             load.awaitMore(50);
             List<Asked> asked = load.stop();
@@ -69,8 +69,8 @@ class StateMachineReleasesIT {
     @Test
     @Order(2)
     @DisplayName(
-            "E1 E5 a new component is in commands, replies and the state once it is used; the"
-                    + " earlier release says that it needs the later one, and the group serves")
+            "E1 E5 a new field is in commands, replies and the state once it is used; the earlier"
+                    + " release reports that it needs the later one, and the group serves")
     void theEarlierReleaseSaysWhatItNeeds() {
         cluster.run(two, two, two);
         JsonNode reply = cluster.submit("r1", ShopLoad.reserve("named", 1, "Ann")).done();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What concurrent clients are told while the members change can be explained. */
+/** The history of concurrent clients stays linearizable during membership changes. */
 @Tag("release")
 class MembersHistoryIT {
     private static final int CLIENTS = 8;
@@ -29,7 +29,7 @@ class MembersHistoryIT {
     private static final int ANSWERS = 400;
     private static final Duration PATIENCE = TestCluster.FAILOVER;
 
-    /** Of a client at a node that cannot answer. */
+    /** The timeout of a client at a partitioned node. */
     private static final Duration CUT_OFF = Duration.ofSeconds(2);
 
     @Test
@@ -111,7 +111,7 @@ class MembersHistoryIT {
         }
     }
 
-    /** Neither with a value nor by saying that there is none. */
+    /** Asserts that the node serves no read, not even with "not found". */
     private static void assertAnswersNoRead(Node cutOff) {
         for (String consistency : List.of("linearizable", "lease")) {
             Answer<Value> read = cutOff.client().within(CUT_OFF).get("fresh", consistency);

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An operator changes who is in the group, while clients write. */
+/** An operator changes the membership while clients write. */
 class MembersIT {
 
-    /** For so long a busy machine may keep a node from answering, which is no error of the node. */
+    /** How long a busy machine may delay a response, through no fault of the node. */
     private static final Duration BUSY = Duration.ofSeconds(30);
 
     @Test
@@ -60,7 +60,7 @@ class MembersIT {
 
     @Test
     @DisplayName("M2 M4 r4 replaces r2, whose disk is lost; then the leader itself is removed")
-    void aGroupGoesOnWithOtherReplicas() {
+    void aGroupContinuesWithOtherReplicas() {
         try (TestCluster cluster = TestCluster.start(ClusterPlan.three("members").patient())) {
             try (WriteLoad load = WriteLoad.startPatient(cluster, "members", 4, 50, BUSY)) {
                 cluster.killAndWipe("r2");
@@ -73,7 +73,7 @@ class MembersIT {
                 load.awaitMore(50, TestCluster.FAILOVER);
                 assertThat(load.tally().errorsSince(replacing)).isEmpty();
 
-                // A majority is one of the two others with the new one.
+                // A majority now consists of the new replica and one of the other two.
                 String killed = cluster.awaitLeader(TestCluster.FAILOVER).replica();
                 cluster.kill(killed);
                 load.awaitAcknowledgedAbove(leader.servingEpoch(), TestCluster.FAILOVER);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code mvn verify -Psoak}: what changes of members cost, measured often. */
+/** {@code mvn verify -Psoak}: measures many membership changes. */
 @Tag("soak")
 class MembersSoakIT {
     private static final int ROUNDS = Integer.getInteger("rounds", 10);
@@ -29,7 +29,7 @@ class MembersSoakIT {
     @Test
     @DisplayName(
             "a fourth replica is added, promoted and removed, ten times, and no client sees it")
-    void aReplicaComesAndGoes() {
+    void aReplicaIsAddedAndRemovedRepeatedly() {
         try (TestCluster cluster = TestCluster.start(ClusterPlan.three("soak-members"));
                 WriteLoad load = WriteLoad.startPatient(cluster, "members", 8, 200, CLIENT)) {
             for (int round = 1; round <= ROUNDS; round++) {

@@ -14,15 +14,15 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Replicas that are only read from. */
+/** Read-only replicas. */
 @Tag("release")
 class ReadersIT {
     private static final String[] READERS = {"reader1", "reader2", "reader3"};
 
     @Test
     @DisplayName(
-            "M17 three readers are on the side of one voter of three: they take nobody for dead,"
-                    + " and host no leader")
+            "M17 three readers are partitioned with one of three voters: they down no node, and"
+                    + " host no leader")
     void readersDecideNothing() {
         ClusterPlan plan =
                 ClusterPlan.three("readers")

@@ -17,16 +17,16 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Replicas that a group goes on without are started again. */
+/** Restarts of replicas that were removed from their group. */
 class RemovedMembersIT {
-    /** What a client's user waits for a write. */
+    /** The clients' request timeout. */
     private static final Duration CLIENT = Duration.ofSeconds(10);
 
     @Test
     @DisplayName(
-            "M14 r2 was away when it was removed: it writes nothing, says by which entry, and ends;"
-                    + " then it joins again")
-    void whoWasAwayIsToldAndJoinsAgain() {
+            "M14 r2 was down when it was removed: it writes nothing, names the removing entry and"
+                    + " exits; then it joins again")
+    void aReplicaRemovedWhileDownExitsAndCanJoinAgain() {
         try (TestCluster cluster = TestCluster.start(ClusterPlan.three("members-away").patient())) {
             Node away = cluster.node("r2");
             NodeClient client =
@@ -61,8 +61,8 @@ class RemovedMembersIT {
     @Tag("release")
     @DisplayName(
             "M15 r4, r5 and r6 replaced r1, r2 and r3: these return empty, with their old voters,"
-                    + " and found nothing")
-    void whoWasReplacedFoundsNothing() {
+                    + " and bootstrap no group")
+    void replacedReplicasBootstrapNoGroup() {
         ClusterPlan plan =
                 ClusterPlan.three("members-replaced")
                         .withProfile("default")
@@ -103,7 +103,7 @@ class RemovedMembersIT {
         assertThat(removals(node)).hasSize(times);
     }
 
-    /** What the node said of that, in all its lives. */
+    /** The node's log lines about its removal, across restarts. */
     private static List<String> removals(Node node) {
         return node.process().output().stream()
                 .filter(line -> line.contains("was removed from the group registry"))

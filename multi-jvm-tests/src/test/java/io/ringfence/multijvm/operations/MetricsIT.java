@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What nodes measure, against what happened to them. */
+/** Compares the nodes' metrics with what happened to them. */
 @Tag("release")
 class MetricsIT {
     private static final Duration OPERATOR = Duration.ofSeconds(60);
@@ -24,8 +24,8 @@ class MetricsIT {
             new ClusterExtension(ClusterPlan.three("metrics").patient());
 
     @Test
-    @DisplayName("A leader is killed, and steps down: the next ones measure both, and themselves")
-    void whatIsMeasuredIsWhatHappened(TestCluster cluster) {
+    @DisplayName("a leader is killed, and another steps down: their successors' metrics show both")
+    void metricsMatchWhatHappened(TestCluster cluster) {
         ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
         String first = before.replica();
         assertThat(cluster.node(first).client().put("measured/1", "x").isDone()).isTrue();

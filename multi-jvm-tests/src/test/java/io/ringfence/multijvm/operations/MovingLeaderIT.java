@@ -29,18 +29,18 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An operator moves the leader under load, in actor systems that also have other work. */
+/** An operator transfers leadership under load, in actor systems that also have other work. */
 class MovingLeaderIT {
     private static final int MOVES = Integer.getInteger("moves", 4);
 
-    /** For measurements: the moves are made twice, and the first round is not reported. */
+    /** For measurements: the transfers run twice, and the first round is not reported. */
     private static final boolean WARM_UP = Boolean.getBoolean("warm-up");
 
     private static final int CLIENTS = 8;
     private static final int WRITES_PER_SECOND = 200;
     private static final int WRITES_BETWEEN = 200;
 
-    /** What a client's user waits for a write. */
+    /** The clients' request timeout. */
     private static final Duration CLIENT = Duration.ofSeconds(30);
 
     private static final Duration OPERATOR = Duration.ofSeconds(60);
@@ -54,7 +54,7 @@ class MovingLeaderIT {
         return ClusterPlan.three("moving")
                 .patient()
                 .withConfig("counting.conf")
-                // The jar's manifest says the first of these to a JVM that is started by -jar.
+                // The jar's manifest sets the first of these for a JVM that is started with -jar.
                 .withJvm(
                         "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                         "-cp",
@@ -66,7 +66,7 @@ class MovingLeaderIT {
                         "io.ringfence.app.Main");
     }
 
-    /** Its jar, which the application brings. */
+    /** The Cluster Sharding jar, which the application supplies. */
     private static String sharding() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(jar -> jar.contains("akka-cluster-sharding_"))
@@ -78,7 +78,7 @@ class MovingLeaderIT {
     @DisplayName(
             "G2 transfers and step-downs under 200 writes a second: no error, no member leaves, and"
                     + " sharded entities beside the replicas keep what they have in memory")
-    void nobodyLeavesWhenTheLeaderMoves(TestCluster cluster) {
+    void noMemberLeavesDuringALeadershipTransfer(TestCluster cluster) {
         Map<String, Life> lives = Lives.of(cluster, cluster.nodes()).ofNodes();
         Map<String, Integer> counted = new HashMap<>();
         for (Node node : cluster.nodes()) {
@@ -93,13 +93,13 @@ class MovingLeaderIT {
             int before = counts(node).size();
             cluster.await("it counts on", TestCluster.FORMING, () -> counts(node).size() > before);
             List<Long> counts = counts(node);
-            // A new entity would begin with 1.
+            // A restarted entity would count from 1.
             List<Long> meanwhile = counts.subList(counted.get(node.replica()), counts.size());
             assertThat(meanwhile).as("at " + node.replica()).isNotEmpty().doesNotContain(1L);
         }
     }
 
-    /** How long nothing was acknowledged around each move. */
+    /** How long nothing was acknowledged around each transfer. */
     private static List<Duration> move(TestCluster cluster, String prefix) {
         List<Long> epochs = new ArrayList<>();
         try (WriteLoad load =
@@ -135,7 +135,7 @@ class MovingLeaderIT {
         }
     }
 
-    /** What the entity beside the replica counted, in all lives of the process. */
+    /** The counts of the entity beside the replica, across restarts. */
     private static List<Long> counts(Node node) {
         String prefix = Counting.prefix("ringfence");
         return node.process().output().stream()

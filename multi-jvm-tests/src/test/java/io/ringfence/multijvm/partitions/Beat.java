@@ -4,7 +4,7 @@ import io.ringfence.multijvm.harness.Node;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** A process that stutters: paused and running by turns, as on a machine with too little of all. */
+/** Pauses and resumes a process repeatedly, as on an overloaded machine. */
 record Beat(Duration paused, Duration running) {
     /** Ends with the node running. */
     void befall(Node node, Duration time) {

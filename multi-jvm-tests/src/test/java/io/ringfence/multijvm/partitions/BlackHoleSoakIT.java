@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code mvn verify -Psoak}: what it costs that the leader's packets are lost, measured often. */
+/** {@code mvn verify -Psoak}: repeatedly measures the outage when the leader's packets are lost. */
 @Tag("soak")
 @SharesCluster
 class BlackHoleSoakIT {
@@ -39,11 +39,11 @@ class BlackHoleSoakIT {
             new ClusterExtension(ClusterPlan.three("black-hole").withNetwork());
 
     /**
-     * For how long nothing was acknowledged.
+     * How long nothing was acknowledged.
      *
-     * @param healthy as clients saw it of the nodes that are left
-     * @param all as clients of any node saw it
-     * @param cutOff as clients saw it that stayed with the node that was cut off
+     * @param healthy for clients of the remaining nodes
+     * @param all for clients of any node
+     * @param cutOff for clients that stayed with the partitioned node
      */
     private record Gap(Duration healthy, Duration all, Duration cutOff) {}
 

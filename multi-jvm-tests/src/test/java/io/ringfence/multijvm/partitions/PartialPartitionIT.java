@@ -21,16 +21,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Networks that are bad, and not so bad that a quorum had to do without its leader. */
+/** Network faults that still leave the leader with a quorum. */
 @SharesCluster
 class PartialPartitionIT {
-    /** Longer than a node of the profile default may be silent. */
+    /** Longer than a node may be unresponsive in the default profile. */
     private static final Duration HOLE = Duration.ofMillis(3_500);
 
     private static final Duration WHOLE = Duration.ofMillis(500);
     private static final Duration SICK = Duration.ofSeconds(10);
 
-    /** After which a node would have left a cluster in which it reaches no quorum. */
+    /** Longer than a node stays in a cluster in which it reaches no quorum. */
     private static final Duration ISLAND = Duration.ofSeconds(16);
 
     /** The longest timeout that a request may have. */
@@ -49,7 +49,9 @@ class PartialPartitionIT {
     @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(PLAN);
 
     @Test
-    @DisplayName("a leader and a follower lose each other, the third has both: the leader goes on")
+    @DisplayName(
+            "a leader and a follower are partitioned, the third node reaches both: the leader"
+                    + " stays")
     void oneLinkIsLost(TestCluster cluster) {
         Lives before = Lives.of(cluster, cluster.nodes());
         Node leader = leader(cluster);
@@ -77,7 +79,7 @@ class PartialPartitionIT {
 
     @Test
     @Tag("release")
-    @DisplayName("a link between the leader and a follower flaps: the leader goes on")
+    @DisplayName("a link between the leader and a follower flaps: the leader stays")
     void oneLinkFlaps(TestCluster cluster) {
         Node leader = leader(cluster);
         Node follower = cluster.others(leader.replica()).get(0);
@@ -131,7 +133,7 @@ class PartialPartitionIT {
     }
 
     @Test
-    @DisplayName("all links are slow by 100 ms: nobody else leads")
+    @DisplayName("all links are delayed by 100 ms: the leader stays")
     void allLinksAreSlow(TestCluster cluster) {
         Lives before = Lives.of(cluster, cluster.nodes());
         Duration delay = Duration.ofMillis(100);
@@ -146,14 +148,16 @@ class PartialPartitionIT {
             Tally tally = load.stop();
             Report.line("all links are slow: %s", tally);
             Report.line("a write takes %d ms then (median)", took.get(took.size() / 2));
-            // To the leader's replicas and back.
+            // The round trip from the leader to its replicas.
             assertThat(took.get(0)).isGreaterThanOrEqualTo(2 * delay.toMillis());
             verify(cluster, tally);
         }
         assertThat(Lives.of(cluster, cluster.nodes())).isEqualTo(before);
     }
 
-    /** While that befalls, all but the one that is sick live on, under the same leader. */
+    /**
+     * Asserts that all nodes but the sick one keep running under the same leader during the fault.
+     */
     private static void theOthersGoOn(
             TestCluster cluster, Node sick, String what, Consumer<WriteLoad> fault) {
         List<Node> healthy = cluster.others(sick.replica());

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Networks that fail between nodes, while clients reach all of them. */
+/** Partitions between nodes, while clients reach all of them. */
 @SharesCluster
 class PartitionIT {
     private static final int CLIENTS = 4;
@@ -40,7 +40,7 @@ class PartitionIT {
 
     /** How the leader loses the others. */
     enum Loss {
-        /** Nothing of what they send to one another arrives. */
+        /** No traffic arrives in either direction. */
         BLACK_HOLE {
             @Override
             void befall(Network network, String leader) {
@@ -54,7 +54,7 @@ class PartitionIT {
                 network.isolate(leader, Link.State.CUT);
             }
         },
-        /** They hear it, and it does not hear them. */
+        /** The others receive the leader's traffic, but it receives none. */
         DEAF {
             @Override
             void befall(Network network, String leader) {
@@ -63,7 +63,7 @@ class PartitionIT {
                 }
             }
         },
-        /** It hears them, and they do not hear it. */
+        /** The leader receives the others' traffic, but they receive none. */
         MUTE {
             @Override
             void befall(Network network, String leader) {
@@ -82,8 +82,8 @@ class PartitionIT {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource
-    @DisplayName("F10, G5 a leader loses the others: they go on without it, and it returns")
-    void theOthersGoOn(Loss loss, TestCluster cluster) {
+    @DisplayName("F10, G5 a leader is partitioned: the others continue without it, and it returns")
+    void theMajorityContinues(Loss loss, TestCluster cluster) {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
         String prefix = "f10-" + loss;
         long joinings = joinings(cluster);
@@ -113,7 +113,7 @@ class PartitionIT {
             tally.verify(cluster.node(leader.replica()).client());
             tally.verifyEpochsDoNotOverlap();
         }
-        // A refused connection means that the process has ended, and then no margin applies.
+        // A refused connection means that the process has exited, and then no margin applies.
         if (loss != Loss.CUT) {
             assertThat(joinings(cluster)).as("new actor systems").isEqualTo(joinings);
         }
@@ -123,7 +123,7 @@ class PartitionIT {
         return cluster.nodes().stream().mapToLong(Node::joinings).sum();
     }
 
-    /** As clients of those nodes see it; those of the one that is cut off wait there in vain. */
+    /** The gap for clients of those nodes. Clients of the partitioned node just time out. */
     private static Duration gap(Tally tally, List<Node> nodes, long epoch) {
         return tally.at(nodes.stream().map(Node::replica).toList()).gapAfter(epoch);
     }

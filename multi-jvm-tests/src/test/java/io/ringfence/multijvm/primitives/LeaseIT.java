@@ -28,7 +28,7 @@ class LeaseIT {
 
     @Test
     @DisplayName(
-            "C9 F5 two holders are paused in turn, and leaders change: what the lease guards never"
+            "C9 F5 two holders are paused in turn, and leaders change: the guarded resource never"
                     + " accepts the older token after the newer")
     void theOlderHolderIsFencedAtTheResource(TestCluster cluster) {
         try (GuardedResource resource = GuardedResource.open();
@@ -54,7 +54,7 @@ class LeaseIT {
         }
     }
 
-    /** Until the other one has written; then both go on. */
+    /** Pauses the holder until the other worker has written, and then resumes it. */
     private static void pauseTheHolder(
             TestCluster cluster, GuardedResource resource, Map<String, Worker> workers) {
         awaitMoreWrites(cluster, resource);
@@ -84,7 +84,7 @@ class LeaseIT {
                 () -> accepted(resource.writes()).size() >= before + WRITTEN_BETWEEN);
     }
 
-    /** The last one that was accepted. */
+    /** The last accepted write. */
     private static Write last(GuardedResource resource) {
         List<Write> accepted = accepted(resource.writes());
         return accepted.get(accepted.size() - 1);
@@ -98,7 +98,7 @@ class LeaseIT {
         return writes.stream().filter(Write::accepted).toList();
     }
 
-    /** That one was refused shows that there was something to refuse. */
+    /** At least one write must be fenced, or the test proved nothing. */
     private static void judge(List<Write> writes) {
         List<Write> accepted = accepted(writes);
         long fenced = (long) writes.size() - accepted.size();

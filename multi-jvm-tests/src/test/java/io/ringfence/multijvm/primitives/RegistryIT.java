@@ -59,7 +59,7 @@ class RegistryIT {
     }
 
     @Test
-    @DisplayName("what is written at any node is read at every node, at once")
+    @DisplayName("a write at any node is immediately readable at every node")
     void anyNodeAnswers(TestCluster cluster) {
         List<Long> versions = new ArrayList<>();
         for (Node writer : cluster.nodes()) {
@@ -91,7 +91,7 @@ class RegistryIT {
     }
 
     @Test
-    @DisplayName("a write on a condition that does not hold is 412 with the version there is")
+    @DisplayName("a write whose condition fails gets 412 with the current version")
     void conditionsHold(TestCluster cluster) {
         NodeClient client = cluster.node("r3").client();
         Written first = client.put("condition", "1", Condition.ABSENT).done();
@@ -109,8 +109,8 @@ class RegistryIT {
     }
 
     @Test
-    @DisplayName("what is deleted is gone at every node, and its version never comes back")
-    void whatIsDeletedIsGone(TestCluster cluster) {
+    @DisplayName("a deleted key is gone at every node, and its version is never reused")
+    void aDeletedKeyIsGone(TestCluster cluster) {
         NodeClient client = cluster.node("r1").client();
         Written written = client.put("gone", "soon").done();
         assertThat(client.delete("gone", Condition.NONE).isDone()).isTrue();
@@ -123,7 +123,7 @@ class RegistryIT {
 
     @Test
     @DisplayName("a key is any text of up to 512 bytes, a value any bytes up to the limit")
-    void keysAndValuesAreTakenUpToTheirLimits(TestCluster cluster) {
+    void keysAndValuesAreAcceptedUpToTheirLimits(TestCluster cluster) {
         NodeClient client = cluster.node("r2").client();
         for (String key : List.of("a/b/c", "ä ö/%2F?#&+", "\uD83D\uDD12", "k".repeat(512))) {
             client.put(key, "value of " + key).done();
@@ -149,16 +149,16 @@ class RegistryIT {
         "POST, /v1/registry/k, '', 405",
         "GET, /v1/nothing, '', 404"
     })
-    @DisplayName("C4 a request that makes no sense is refused, and nothing is appended")
-    void badInputIsRefused(
+    @DisplayName("C4 an invalid request is rejected, and nothing is appended")
+    void badInputIsRejected(
             String method, String target, String header, int status, TestCluster cluster) {
         String[] headers = header.isEmpty() ? new String[0] : header.split(": ");
         assertRefused(cluster, method, target, new byte[0], status, headers);
     }
 
     @Test
-    @DisplayName("C4 a key or a value over the limit is refused, and nothing is appended")
-    void whatIsTooLargeIsRefused(TestCluster cluster) {
+    @DisplayName("C4 a key or a value over the limit is rejected, and nothing is appended")
+    void oversizedInputIsRejected(TestCluster cluster) {
         assertRefused(cluster, "PUT", "/v1/registry/" + "k".repeat(513), new byte[0], 400);
         assertRefused(cluster, "PUT", "/v1/registry/k", new byte[VALUE_BYTES_MAX + 1], 413);
     }
@@ -183,7 +183,7 @@ class RegistryIT {
     }
 
     @Test
-    @DisplayName("SIGTERM ends a node and its database, and the others go on")
+    @DisplayName("SIGTERM stops a node and its database, and the others continue")
     void aNodeThatIsStoppedLeavesNothingRunning(TestCluster cluster) {
         ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
         cluster.node("r1").client().put("rolling", "before").done();

@@ -19,7 +19,7 @@ final class SingletonJvm implements AutoCloseable {
     }
 
     /**
-     * @param resourcePort of what the lease guards
+     * @param resourcePort the port of the guarded resource
      */
     static SingletonJvm start(TestCluster cluster, String name, int resourcePort) {
         int port = Ports.free();
@@ -27,7 +27,7 @@ final class SingletonJvm implements AutoCloseable {
         return new SingletonJvm(port, ServiceJvm.launch(cluster, MAIN, name, ports));
     }
 
-    /** As what the lease guards knows it. */
+    /** The holder name that the guarded resource sees. */
     String holder() {
         return Integer.toString(port);
     }

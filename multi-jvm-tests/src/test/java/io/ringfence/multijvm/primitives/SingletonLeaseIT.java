@@ -29,8 +29,8 @@ class SingletonLeaseIT {
 
     @Test
     @DisplayName(
-            "Akka's singleton with use-lease keeps its lease while the group's leader is killed,"
-                    + " and when its own JVM is, another has it under a later token")
+            "Akka's singleton with use-lease keeps its lease while the group's leader is killed;"
+                    + " when its own JVM is killed, another acquires the lease with a later token")
     void aSingletonUnderALeaseSurvivesTheLeader(TestCluster cluster) {
         try (GuardedResource resource = GuardedResource.open();
                 SingletonJvm a = SingletonJvm.start(cluster, "singleton-a", resource.port());
@@ -40,7 +40,7 @@ class SingletonLeaseIT {
             ReplicaView leader = cluster.awaitLeader(AT_MOST);
             cluster.kill(leader.replica());
             cluster.awaitLeaderAbove(leader.servingEpoch(), AT_MOST);
-            // Longer than the lease lives without a renewal by the next leader.
+            // Longer than the lease's TTL, so the next leader must have renewed it.
             awaitWritesFor(cluster, resource, Duration.ofSeconds(21));
             assertThat(resource.writes())
                     .allMatch(write -> write.equals(first), "is of one holder, under one token");

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** On nodes of which no two have the same time. */
+/** Timestamps and leases on nodes whose clocks all differ. */
 class TimestampIT {
     private static final Duration AT_MOST = TestCluster.FAILOVER;
     private static final int TAKEN_BETWEEN = 40;
 
-    /** Far above the 3 s of a lease, and far below what the clocks differ by. */
+    /** Far above the lease's 3 s, and far below the clock skew. */
     private static final Duration END = TestCluster.FORMING;
 
     @RegisterExtension
@@ -61,10 +61,10 @@ class TimestampIT {
 
     @Test
     @DisplayName(
-            "the leader whose clock is ahead by 20 minutes and the holder of a lease of 3 s are"
-                + " killed: another has the lease long before its clock is there, and what lived by"
-                + " it is gone")
-    void aLeaseEndsInTimeUnderALeaderWhoseClockIsBehind(TestCluster cluster) {
+            "the leader whose clock is 20 minutes ahead and the holder of a 3 s lease are killed:"
+                    + " another client acquires the lease long before the clocks catch up, and its"
+                    + " attached keys are gone")
+    void aLeaseExpiresInTimeUnderALeaderWhoseClockIsBehind(TestCluster cluster) {
         ReplicaView ahead = cluster.awaitLeaderAt("r1");
         NodeClient client = cluster.node("r2").client();
         Await.done("a key is attached to the lease", () -> attach(client));

@@ -12,7 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
-/** Clients that take timestamps, each at one node after the other, and note when. */
+/** Clients that take timestamps round-robin from the nodes, and record when. */
 final class TimestampLoad implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final Duration INTERVAL = Duration.ofMillis(20);
@@ -38,7 +38,7 @@ final class TimestampLoad implements AutoCloseable {
         return load;
     }
 
-    /** Waits until so many more were given in an epoch above that one. */
+    /** Waits until that many more were issued in an epoch above the given one. */
     void awaitMore(int count, long epoch) {
         long wanted = above(epoch) + count;
         cluster.await(
@@ -86,7 +86,7 @@ final class TimestampLoad implements AutoCloseable {
         }
     }
 
-    /** What was given without an answer is given to nobody else; it only leaves a gap. */
+    /** Timestamps whose response is lost are never reissued, and only leave a gap. */
     private void takeAt(Node node, int count) {
         long sent = System.nanoTime();
         Answer<JsonNode> answer =

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 
-/** Timestamps that clients were given, and when. */
+/** The timestamps that clients received, and when. */
 record Timestamps(List<Taken> all) {
     /**
-     * What one request was given: {@code first} and those that follow it.
+     * The range that one request received, starting at {@code first}.
      *
      * @param sentNanos on this JVM's monotonic clock
      */
@@ -27,7 +27,7 @@ record Timestamps(List<Taken> all) {
         return all.stream().map(Taken::epoch).distinct().count();
     }
 
-    /** A request that began after another was answered, and was not given greater ones. */
+    /** Finds a duplicate timestamp, or one that contradicts the real-time order of requests. */
     Optional<String> violation() {
         return givenTwice().or(this::outOfOrder);
     }

@@ -7,14 +7,14 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The checker of the stories of timestamps finds what it is there for. */
+/** The timestamp checker detects each kind of violation. */
 class TimestampsTest {
     private static Taken taken(long first, int count, long sent, long answered) {
         return new Taken(first, count, 1, sent, answered);
     }
 
     @Test
-    void whatGrowsInTheOrderOfTheRequestsIsFine() {
+    void increasingTimestampsPass() {
         assertThat(
                         new Timestamps(
                                         List.of(
@@ -26,20 +26,20 @@ class TimestampsTest {
     }
 
     @Test
-    void requestsAtTheSameTimeMayBeGivenThemInAnyOrder() {
+    void concurrentRequestsMayGetTimestampsInAnyOrder() {
         assertThat(new Timestamps(List.of(taken(20, 1, 0, 10), taken(10, 1, 5, 15))).violation())
                 .isEmpty();
     }
 
     @Test
-    @DisplayName("C8 a smaller one after a greater one was given is found")
+    @DisplayName("C8 a smaller timestamp after a greater one is found")
     void aSmallerOneLaterIsFound() {
         assertThat(new Timestamps(List.of(taken(20, 1, 0, 10), taken(10, 1, 11, 15))).violation())
                 .hasValueSatisfying(found -> assertThat(found).startsWith("not greater"));
     }
 
     @Test
-    @DisplayName("C8 a smaller one is found behind a long request that began before both")
+    @DisplayName("C8 a smaller timestamp is found behind a long request that started before both")
     void aSmallerOneBehindALongRequestIsFound() {
         assertThat(
                         new Timestamps(
@@ -52,8 +52,8 @@ class TimestampsTest {
     }
 
     @Test
-    @DisplayName("C8 one that two requests were given is found, also of requests at the same time")
-    void oneGivenTwiceIsFound() {
+    @DisplayName("C8 a duplicate timestamp is found, even between concurrent requests")
+    void aDuplicateIsFound() {
         assertThat(new Timestamps(List.of(taken(10, 5, 0, 10), taken(14, 1, 5, 15))).violation())
                 .hasValueSatisfying(found -> assertThat(found).startsWith("given twice"));
     }

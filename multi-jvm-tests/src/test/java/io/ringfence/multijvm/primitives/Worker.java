@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A JVM that wants a lease, and writes to what the lease guards while it holds it. */
+/** A JVM that competes for a lease, and writes to the guarded resource while it holds it. */
 final class Worker implements AutoCloseable {
     private static final String MAIN = "io.ringfence.sample.LeaseWorker";
 
@@ -21,11 +21,11 @@ final class Worker implements AutoCloseable {
     }
 
     /**
-     * @param name of the holder
-     * @param resourcePort of what the lease guards
+     * @param name the holder's name
+     * @param resourcePort the port of the guarded resource
      */
     static Worker start(TestCluster cluster, String lease, String name, int resourcePort) {
-        // So that whoever ends what a cluster left finds it.
+        // Marks the command line, so that the cluster's cleanup finds the process.
         String home = "-Dringfence.home=" + cluster.directory() + "/" + name;
         String tests = Path.of("target", "test-classes").toAbsolutePath().toString();
         String classPath = NodeProcess.jar() + System.getProperty("path.separator") + tests;

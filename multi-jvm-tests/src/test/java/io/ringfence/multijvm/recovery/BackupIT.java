@@ -22,14 +22,17 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A group is saved while clients write, and begins again elsewhere. {@code -Dmegabytes=100}. */
+/**
+ * Backs a group up under load, and restores it elsewhere. Set the size with {@code
+ * -Dmegabytes=100}.
+ */
 class BackupIT {
     private static final int MEGABYTES = Integer.getInteger("megabytes", 5);
     private static final int VALUE_BYTES = 100_000;
     private static final int WRITES_PER_SECOND = 200;
     private static final Duration COMMAND = Duration.ofMinutes(5);
 
-    /** What the old group gave, before it was saved. */
+    /** What the old group had issued before the backup. */
     private record Given(List<Written> written, long epoch, long timestamp, long token) {}
 
     @Test
@@ -83,7 +86,7 @@ class BackupIT {
                 .longValue();
     }
 
-    /** The epoch of the token with which the lease is held. */
+    /** The epoch of the lease's current token. */
     private static long token(NodeClient client, String lease) {
         byte[] body = "{\"holder\":\"me\",\"ttlMillis\":60000}".getBytes(StandardCharsets.UTF_8);
         JsonNode granted = client.raw("POST", "/v1/leases/" + lease, body).done();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Snapshots every 200 entries, of which 50 stay in the log. */
+/** Recovery from one remaining disk. Snapshots every 200 entries, with 50 kept in the log. */
 @Tag("release")
 class FoundAnewIT {
     private static final Duration COMMAND = TestCluster.FORMING;
@@ -35,19 +35,19 @@ class FoundAnewIT {
 
     private static int commands;
 
-    /** What a command said, and its exit code. */
+    /** A command's exit code and output. */
     private record Said(int code, String text) {}
 
     @Test
-    @DisplayName("§13.15 of three disks two are lost: the group goes on from the third, all of it")
-    void aGroupGoesOnFromTheDiskThatIsLeft(TestCluster cluster) {
+    @DisplayName("§13.15 two of three disks are lost: the group recovers everything from the third")
+    void aGroupRecoversFromTheRemainingDisk(TestCluster cluster) {
         ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
         List<Written> written = write(cluster.node(leader.replica()), "before", KEYS);
         ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
         Node chosen = follower(cluster, before);
         assertRefusedWhileItRuns(cluster, chosen);
 
-        // The leader last: two that are left would have another one at once.
+        // Kill the leader last, or the remaining two would elect another at once.
         for (Node other : cluster.nodes()) {
             boolean follows = !other.replica().equals(before.replica());
             if (other != chosen && follows) cluster.killAndWipe(other.replica());
@@ -103,7 +103,7 @@ class FoundAnewIT {
         }
     }
 
-    /** The others hold all of it by now, and are a quorum. */
+    /** By now the others have all the data, and form a quorum. */
     private static void assertItGoesOnWithoutTheChosen(
             TestCluster cluster, Node chosen, List<Written> written) {
         ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);

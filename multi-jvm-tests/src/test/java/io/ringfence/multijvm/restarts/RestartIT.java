@@ -30,7 +30,7 @@ class RestartIT {
 
     @Test
     @Tag("promise")
-    @DisplayName("all are killed at once under load: no term falls, nothing is lost, it goes on")
+    @DisplayName("all nodes are killed at once under load: no term decreases, and nothing is lost")
     void nothingIsLostWhenAllAreKilledAtOnce(TestCluster cluster) {
         ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
         List<ReplicaView> views = cluster.views();
@@ -51,7 +51,8 @@ class RestartIT {
 
     @Test
     @DisplayName(
-            "V10 what two replicas committed stays when one of them and one that is behind go on")
+            "V10 entries that two replicas committed survive when one of them continues with a"
+                    + " lagging one")
     void aReplicaThatIsBehindDoesNotWin(TestCluster cluster) {
         write(cluster, "r1", "before", 42);
         ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
@@ -79,7 +80,8 @@ class RestartIT {
 
     @Test
     @Tag("release")
-    @DisplayName("V11 killed and started again at 350, 600 and 900, the counter says just that")
+    @DisplayName(
+            "V11 killed and restarted at 350, 600 and 900, the counter has exactly those values")
     void aCounterSurvivesEveryKillExactly(TestCluster cluster) {
         SharedCounter counter = new SharedCounter(cluster, "counter", 2);
         for (long count : List.of(350L, 600L, 900L)) {
@@ -94,7 +96,7 @@ class RestartIT {
         assertEveryReplicaSays(900, counter, cluster);
     }
 
-    /** A read is answered from the state of the leader's home: so each becomes that in its turn. */
+    /** Reads are served from the leader's local replica, so each replica leads in turn. */
     private static void assertEveryReplicaSays(
             long count, SharedCounter counter, TestCluster cluster) {
         for (Node node : cluster.nodes()) {

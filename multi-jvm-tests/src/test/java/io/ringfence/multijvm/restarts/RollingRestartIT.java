@@ -18,10 +18,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @SharesCluster
 class RollingRestartIT {
-    /** SIGTERM, which a JVM that ends in order makes of it. */
+    /** The exit code of a JVM after SIGTERM. */
     private static final int TERMINATED = 143;
 
-    /** So many that a node that starts, and is slow to refuse, does not hold up all of them. */
+    /** Enough that a starting node, which is slow to reject, does not block them all. */
     private static final int CLIENTS = 40;
 
     private static final int WRITES_PER_SECOND = 200;
@@ -39,7 +39,7 @@ class RollingRestartIT {
 
     @Test
     @DisplayName("L14, G3 all nodes are restarted in turn under load: no client sees an error")
-    void aRollingRestartIsNoErrorToAnybody(TestCluster cluster) {
+    void aRollingRestartCausesNoClientErrors(TestCluster cluster) {
         try (WriteLoad load =
                 WriteLoad.startPatient(cluster, "rolling", CLIENTS, WRITES_PER_SECOND, CLIENT)) {
             load.awaitMore(WRITES_BEFORE, TestCluster.FORMING);

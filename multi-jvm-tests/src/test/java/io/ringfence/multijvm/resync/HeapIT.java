@@ -19,18 +19,20 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A state that is written anew, faster than its snapshot, in a heap that does not hold both. */
+/**
+ * A state that is overwritten faster than its snapshot is written, in a heap too small for both.
+ */
 class HeapIT {
     private static final int NODES = Integer.getInteger("heap.nodes", 1);
     private static final int MEBIBYTES = Integer.getInteger("heap.mebibytes", 128);
 
-    /** Of 100 kB each. */
+    /** Each value has 100 kB. */
     private static final int KEYS = Integer.getInteger("heap.keys", 300);
 
     private static final String LARGE = "x".repeat(100_000);
     private static final int WRITES_MAX = 20 * KEYS;
 
-    /** So many are enough to see that it stays so. */
+    /** Enough rejections to show that the condition persists. */
     private static final int REFUSED = 300;
 
     private static final int TOO_MANY = 429;
@@ -49,8 +51,8 @@ class HeapIT {
                                     "-Dringfence.chunk-store.written-bytes-per-second=1MiB"));
 
     @Test
-    @DisplayName("Before the heap is full writes are refused, and taken again once it is not")
-    void writesAreRefusedBeforeTheHeapIsFull(TestCluster cluster) {
+    @DisplayName("writes are rejected before the heap is full, and accepted again afterwards")
+    void writesAreRejectedBeforeTheHeapIsFull(TestCluster cluster) {
         Node node = cluster.node(cluster.awaitLeader(TestCluster.FORMING).replica());
         NodeClient client = node.client();
         Map<String, String> acknowledged = new LinkedHashMap<>();

@@ -48,13 +48,13 @@ class LargeStateSoakIT {
                                     "-Xmx512m",
                                     "-XX:+ExitOnOutOfMemoryError",
                                     "-XX:-ClassUnloadingWithConcurrentMark",
-                                    // As a JVM is that nobody told to be small.
+                                    // The defaults of a JVM that is not tuned to be small.
                                     "-XX:-UseSerialGC",
                                     "-XX:+UseG1GC",
                                     "-XX:TieredStopAtLevel=4"));
 
     @Test
-    @DisplayName("N13 200 MB are transferred under writes: nobody stops, no heap runs over")
+    @DisplayName("N13 200 MB are transferred under writes: no node stalls or runs out of heap")
     void aLargeStateIsTransferredUnderWrites(TestCluster cluster) {
         ReplicaView leader = fill(cluster);
         Node wiped = cluster.node(leader.replica().equals("r1") ? "r2" : "r1");
@@ -93,14 +93,14 @@ class LargeStateSoakIT {
     }
 
     @Test
-    @DisplayName("N13 snapshots of 200 MB are taken while clients write: the writes go on")
-    void snapshotsOfALargeStateHoldNobodyUp(TestCluster cluster) {
+    @DisplayName("N13 snapshots of 200 MB are taken while clients write: the writes continue")
+    void snapshotsOfALargeStateDoNotBlockWrites(TestCluster cluster) {
         NodeClient client = cluster.node(fill(cluster).replica()).client();
         // A JVM that just started takes several times as long for each write.
         try (WriteLoad load = WriteLoad.start(cluster, "n13-warm", CLIENTS, WRITES_PER_SECOND)) {
             load.awaitMore(3 * WARM, WRITING);
         }
-        // Those that the filling began are over then.
+        // The snapshots that the initial writes triggered have finished after this one.
         takeSnapshot(cluster, client);
         sync();
 
@@ -111,8 +111,8 @@ class LargeStateSoakIT {
     }
 
     /**
-     * What the build and the filling left in memory goes to the disk now: by itself it does so ten
-     * minutes later, and every commit of that moment waits for it.
+     * Flushes the page cache after the build and the initial writes. Otherwise the kernel does it
+     * ten minutes later, and stalls every commit at that moment.
      */
     private static void sync() {
         try {
@@ -159,8 +159,8 @@ class LargeStateSoakIT {
     }
 
     /**
-     * Writes 200 MB, unless they are there, and waits until all have them. All of it written anew
-     * would need twice the heap, and more.
+     * Writes 200 MB unless they exist, and waits until all replicas have them. Overwriting them
+     * would need more than twice the heap.
      */
     private static ReplicaView fill(TestCluster cluster) {
         ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The state is some 1,000 pieces, so that a transfer, and the writing of a snapshot, take long
- * enough to be hit. Each story has a state of its own, and takes it away again.
+ * The state has about 1,000 chunks, so that a fault can hit a transfer or the writing of a
+ * snapshot. Each test creates its own state, and deletes it afterwards.
  */
 @Tag("release")
 class ResyncFaultsIT {
@@ -40,16 +40,16 @@ class ResyncFaultsIT {
     private static final int PIECE_BYTES = 4 * 1024;
     private static final Duration TRANSFER = Duration.ofMinutes(4);
 
-    /** So all replicas write the whole state every two seconds. */
+    /** At this rate all replicas write a snapshot every two seconds. */
     private static final int WRITES_PER_SECOND = 100;
 
     /** A snapshot is taken at each multiple. */
     private static final int SNAPSHOT_ENTRIES = 200;
 
-    /** What stays of a log behind one. */
+    /** The entries that are kept behind a snapshot. */
     private static final int TAIL_ENTRIES = 50;
 
-    /** What one may take to write here, to be named, and to take the place of an older one. */
+    /** How long a snapshot may take to be written, recorded, and to replace an older one. */
     private static final Duration SNAPSHOT = Duration.ofSeconds(2);
 
     private static final int KILLS = Integer.getInteger("kills", 1);
@@ -60,7 +60,7 @@ class ResyncFaultsIT {
                     ClusterPlan.three("large").withProfile("default").withConfig("short-log.conf"));
 
     @Test
-    @DisplayName("N6 killed with half of the pieces, a replica receives only the others")
+    @DisplayName("N6 a replica that is killed with half of the chunks receives only the rest")
     void aTransferIsResumedAfterACrash(TestCluster cluster) {
         String prefix = largeState(cluster, "n6");
         Node wiped = wiped(cluster);
@@ -80,7 +80,9 @@ class ResyncFaultsIT {
     }
 
     @Test
-    @DisplayName("N8 while a replica is paused its snapshot goes: it starts over on a newer one")
+    @DisplayName(
+            "N8 a paused replica's snapshot is deleted at the source: it starts over on a newer"
+                    + " one")
     void anOverrunTransferStartsOver(TestCluster cluster) {
         String prefix = largeState(cluster, "n8");
         Node wiped = wiped(cluster);
@@ -119,8 +121,10 @@ class ResyncFaultsIT {
     }
 
     @Test
-    @DisplayName("N14 killed around a snapshot, the newest that it names is whole, the rest goes")
-    void aKillLeavesNoRubbish(TestCluster cluster) {
+    @DisplayName(
+            "N14 after a kill during a snapshot, the newest recorded one is complete, and the rest"
+                    + " is deleted")
+    void aKillLeavesNoOrphanedChunks(TestCluster cluster) {
         String prefix = largeState(cluster, "n14");
         Node killed = follower(cluster);
         long seed = System.nanoTime();
@@ -132,7 +136,7 @@ class ResyncFaultsIT {
                         killed.replica() + " writes a snapshot",
                         TRANSFER,
                         () -> !Tables.of(killed).drafts().isEmpty());
-                // At any moment up to the removal of the one that is not kept any more.
+                // At any moment up to the deletion of the superseded snapshot.
                 LockSupport.parkNanos(chance.nextLong(SNAPSHOT.toNanos()));
                 cluster.kill(killed.replica());
                 List<String> left = Tables.of(killed).drafts();
@@ -169,7 +173,9 @@ class ResyncFaultsIT {
                 && Tables.of(node).drafts().isEmpty();
     }
 
-    /** Puts one below a prefix that no story had, and waits until all have a snapshot of it. */
+    /**
+     * Writes a large state under a new prefix, and waits until all replicas have a snapshot of it.
+     */
     private static String largeState(TestCluster cluster, String story) {
         ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
         NodeClient client = cluster.node(leader.replica()).client();
@@ -184,15 +190,15 @@ class ResyncFaultsIT {
     }
 
     /**
-     * Behind a snapshot taken here the log does not reach back to its beginning, so that who is
-     * wiped needs it; and none is due for a while, so that it goes on with the same after a crash.
+     * Whether a snapshot at this index compacts the log, so that a wiped replica needs it, and
+     * stays the newest for a while, so that the transfer resumes after a crash.
      */
     private static boolean isNext(long index) {
         return index > 2 * TAIL_ENTRIES
                 && index % SNAPSHOT_ENTRIES < SNAPSHOT_ENTRIES - TAIL_ENTRIES;
     }
 
-    /** So that the next story has no more to do than this one. */
+    /** Keeps the state from growing from test to test. */
     private static void remove(TestCluster cluster, String prefix) {
         NodeClient client =
                 cluster.node(cluster.awaitLeader(TestCluster.FAILOVER).replica()).client();
@@ -219,12 +225,12 @@ class ResyncFaultsIT {
         return wiped;
     }
 
-    /** Twice is as good as once: what is unknown is tried again. */
+    /** The write is idempotent, so an unknown outcome is retried. */
     private static void put(TestCluster cluster, NodeClient client, String key, String value) {
         cluster.await(key + " is put", TRANSFER, () -> client.put(key, value).isDone());
     }
 
-    /** Where it is taken; of one of which that is unknown another one is taken. */
+    /** Takes a snapshot and returns its index. Retries after an unknown outcome. */
     private static long snapshot(TestCluster cluster, NodeClient client) {
         AtomicLong index = new AtomicLong();
         cluster.await(
@@ -244,7 +250,7 @@ class ResyncFaultsIT {
                 && views.stream().allMatch(view -> view.snapshotIndex() == snapshot);
     }
 
-    /** The first view of a node that is as wanted. */
+    /** The first view of a node that satisfies the predicate. */
     private static ReplicaView await(
             TestCluster cluster, Node node, String what, Predicate<ReplicaView> wanted) {
         AtomicReference<ReplicaView> seen = new AtomicReference<>();
@@ -258,7 +264,7 @@ class ResyncFaultsIT {
         return seen.get();
     }
 
-    /** By its own state, whoever leads. */
+    /** Checks the node's local state, whichever node leads. */
     private static void assertItHolds(Node node, String prefix) {
         NodeClient client = node.client();
         assertThat(client.listAll(prefix + "/", "local")).hasSize(VALUES);

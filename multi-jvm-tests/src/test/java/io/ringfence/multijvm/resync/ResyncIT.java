@@ -36,24 +36,24 @@ class ResyncIT {
     private static final int WRITES_PER_SECOND = 200;
     private static final int PAST_THE_LOG = 600;
 
-    /** Those since the last snapshot, and what came while it was taken. */
+    /** The entries since the last snapshot, plus those appended while it was taken. */
     private static final int ROWS_MAX = 301;
 
     /** Snapshots are taken meanwhile, one for each 200 entries. */
     private static final int INCREMENTS = 500;
 
-    /** Behind them the log does not reach back to its beginning any more. */
+    /** Enough increments for the log to be compacted. */
     private static final int INCREMENTS_BEFORE = 210;
 
-    /** Several elections' time. */
+    /** Long enough for several elections. */
     private static final Duration IN_VAIN = Duration.ofSeconds(10);
 
     private static final int LOOKS = 10;
     private static final int WRITES_PER_LOOK = 300;
 
     /**
-     * The newest, the one before, one that takes the place of either, and one that another replica
-     * has read, which is kept for a while.
+     * The newest snapshot, the previous one, one that is replacing either, and one that is retained
+     * for a while because another replica has read it.
      */
     private static final int SNAPSHOTS_MAX = 4;
 
@@ -64,8 +64,8 @@ class ResyncIT {
 
     @Test
     @Tag("promise")
-    @DisplayName("N4 a follower that was away past the log comes back equal, while clients write")
-    void aFollowerComesBackEqual(TestCluster cluster) {
+    @DisplayName("N4 a follower that lags behind the compacted log catches up while clients write")
+    void aLaggingFollowerCatchesUp(TestCluster cluster) {
         Node away = follower(cluster);
         try (WriteLoad load = WriteLoad.start(cluster, "n4", CLIENTS, WRITES_PER_SECOND)) {
             load.awaitMore(100, WRITING);
@@ -86,7 +86,7 @@ class ResyncIT {
         }
     }
 
-    /** Whoever leads next answers from what it was sent. */
+    /** As the next leader, the replica serves from the state that it received. */
     private static void assertItLeadsWithAll(TestCluster cluster, ReplicaView old, Tally tally) {
         cluster.kill(old.replica());
         ReplicaView next = cluster.awaitLeaderAbove(old.servingEpoch(), TestCluster.FAILOVER);
@@ -94,10 +94,8 @@ class ResyncIT {
     }
 
     @Test
-    @DisplayName(
-            "V13 a wiped replica is rebuilt by a snapshot, and counts again; not before is it"
-                    + " ready")
-    void aWipedReplicaIsCured(TestCluster cluster) {
+    @DisplayName("V13 a wiped replica is rebuilt from a snapshot, and only then votes and is ready")
+    void aWipedReplicaIsRebuilt(TestCluster cluster) {
         Node wiped = follower(cluster);
         NodeClient client = cluster.node(leader(cluster).replica()).client();
         for (int i = 0; i < 300; i++) {
@@ -131,9 +129,9 @@ class ResyncIT {
     @Test
     @Tag("release")
     @DisplayName(
-            "V13 whoever lacks an entry does not lead with the wiped replica that had it, until one"
-                    + " is back that has it")
-    void aWipedReplicaMakesNoQuorum(TestCluster cluster) {
+            "V13 a replica that lacks an entry cannot win with the vote of the wiped replica that"
+                    + " had it; the group waits for a replica that has it")
+    void aWipedReplicaDoesNotCountTowardsTheQuorum(TestCluster cluster) {
         ReplicaView before = cluster.awaitLeaderAt("r1");
         cluster.kill("r3");
         Written only = cluster.node("r1").client().put("v13/only", "of r1 and r2").done();
@@ -159,8 +157,9 @@ class ResyncIT {
 
     @Test
     @Tag("release")
-    @DisplayName("N3 increments committed around the cut of snapshots count once on who gets these")
-    void incrementsAroundTheCutCountOnce(TestCluster cluster) {
+    @DisplayName(
+            "N3 increments committed around a snapshot count once on the replica that installs it")
+    void incrementsAroundASnapshotCountOnce(TestCluster cluster) {
         SharedCounter counter = new SharedCounter(cluster, "n3", 2);
         counter.incrementTo(INCREMENTS_BEFORE);
         Node wiped = follower(cluster);
@@ -170,7 +169,7 @@ class ResyncIT {
         cluster.start(wiped.replica());
         counting.join();
         cluster.awaitLevel(TestCluster.FORMING);
-        // Not one that it took itself.
+        // The replica did not take this snapshot itself.
         assertThat(
                         new Metrics(wiped.client().metrics().done())
                                 .value("ringfence_chunk_bytes_total", "way=\"received\""))
@@ -183,13 +182,13 @@ class ResyncIT {
     @Tag("release")
     @DisplayName(
             "V20 the node that the leader is placed on was wiped: another leads, and rebuilds it")
-    void aWipedHomeMakesRoom(TestCluster cluster) {
+    void aLeaderOnAWipedNodeStepsDown(TestCluster cluster) {
         ReplicaView before = leader(cluster);
         NodeClient client = cluster.node(before.replica()).client();
         for (int i = 0; i < 300; i++) client.put("v20/" + i, "value " + i).done();
         cluster.awaitLevel(TestCluster.FORMING);
         cluster.killAll();
-        // The first of the seeds founds the cluster, and so gets the leader.
+        // The first seed forms the cluster, and so gets the leader.
         cluster.killAndWipe("r1");
         cluster.start("r1");
         cluster.await(
@@ -208,7 +207,7 @@ class ResyncIT {
 
     @Test
     @Tag("release")
-    @DisplayName("N10 under steady writes a replica's tables stay short, and say what they hold")
+    @DisplayName("N10 under steady writes a replica's tables stay short, and report their content")
     void aReplicasTablesStayShort(TestCluster cluster) {
         Node looked = follower(cluster);
         List<Integer> events = new ArrayList<>();
@@ -227,7 +226,8 @@ class ResyncIT {
 
         writeUntilASnapshotIsDue(cluster);
         ReplicaView last = cluster.awaitLevel(TestCluster.FORMING);
-        // Whole before an event names it: a node that stops just then has three.
+        // A snapshot is complete before an event records it, so a node that stops just then has
+        // three.
         cluster.await(
                 "the snapshot that is due has taken the place of another",
                 TestCluster.FORMING,

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code mvn verify -Psoak}: a follower comes back, often, and behind much. */
+/** {@code mvn verify -Psoak}: a follower repeatedly catches up from far behind. */
 @Tag("soak")
 @SharesCluster
 class ResyncSoakIT {
@@ -34,8 +34,8 @@ class ResyncSoakIT {
                             .withConfig("short-log.conf"));
 
     @RepeatedTest(5)
-    @DisplayName("N4 away for 20 s of writes of 8 clients, a follower comes back exactly equal")
-    void aFollowerComesBackEqual(TestCluster cluster, RepetitionInfo info) {
+    @DisplayName("N4 a follower that missed 20 s of writes by 8 clients catches up exactly")
+    void aLaggingFollowerCatchesUp(TestCluster cluster, RepetitionInfo info) {
         Node away = follower(cluster);
         String prefix = "n4-" + info.getCurrentRepetition();
         try (WriteLoad load = WriteLoad.start(cluster, prefix, 8, 400)) {

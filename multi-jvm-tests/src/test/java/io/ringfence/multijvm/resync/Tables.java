@@ -4,7 +4,7 @@ import io.ringfence.multijvm.harness.Login;
 import io.ringfence.multijvm.harness.Node;
 import java.util.List;
 
-/** What the replica of a node has in its database just now, also when only that runs. */
+/** The current content of a replica's database, even if only the database is running. */
 record Tables(Login login) {
     private static final String DRAFT = "content_key LIKE 'draft:%'";
 
@@ -17,7 +17,7 @@ record Tables(Login login) {
         return login.column("SELECT sequence_number FROM event_journal WHERE NOT deleted").size();
     }
 
-    /** The indexes of the entries at which there are snapshots, or pieces of some, in order. */
+    /** The indexes of the complete and partial snapshots, in order. */
     List<Long> snapshots() {
         return login
                 .column(
@@ -29,7 +29,7 @@ record Tables(Login login) {
                 .toList();
     }
 
-    /** The names of snapshots that are being written, or were when their process ended. */
+    /** The names of snapshots that are being written, or were when their process exited. */
     List<String> drafts() {
         return login.column("SELECT DISTINCT content_key FROM ringfence_chunk WHERE " + DRAFT);
     }

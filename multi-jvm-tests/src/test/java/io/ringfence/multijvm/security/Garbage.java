@@ -18,23 +18,23 @@ import java.util.Random;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
-/** What nobody at a port understands. Connections that it opened stay open until its end. */
+/** Sends invalid data to a port. Its connections stay open until it is closed. */
 final class Garbage implements AutoCloseable {
     enum Kind {
-        /** Nothing at all, for as long as may be. */
+        /** No data at all. */
         SILENCE,
         NOISE,
-        /** The first half of what a client of TLS says first, and then silence. */
+        /** The first half of a TLS ClientHello, and then nothing. */
         HALF_A_HANDSHAKE,
-        /** A record of TLS, longer than any may be. */
+        /** A TLS record that exceeds the maximum length. */
         HUGE_RECORD,
-        /** A record of TLS that the JDK waits for, and that Akka's buffer has no room for. */
+        /** A TLS record that the JDK waits for, but that does not fit in Akka's buffer. */
         LONG_RECORD,
         HTTP_REQUEST,
-        /** A frame of Artery of two gigabytes, without TLS, for as long as somebody takes it. */
+        /** A plaintext Artery frame of two gigabytes, sent for as long as the peer reads. */
         HUGE_FRAME,
         /**
-         * A frame of Artery of a length below zero, without TLS: it would be read over and over.
+         * A plaintext Artery frame with a negative length, which would be read in an endless loop.
          */
         NEGATIVE_FRAME
     }
@@ -55,7 +55,8 @@ final class Garbage implements AutoCloseable {
     }
 
     /**
-     * @return how many bytes were taken until the connection was closed, or there was no more
+     * Returns how many bytes the peer accepted before it closed the connection, or the data ran
+     * out.
      */
     int send(Kind kind, int port) throws IOException {
         return switch (kind) {
@@ -93,7 +94,7 @@ final class Garbage implements AutoCloseable {
                 taken += PIECE;
             }
         } catch (IOException e) {
-            // It is what the other side should do: how much it took before is the answer.
+            // The peer is expected to close the connection.
             return taken;
         }
         return taken;

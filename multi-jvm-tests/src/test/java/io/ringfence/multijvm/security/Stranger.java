@@ -23,12 +23,12 @@ final class Stranger implements AutoCloseable {
         this.system = ActorSystem.create(Behaviors.empty(), "ringfence", config);
     }
 
-    /** One that talks without TLS. */
+    /** An actor system without TLS. */
     static Stranger plain(TestCluster cluster) {
         return new Stranger(config(cluster, "akka.remote.artery.transport = tcp"));
     }
 
-    /** One that shows a certificate, and wants one of that authority to be shown. */
+    /** An actor system that presents a certificate, and trusts that CA. */
     static Stranger showing(TestCluster cluster, PemFiles own, Path authority) {
         String tls =
                 """
@@ -75,12 +75,11 @@ final class Stranger implements AutoCloseable {
                 .resolve();
     }
 
-    /** As the nodes call it. */
+    /** Its address, as the nodes print it. */
     String address() {
         return Cluster.get(system).selfMember().address().hostPort();
     }
 
-    /** Whether a cluster took it in. */
     boolean isMember() {
         return Cluster.get(system).selfMember().status().equals(MemberStatus.up());
     }

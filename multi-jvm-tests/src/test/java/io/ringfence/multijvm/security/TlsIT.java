@@ -32,7 +32,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nodes that talk by TLS only, and whoever else comes to their ports. */
+/** Nodes that use only TLS, and unauthorized peers at their ports. */
 class TlsIT {
     private static final Duration JOIN = TestCluster.FORMING;
     private static final Duration LOOK = Duration.ofSeconds(10);
@@ -47,7 +47,7 @@ class TlsIT {
     @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(TLS.plan());
 
     @Test
-    @DisplayName("by TLS a leader that is killed is replaced, and nothing is lost")
+    @DisplayName("with TLS a killed leader is replaced, and nothing is lost")
     void aLeaderIsReplaced(TestCluster cluster) {
         ReplicaView first = cluster.awaitLevel(TestCluster.FORMING);
         Node killed = cluster.node(first.replica());
@@ -59,7 +59,7 @@ class TlsIT {
             Tally tally = load.stop();
             Duration gap = tally.gapAfter(first.servingEpoch());
             Report.line("by TLS, leader killed: nothing acknowledged for %d ms", gap.toMillis());
-            // A silent line is worth as much by TLS: the process is gone, and nobody waits.
+            // The idle connection detects the exit over TLS too, so failover waits for no timeout.
             String seen = "the process at akka://ringfence@" + killed.address() + " has ended";
             cluster.await(
                     "both others say: " + seen,
@@ -78,7 +78,7 @@ class TlsIT {
     }
 
     @Test
-    @DisplayName("who has no certificate of the authority, or none of the cluster, never joins")
+    @DisplayName("a peer without a certificate of the CA, or of the cluster, never joins")
     void strangersAreKeptOutOfTheCluster(TestCluster cluster) {
         long epoch = cluster.awaitLevel(TestCluster.FORMING).servingEpoch();
         Path ca = TLS.authority().certificate();
@@ -103,8 +103,8 @@ class TlsIT {
     }
 
     @Test
-    @DisplayName("at the port between nodes nobody is talked to without the right certificate")
-    void onlyThoseOfTheAuthorityAreTalkedTo(TestCluster cluster) throws IOException {
+    @DisplayName("the cluster port accepts no peer without the right certificate")
+    void onlyPeersCertifiedByTheCaAreAccepted(TestCluster cluster) throws IOException {
         Optional<Path> ca = Optional.of(TLS.authority().certificate());
         PemFiles foreign = Authority.in(TLS.directory(), "foreign-ca").issue("foreigner");
         int port = cluster.node("r1").port();
@@ -133,8 +133,9 @@ class TlsIT {
     }
 
     @Test
-    @DisplayName("who shows no token learns how a node is, and nothing else; commands have one")
-    void onlyWhoShowsTheTokenIsServed(TestCluster cluster) {
+    @DisplayName(
+            "a client without the token learns only a node's health; commands can send the token")
+    void onlyClientsWithTheTokenAreServed(TestCluster cluster) {
         NodeClient client = cluster.node("r1").client();
         NodeClient without =
                 new NodeClient(
@@ -160,8 +161,8 @@ class TlsIT {
     }
 
     @Test
-    @DisplayName("garbage at any port harms nobody: all serve on, and nobody is taken for dead")
-    void garbageHarmsNobody(TestCluster cluster) throws IOException {
+    @DisplayName("garbage at any port is harmless: all nodes keep serving, and none is downed")
+    void garbageIsHarmless(TestCluster cluster) throws IOException {
         ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
         long seed = ThreadLocalRandom.current().nextLong();
         Report.line("garbage of seed %d", seed);

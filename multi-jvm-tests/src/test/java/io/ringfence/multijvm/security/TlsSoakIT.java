@@ -31,15 +31,15 @@ class TlsSoakIT {
     @RegisterExtension
     static final ClusterExtension CLUSTER = new ClusterExtension(TlsPlan.make("tls-soak").plan());
 
-    /** Whether it said of another one that it is away, for whatever reason. */
+    /** Whether the node reported another as unreachable, for whatever reason. */
     private static boolean misses(Node node) {
         return node.process().output().stream()
                 .anyMatch(line -> line.contains("the process at") || line.contains("is downing"));
     }
 
     @Test
-    @DisplayName("by TLS a healthy cluster stays whole, and its silent lines stand, for minutes")
-    void nobodyIsTakenForDead(TestCluster cluster) throws IOException {
+    @DisplayName("with TLS a healthy cluster keeps its members and idle connections for minutes")
+    void noNodeIsSuspected(TestCluster cluster) throws IOException {
         ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
         try (Socket silent = new Socket("127.0.0.1", cluster.node("r1").port());
                 WriteLoad load = WriteLoad.startPatient(cluster, "tls-soak", 2, 10, CLIENT)) {

@@ -33,9 +33,9 @@ class CopiedReplicaIT {
 
     @Test
     @DisplayName(
-            "both copies of r2 are started: the second ends, told who runs; with r3 away and r1"
-                    + " killed, every acknowledged write is there")
-    void aSecondCopyEnds(TestCluster cluster) {
+            "both copies of r2 are started: the second exits and names the first; with r3 down and"
+                    + " r1 killed, every acknowledged write survives")
+    void aSecondCopyExits(TestCluster cluster) {
         cluster.awaitLeaderAt("r1");
         Node first = cluster.node("r2");
         Node second = new Node("r2", cluster.directory().resolve("second"));
@@ -66,7 +66,7 @@ class CopiedReplicaIT {
 
     @Test
     @DisplayName(
-            "r2 comes back with an older copy of its data: it does not count until it was rebuilt")
+            "r2 comes back with an older copy of its data: it does not vote until it was rebuilt")
     void anOlderCopyIsRebuilt(TestCluster cluster) {
         cluster.awaitLeaderAt("r1");
         Path data = cluster.node("r2").dataDirectory();
@@ -99,7 +99,7 @@ class CopiedReplicaIT {
         return lines.stream().anyMatch(line -> line.contains(words));
     }
 
-    /** With its permissions: PostgreSQL heeds them. */
+    /** Preserves permissions, which PostgreSQL checks. */
     private static void copy(Path from, Path to) {
         try (Stream<Path> files = Files.walk(from)) {
             Files.createDirectories(to.getParent());

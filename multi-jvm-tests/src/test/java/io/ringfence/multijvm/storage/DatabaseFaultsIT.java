@@ -29,13 +29,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The database of the leader's home fails under load, each time in another way. */
+/** The database of the leader's local replica fails under load, in a different way each time. */
 @SharesCluster
 class DatabaseFaultsIT {
     /** Clients whose history is recorded, beside those that write each key once. */
     private static final int JUDGED = 4;
 
-    /** No entry with a client's write fits; a vote does, and the entry that begins an epoch. */
+    /** Too small for a client's write, but large enough for a vote or a no-op entry. */
     private static final int SMALL_BYTES = 90;
 
     private static final String NO_SPACE =
@@ -72,7 +72,7 @@ class DatabaseFaultsIT {
                 home -> move(Path.of(control(home) + ".away"), control(home)));
     }
 
-    /** Without it no PostgreSQL starts; one that runs has read it. */
+    /** PostgreSQL cannot start without this file, but a running one has already read it. */
     private static Path control(Node home) {
         return home.dataDirectory().resolve("postgres/global/pg_control");
     }
@@ -103,7 +103,7 @@ class DatabaseFaultsIT {
     }
 
     @Test
-    @DisplayName("L12 the disk is nearly full: what is small fits, and another node leads")
+    @DisplayName("L12 the disk is nearly full: only small writes fit, and another node leads")
     void anotherLeadsWhenADiskIsNearlyFull(TestCluster cluster) {
         anotherLeads(
                 cluster,
@@ -114,9 +114,9 @@ class DatabaseFaultsIT {
 
     @Test
     @DisplayName(
-            "L12 G4 a database that the node was given is full, and then hangs: another node leads,"
-                    + " and the actor system stays")
-    void theActorSystemStaysWhenAGivenDatabaseFails(TestCluster cluster) {
+            "L12 G4 an external database is full, and then hangs: another node leads, and the actor"
+                    + " system keeps running")
+    void theActorSystemSurvivesAFailingExternalDatabase(TestCluster cluster) {
         withAGivenDatabase(
                 cluster,
                 () -> {
@@ -138,7 +138,7 @@ class DatabaseFaultsIT {
                 });
     }
 
-    /** Of its data, by the node that was given its database. */
+    /** Waits until the node with the external database logs those words. */
     private static void awaitSaid(TestCluster cluster, String words) {
         NodeProcess process = cluster.node("r1").process();
         cluster.await(
@@ -147,7 +147,10 @@ class DatabaseFaultsIT {
                 () -> process.output().stream().anyMatch(line -> line.contains(words)));
     }
 
-    /** With the leader on a node that was given its database, whose actor system has to stay. */
+    /**
+     * Runs the faults with the leader on a node with an external database, whose actor system must
+     * survive.
+     */
     private static void withAGivenDatabase(TestCluster cluster, Runnable faults) {
         Node home = cluster.node("r1");
         cluster.kill("r1");

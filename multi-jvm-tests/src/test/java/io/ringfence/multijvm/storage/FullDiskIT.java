@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The leader's home has a small disk, which is full: not a fault that is played, but the thing. */
+/** The leader's node has a small disk that really fills up. The fault is not simulated. */
 @EnabledIf(
         value = "io.ringfence.multijvm.storage.SmallDisk#isAllowed",
         disabledReason = "this user may mount no file system; DatabaseFaultsIT plays a full disk")
 @SharesCluster
 class FullDiskIT {
-    /** A new database takes about 60 MiB, and its log of writes grows by files of 16 MiB. */
+    /** A new database takes about 60 MiB, and its WAL grows in segments of 16 MiB. */
     private static final int DISK_MEBIBYTES = 256;
 
     @RegisterExtension
@@ -31,8 +31,8 @@ class FullDiskIT {
 
     @Test
     @DisplayName(
-            "L12 no space is left on the disk of the leader's home: another node leads, nothing"
-                    + " acknowledged is lost, and with space again the node comes back unaided")
+            "L12 the disk of the leader's node is full: another node leads, nothing acknowledged is"
+                    + " lost, and the node recovers by itself once there is space")
     void anotherLeadsWhenNoSpaceIsLeft(TestCluster cluster) {
         Node home = cluster.node("r1");
         cluster.killAndWipe("r1");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The database that a node gets here is one that a killed node left running. */
+/** The external database here is one that a killed node left running. */
 class GivenDatabaseIT {
     private static final Duration COMMAND = TestCluster.FORMING;
 
@@ -25,7 +25,7 @@ class GivenDatabaseIT {
             new ClusterExtension(ClusterPlan.one("given-database").patient());
 
     @Test
-    @DisplayName("a node with --jdbc-url has its journal there, and so have the tools")
+    @DisplayName("a node with --jdbc-url keeps its journal there, and the tools use it too")
     void aNodeUsesTheDatabaseItIsGiven(TestCluster cluster) {
         Node node = cluster.node("r1");
         node.client().put("where", "in the database").done();
@@ -68,7 +68,7 @@ class GivenDatabaseIT {
                 .contains("\"damage\":[]");
     }
 
-    /** A group of one replica, which is all of its voters. */
+    /** Asserts that the new group has this replica as its only voter. */
     private static void assertFoundedAnew(TestCluster cluster, Path directory) {
         List<String> words = new ArrayList<>(List.of("found-anew", "--yes", "--replica", "r1"));
         words.addAll(List.of("--data-dir", directory.toString()));

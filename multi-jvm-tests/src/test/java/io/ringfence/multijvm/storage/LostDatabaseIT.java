@@ -25,7 +25,7 @@ class LostDatabaseIT {
 
     @Test
     @DisplayName(
-            "L12 the database is killed: the node starts it again, writes go on there or elsewhere,"
+            "L12 the database is killed: the node restarts it, writes continue there or elsewhere,"
                     + " and none is lost")
     void nothingAcknowledgedIsLostWithADatabase(TestCluster cluster) {
         try (WriteLoad load = WriteLoad.start(cluster, "killed", 2, 50)) {

@@ -28,14 +28,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * The database of r1 is one that others can connect to, and a second process is started as r1, with
- * a data directory of its own.
- */
+/** r1 uses an external database, and a second process starts as r1 with its own data directory. */
 class SecondProcessIT {
     private static final Duration END = TestCluster.FORMING;
 
-    /** Of those that wait at the door of a paused node: longer than the pause. */
+    /** The timeout of requests to the paused node, which outlasts the pause. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @RegisterExtension
@@ -47,12 +44,12 @@ class SecondProcessIT {
     private Node first;
     private Login login;
 
-    /** Its database is the one that a killed node left running. */
+    /** Uses the database that a killed node left running. */
     @BeforeEach
     void moveToAGivenDatabase(TestCluster cluster) {
         first = cluster.node("r1");
         login = Login.to(first);
-        // As a server has it that nobody told.
+        // As on a server with default settings.
         login.run("ALTER DATABASE ringfence SET idle_in_transaction_session_timeout = 0");
         cluster.kill("r1");
         first.start(words(cluster, first, cluster.directory().resolve("first")));
@@ -73,8 +70,9 @@ class SecondProcessIT {
     }
 
     @Test
-    @DisplayName("F18 a second process as r1 on one remote database ends, told who has it")
-    void aSecondProcessEnds(TestCluster cluster) {
+    @DisplayName(
+            "F18 a second process as r1 on the same remote database exits, and names the owner")
+    void aSecondProcessExits(TestCluster cluster) {
         try (WriteLoad load = WriteLoad.start(cluster, "refused", 2, 50)) {
             Node second = startSecond(cluster);
             NodeProcess tool = foundAnew(cluster);
@@ -116,9 +114,9 @@ class SecondProcessIT {
     @Test
     @Tag("release")
     @DisplayName(
-            "F18 r1 is stopped amid a write, its session ended, a second process is r1; the first"
-                    + " continues: it confirms nothing, answers no read, overwrites no snapshot,"
-                    + " and ends")
+            "F18 r1 is paused during a write, its database session is terminated, and a second"
+                + " process becomes r1; the first resumes: it acknowledges nothing, serves no read,"
+                + " overwrites no snapshot, and exits")
     void theFirstContinuesAndIsHarmless(TestCluster cluster) {
         ReplicaView old = cluster.awaitLeaderAt("r1");
         first.client().put("fresh", "old").done();
@@ -139,7 +137,7 @@ class SecondProcessIT {
             cluster.resume("r1");
             reads.forEach(read -> assertNotStale(read.join()));
             assertThat(first.process().exitCode(END)).isEqualTo(1);
-            // It hears first of its lost session, or that it was downed.
+            // It first learns either that it lost its session, or that it was downed.
             List<String> since = first.process().output();
             assertThat(since.subList(said, since.size()))
                     .anyMatch(line -> line.contains("is lost") || line.contains("is in use by"))
@@ -148,7 +146,7 @@ class SecondProcessIT {
                     .contains("replica 'r1'", "process " + second.process().pid());
             load.awaitMore(50, TestCluster.FAILOVER);
             verify(cluster, load);
-            // What it reads at its start is the newest snapshot still.
+            // The snapshot that it reads at its start is still the newest.
             second.kill();
             second.start(words(cluster, second, second.dataDirectory()));
             awaitFollows(cluster, second);
@@ -159,7 +157,7 @@ class SecondProcessIT {
         }
     }
 
-    /** What it was writing stays in a transaction that nobody ends but the server. */
+    /** Leaves the write in an open transaction that only the server can end. */
     private void pauseAmidAWrite(TestCluster cluster) {
         login.during(
                 "LOCK TABLE event_journal IN SHARE MODE",
@@ -205,7 +203,7 @@ class SecondProcessIT {
                                         line -> line.contains("waiting for that session to end")));
     }
 
-    /** It is r1 for whoever leads, which is on one of the other nodes. */
+    /** Waits until the leader, which is on another node, accepts the second process as r1. */
     private static void awaitFollows(TestCluster cluster, Node second) {
         Await.until(
                 "the second process follows",
@@ -236,8 +234,8 @@ class SecondProcessIT {
     @Test
     @Tag("release")
     @DisplayName(
-            "F18, G4 the session of the leader's node was ended: it takes the lock again, and its"
-                    + " actor system stays")
+            "F18, G4 the database session of the leader's node is terminated: the node takes the"
+                    + " lock again, and keeps its actor system")
     void aNodeTakesTheLockAgain(TestCluster cluster) {
         cluster.awaitLeaderAt("r1");
         long before = first.joinings();

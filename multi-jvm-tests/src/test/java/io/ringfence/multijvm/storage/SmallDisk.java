@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A file system of its own for a node's data, that can be filled up: in memory, on a Linux whose
- * user may mount one, which is root in most places.
+ * A small in-memory file system for a node's data, which a test can fill. It needs Linux and the
+ * permission to mount, which usually means root.
  */
 final class SmallDisk implements AutoCloseable {
     private static final Duration MOUNT = Duration.ofSeconds(20);
@@ -24,7 +24,7 @@ final class SmallDisk implements AutoCloseable {
         this.root = root;
     }
 
-    /** Whether this user may mount one on this machine; tried, not guessed. */
+    /** Whether this user may mount one, found out by trying. */
     static boolean isAllowed() {
         try {
             Path trial = Files.createTempDirectory("ringfence-small-disk");
@@ -59,12 +59,12 @@ final class SmallDisk implements AutoCloseable {
         return root.resolve("filler");
     }
 
-    /** Takes all the room that is left. */
+    /** Uses up all free space. */
     void fill() {
         try (OutputStream out = Files.newOutputStream(filler())) {
             while (root.toFile().getUsableSpace() > 0) out.write(BLOCK);
         } catch (IOException e) {
-            // No space left on device: as it was meant.
+            // "No space left on device" is expected.
             if (root.toFile().getUsableSpace() > BLOCK.length) throw new UncheckedIOException(e);
         }
     }
@@ -77,7 +77,7 @@ final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /** Whatever ran there has to have ended. */
+    /** Every process that uses the disk must have exited. */
     @Override
     public void close() {
         Await.until(
@@ -86,7 +86,7 @@ final class SmallDisk implements AutoCloseable {
                 () -> run(List.of("umount", root.toString())));
     }
 
-    /** Whether it ended well. */
+    /** Returns whether the command succeeded. */
     private static boolean run(List<String> command) {
         try {
             Process process =
@@ -100,7 +100,7 @@ final class SmallDisk implements AutoCloseable {
             process.destroyForcibly();
             throw new IllegalStateException("does not end: " + String.join(" ", command));
         } catch (IOException e) {
-            // No such program: then nothing can be mounted.
+            // The command does not exist, so nothing can be mounted.
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

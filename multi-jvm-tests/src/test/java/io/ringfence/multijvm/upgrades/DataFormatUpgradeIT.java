@@ -62,7 +62,7 @@ class DataFormatUpgradeIT {
 
     @Test
     @Tag("release")
-    @DisplayName("E10 the same for a state machine whose log has commands")
+    @DisplayName("E10 the data format also rises for a state machine whose log contains commands")
     void theFormatRisesForALogOfCommands() throws IOException {
         upgrade(Kind.COMMANDS_VALUES);
     }
@@ -101,7 +101,7 @@ class DataFormatUpgradeIT {
         cluster.nodes().forEach(this::assertHealthy);
     }
 
-    /** Each build leads, installs a snapshot of the other, and one node goes back. */
+    /** Each build leads and installs a snapshot from the other, and one node is rolled back. */
     private void runMixed(ShopLoad load) {
         replaceBySnapshot("r1", today, load);
         cluster.lead("r1");

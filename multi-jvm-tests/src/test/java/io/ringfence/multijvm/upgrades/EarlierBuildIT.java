@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * A shop that began with a build of Ringfence whose log does not say which rules count. Its log has
- * a command of a later release, which nobody could read. First Ringfence is replaced, and then the
- * shop.
+ * A shop that started on a Ringfence build whose log does not record the state machine version. The
+ * log contains a command of a later release, which no replica could read. Ringfence is upgraded
+ * first, and then the shop.
  */
 @Tag("release")
 @TestMethodOrder(OrderAnnotation.class)
@@ -65,12 +65,12 @@ class EarlierBuildIT {
     @Test
     @Order(1)
     @DisplayName(
-            "E9 a group of an earlier build has commands in its log that nobody can read: no"
-                    + " replica stops or is rebuilt")
+            "E9 the log of an earlier build contains commands that no replica can read: none stops"
+                    + " or is rebuilt")
     void noReplicaStopsAtWhatItCannotRead() {
         cluster.replace("r1", today);
         cluster.snapshot("r1");
-        // Behind that snapshot, so that it is applied again.
+        // After that snapshot, so that the command is replayed.
         resizeTooEarly("r1");
         upgrade(today);
         cluster.snapshot("r1");
@@ -80,8 +80,8 @@ class EarlierBuildIT {
 
     @Test
     @Order(2)
-    @DisplayName("E9 what was rejected before stays so when the next release could read it")
-    void whatWasRejectedStaysSo() throws IOException {
+    @DisplayName("E9 a rejected command stays rejected when the next release could read it")
+    void aRejectedCommandStaysRejected() throws IOException {
         cluster.run(today, today, today);
         upgrade(ShopRelease.of(Kind.COMMANDS_TWO));
         assertThat(cluster.awaitEqual().at("/early/quantity").asLong()).isEqualTo(5);

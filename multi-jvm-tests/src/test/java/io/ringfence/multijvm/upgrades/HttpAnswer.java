@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a node answers over HTTP, but for the values: the status, headers and fields. */
+/** The shape of a node's HTTP response: its status, headers and fields, without the values. */
 final class HttpAnswer {
     private static final Path REQUESTS = Path.of("src/test/resources/released/http.txt");
     private static final Duration ANSWER = Duration.ofSeconds(20);
@@ -39,7 +39,7 @@ final class HttpAnswer {
     }
 
     /**
-     * What a node answers to each request that the release took.
+     * The shape of a node's response to each request that the release accepted.
      *
      * <p>A line has the method and the target, headers as {@code NAME=VALUE}, and a body.
      */

@@ -24,23 +24,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A rolling upgrade from the last release whose leaders are Akka's singleton, on the oldest node,
- * to leaders that the nodes start in turn.
+ * A rolling upgrade from the last release whose leader is an Akka Cluster Singleton on the oldest
+ * node, to leaders that the nodes start after staggered election timeouts.
  */
 @Tag("release")
 class LeaderUpgradeIT {
     private static final String SINGLETON_LEADERS = "9939eb2c";
 
-    /** SIGTERM, which a JVM that ends in order makes of it. */
+    /** The exit code of a JVM after SIGTERM. */
     private static final int TERMINATED = 143;
 
-    /** What a client's user waits for a write. */
+    /** The clients' request timeout. */
     private static final Duration CLIENT = Duration.ofSeconds(10);
 
-    /** What an operator waits for a change of the leader. */
+    /** The operator's timeout for a leader change. */
     private static final Duration OPERATOR = Duration.ofSeconds(30);
 
-    /** An old leader whose singleton nobody takes over ends 5.4 s after it was asked to. */
+    /** An old leader whose singleton no node takes over stops 5.4 s after the request. */
     private static final Duration OUTAGE_TARGET = Duration.ofSeconds(5);
 
     @BuildsAhead.Build
@@ -50,14 +50,14 @@ class LeaderUpgradeIT {
 
     @Test
     @DisplayName("G10 a rolling upgrade under writes, its second node killed: nothing is lost")
-    void leadersBeginToMove() throws IOException {
+    void aRollingUpgradeLosesNothing() throws IOException {
         upgrade(1);
     }
 
     @ParameterizedTest(name = "the leader''s node is number {0}")
     @ValueSource(ints = {2, 3})
-    @DisplayName("G10 the same when the leader's node is not replaced first")
-    void leadersBeginToMoveInAnyOrder(int leadersTurn) throws IOException {
+    @DisplayName("G10 nothing is lost either when the leader's node is not upgraded first")
+    void aRollingUpgradeLosesNothingInAnyOrder(int leadersTurn) throws IOException {
         upgrade(leadersTurn);
     }
 
@@ -133,12 +133,13 @@ class LeaderUpgradeIT {
     }
 
     @Test
-    @DisplayName("operators of both versions are refused a move, or it is done as before")
-    void leadersMoveAsTheirVersionCan() throws IOException {
+    @DisplayName(
+            "in a mixed cluster a leadership transfer is rejected, or works as in the old release")
+    void transfersFollowTheLeadersVersion() throws IOException {
         ReleasedBuild released = released();
         try (TestCluster cluster = TestCluster.prepare(plan("two-versions"))) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
-            // On a slow machine the old founder may have joined again, so any node may lead.
+            // On a slow machine the old first seed may have rejoined, so any node may lead.
             String first = cluster.awaitLevel(TestCluster.FORMING).replica();
             String follower = cluster.others(first).get(0).replica();
             String updated = cluster.others(first).get(1).replica();
@@ -197,7 +198,7 @@ class LeaderUpgradeIT {
         return tally;
     }
 
-    /** Nothing here waits for a silence, so a busy machine need not be taken for a failure. */
+    /** No test here waits for a failure timeout, so a busy machine need not cause elections. */
     private static ClusterPlan plan(String name) {
         return ClusterPlan.three(name).withProfile("default");
     }

@@ -29,9 +29,9 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nodes of the release and of today in one cluster. */
+/** Nodes of the release and of the current build in one cluster. */
 class RollingUpgradeIT {
-    /** SIGTERM, which a JVM that ends in order makes of it. */
+    /** The exit code of a JVM after SIGTERM. */
     private static final int TERMINATED = 143;
 
     /** The longest timeout that a node accepts. */
@@ -55,16 +55,16 @@ class RollingUpgradeIT {
 
     @Test
     @DisplayName(
-            "all nodes of the release are replaced in turn under load: no client sees an error of"
-                    + " today's nodes, and nothing is lost")
-    void aRollingUpgradeIsNoErrorToAnybody() throws IOException {
+            "all nodes of the release are upgraded in turn under load: no client sees an error from"
+                    + " a new node, and nothing is lost")
+    void aRollingUpgradeCausesNoClientErrors() throws IOException {
         upgradeFrom(released());
     }
 
     @Test
     @Tag("release")
-    @DisplayName("the same from the last release whose members could not change")
-    void soIsOneFromAnOlderRelease() throws IOException {
+    @DisplayName("a rolling upgrade also works from the last release without membership changes")
+    void aRollingUpgradeWorksFromAnOlderRelease() throws IOException {
         upgradeFrom(ReleasedBuild.of(BEFORE_MEMBERS));
     }
 
@@ -112,8 +112,8 @@ class RollingUpgradeIT {
     }
 
     /**
-     * The time in which a node of the release ended. Its leader may take a request with it, of
-     * which nobody then knows the outcome.
+     * The interval in which a node of the release stopped. A request in flight at its leader may
+     * get an unknown outcome.
      */
     private record Stop(long begunNanos, long endedNanos) {
         boolean explains(Attempt error) {
@@ -126,9 +126,9 @@ class RollingUpgradeIT {
     @Test
     @Tag("release")
     @DisplayName(
-            "M19 replicas of the release and of today send one another snapshots, lead one another,"
-                    + " and answer alike")
-    void eachVersionCuresAndLeadsTheOther() throws Exception {
+            "M19 replicas of the release and of the current build send one another snapshots, lead"
+                    + " one another, and respond alike")
+    void eachVersionRebuildsAndLeadsTheOther() throws Exception {
         ReleasedBuild released = ReleasedBuild.of(BEFORE_MEMBERS);
         try (TestCluster cluster = TestCluster.prepare(PLAN)) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
@@ -155,7 +155,7 @@ class RollingUpgradeIT {
                 Tally tally = new Tally("mixed", List.copyOf(load.stop().values()));
                 Report.line("replicas of two versions: %s", tally);
                 cluster.awaitLevel(TestCluster.FORMING);
-                // Each answers from what the other version sent it.
+                // Each replica serves the state that the other version sent it.
                 for (String replica : List.of("r3", "r1")) {
                     NodeClient client = cluster.node(replica).client();
                     tally.verify(
@@ -184,7 +184,7 @@ class RollingUpgradeIT {
         }
     }
 
-    /** M19: whoever leads, an older version would not know who votes. */
+    /** M19: whichever node leads, an older version would not know the new voters. */
     private static void assertNoMembersChange(TestCluster cluster) {
         NodeClient today = cluster.node("r1").client();
         assertThat(new MemberRequests(() -> today).refusal("add", "r9"))
@@ -211,7 +211,7 @@ class RollingUpgradeIT {
                                 assertThat(now.get(request)).as(request).containsAll(parts));
     }
 
-    /** By the actor API, of both versions, and at each node over HTTP. */
+    /** Sends requests through the actor API of both versions, and to each node over HTTP. */
     private static void askAll(
             TestCluster cluster, String round, ServiceJvm older, ServiceJvm newer) {
         for (ServiceJvm service : List.of(older, newer)) {

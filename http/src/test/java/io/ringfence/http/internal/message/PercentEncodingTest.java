@@ -36,7 +36,7 @@ class PercentEncodingTest {
                     http://host:1/v1/registry/k           | k
                     http://host/v1/registry/k?x=http://y/ | k
                     """)
-    void aKeyIsWhatFollowsTheRegistrysPath(String target, String key) {
+    void theKeyIsTheRestOfTheRegistryPath(String target, String key) {
         assertThat(keyIn(target)).isEqualTo(key);
     }
 
@@ -48,7 +48,7 @@ class PercentEncodingTest {
         "a%2,two hex digits",
         "%zz,two hex digits"
     })
-    void aKeyThatIsNotPercentEncodedUtf8IsRefused(String key, String sentence) {
+    void aKeyThatIsNotPercentEncodedUtf8IsRejected(String key, String sentence) {
         assertThatThrownBy(() -> keyIn("/v1/registry/" + key))
                 .isInstanceOf(Refusal.class)
                 .hasMessageContaining(sentence);

@@ -37,7 +37,7 @@ class ProblemTest {
     }
 
     @Test
-    void whoIsToTryAgainIsToldWhen() {
+    void aRetryableRejectionHasRetryAfter() {
         assertThat(retryAfter(Problem.of(new Rejection.Overloaded(200)))).isEqualTo("1");
         assertThat(retryAfter(Problem.of(new Rejection.Overloaded(2001)))).isEqualTo("3");
         assertThat(retryAfter(Problem.of(new Rejection.NotServing("x")))).isEqualTo("1");
@@ -45,7 +45,7 @@ class ProblemTest {
     }
 
     @Test
-    void whatMayBeAppliedIsUnknown() {
+    void aPossiblyAppliedRequestIsUnknown() {
         Problem problem = Problem.unknown("lost");
         assertThat(problem.status()).isEqualTo(504);
         assertThat(problem.outcome()).isEqualTo("unknown");

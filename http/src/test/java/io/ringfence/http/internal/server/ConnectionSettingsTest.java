@@ -13,7 +13,7 @@ class ConnectionSettingsTest {
     }
 
     @Test
-    void theNamesOfTheReleaseHold() {
+    void legacySettingNamesApply() {
         String earlier =
                 """
                 ringfence.http.actor-system.akka.http.server {
@@ -34,7 +34,7 @@ class ConnectionSettingsTest {
     }
 
     @Test
-    void soDoTodays() {
+    void currentSettingNamesApply() {
         assertThat(of("ringfence.http.max-connections = 7").max()).isEqualTo(7);
         assertThat(of("").idle()).isEqualTo(Duration.ofSeconds(75));
     }

@@ -49,7 +49,7 @@ class GroupHealthTest {
     }
 
     @Test
-    void aReplicaThatIsRebuiltOrHangsDoesNotCount() {
+    void aRecoveringOrUnresponsiveReplicaDoesNotCount() {
         ReplicaStatus hangs = Replicas.answering("r2", 6_000);
         assertHealth(
                 List.of(R1, hangs, Replicas.patient("r3", "damage", 1, 2)),
@@ -60,7 +60,7 @@ class GroupHealthTest {
     }
 
     @Test
-    void aLearnerCountsForNoQuorum() {
+    void aLearnerDoesNotCountTowardsTheQuorum() {
         TreeMap<ReplicaId, Members.Aim> learners = new TreeMap<>();
         learners.put(ReplicaId.of("r4"), Members.Aim.NONE);
         learners.put(ReplicaId.of("r5"), Members.Aim.TO_VOTE);

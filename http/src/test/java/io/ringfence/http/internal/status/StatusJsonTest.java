@@ -54,7 +54,7 @@ class StatusJsonTest {
     }
 
     @Test
-    void whereThereWasNoneThereIsNone() {
+    void theLastFailoverIsNullWithoutAFailover() {
         assertThat(StatusJson.of(status(Optional.empty()))).containsEntry("lastFailover", null);
     }
 }

@@ -3,7 +3,7 @@ package io.ringfence.multijvm.harness.history;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tries every order of a short history of a register, and every version for what is open. */
+/** Tries every order of a short register history, and every version for its open operations. */
 final class BruteForce {
     private static final long VERSION_MAX = 24;
 
@@ -32,7 +32,7 @@ final class BruteForce {
         return left.stream().filter(o -> o != one).toList();
     }
 
-    /** What it is told to have done, and whether it can have. */
+    /** The possible states after the operation; none if its result is impossible. */
     private static List<State> after(State state, Operation o) {
         List<State> all = new ArrayList<>();
         boolean holds = guard(o.call()).holds(state.version());

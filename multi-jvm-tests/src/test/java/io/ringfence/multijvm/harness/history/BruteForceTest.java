@@ -8,7 +8,7 @@ import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What the checker leaves out of its search makes no difference. */
+/** The checker's pruning does not change its verdicts. */
 @DisplayName("C5 the checker of histories")
 class BruteForceTest {
     private static final int SEEDS = 1_000;
@@ -17,7 +17,7 @@ class BruteForceTest {
     private static final int LOST_PERCENT = 25;
 
     @Test
-    void ofShortHistoriesItSaysWhatTryingEveryOrderSays() {
+    void itAgreesWithBruteForceOnShortHistories() {
         int wrong = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             List<Operation> operations = disturbed(seed);
@@ -30,7 +30,7 @@ class BruteForceTest {
         assertThat(wrong).as("wrong histories").isBetween(SEEDS / 5, SEEDS * 4 / 5);
     }
 
-    /** Some answers are lost, and one may be that of another operation. */
+    /** Loses some responses, and may swap in that of another operation. */
     private static List<Operation> disturbed(long seed) {
         Random random = new Random(seed);
         List<Operation> all = new ArrayList<>(SimulatedClients.run(seed, CLIENTS, OPERATIONS));

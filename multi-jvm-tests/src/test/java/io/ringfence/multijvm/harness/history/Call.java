@@ -1,6 +1,6 @@
 package io.ringfence.multijvm.harness.history;
 
-/** What a client asked of a key: of a register the first three, of a counter the last two. */
+/** A client's request for a key: the first three for a register, the last two for a counter. */
 public sealed interface Call {
     record Get() implements Call {
         @Override
@@ -37,7 +37,7 @@ public sealed interface Call {
         }
     }
 
-    /** One that changes nothing needs no place in the order when nobody knows its answer. */
+    /** A read-only call with an unknown result can be left out of the order. */
     default boolean changesNothing() {
         return this instanceof Get || this instanceof Read;
     }

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Judges the history of one key: is it linearizable? */
+/** Checks whether the history of one key is linearizable. */
 public final class Checker {
     private final Supplier<Limit> limit;
 
@@ -18,21 +18,21 @@ public final class Checker {
     }
 
     /**
-     * @param placesMax after so many it gives up
+     * @param placesMax the number of search states after which it gives up
      */
     static Checker within(int placesMax) {
         return new Checker(() -> Limit.fromNow(placesMax));
     }
 
     /**
-     * @param operations all of one key that may have happened: those rejected are left out
+     * @param operations all operations on one key, except the rejected ones
      */
     public Verdict check(List<Operation> operations) {
         Verdict verdict = search(operations);
         return verdict instanceof Violation v ? shortest(operations, v) : verdict;
     }
 
-    /** What is wrong up to some moment stays wrong: so the first such moment can be bisected. */
+    /** A violation in a prefix persists, so bisection finds the shortest failing prefix. */
     private Violation shortest(List<Operation> operations, Violation whole) {
         List<Operation> returned =
                 operations.stream()

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** The checker lets pass what can be, and finds what it is there to find. */
+/** The checker accepts linearizable histories, and finds each kind of anomaly. */
 @DisplayName("C5 the checker of histories")
 class CheckerTest {
     private static final Call DELETE = new Delete(Guard.none());
@@ -36,7 +36,7 @@ class CheckerTest {
         assertThat(verdict(operations)).isEqualTo(new Verdict.Linearizable());
     }
 
-    /** And blames the first of them whose answer cannot be. */
+    /** Also asserts that the checker blames the first impossible response. */
     private static void isRefused(Operation offending, Operation... operations) {
         assertThat(verdict(operations))
                 .isInstanceOfSatisfying(
@@ -46,12 +46,12 @@ class CheckerTest {
     @Nested
     class LetsPass {
         @Test
-        void nothingAtAll() {
+        void anEmptyHistory() {
             passes();
         }
 
         @Test
-        void oneAfterAnother() {
+        void aSequentialHistory() {
             passes(
                     missing(0, 1),
                     put(2, 3, "x", 5),
@@ -134,7 +134,7 @@ class CheckerTest {
         }
 
         @Test
-        void aReadThatGoesBackBehindAnotherClients() {
+        void aReadOlderThanAnotherClientsEarlierRead() {
             Operation back = get(6, 7, "x", 1);
             isRefused(back, put(0, 1, "x", 1), put(2, 20, "y", 2), get(3, 5, "y", 2), back);
         }
@@ -170,7 +170,7 @@ class CheckerTest {
         }
 
         @Test
-        void aValueThatNobodyWrote() {
+        void aValueThatWasNeverWritten() {
             Operation odd = get(2, 3, "?", 2);
             isRefused(odd, put(0, 1, "x", 1), odd);
         }
@@ -241,7 +241,7 @@ class CheckerTest {
     }
 
     @Test
-    void aSearchThatIsGivenUpIsNoPass() {
+    void anAbandonedSearchDoesNotPass() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 20; i++) operations.add(open(0, new Add(1L << i)));
         operations.add(read(1, 2, -1));
@@ -252,7 +252,7 @@ class CheckerTest {
     }
 
     @Test
-    void aViolationTellsHowFarAnOrderComes() {
+    void aViolationReportsTheLongestValidOrder() {
         Operation stale = get(4, 5, "x", 1);
         Operation last = put(2, 3, "y", 2);
         assertThat(verdict(put(0, 1, "x", 1), last, stale, put(6, 7, "z", 3)).toString())

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** How a right history of a register, whose values are all different, is made wrong for certain. */
+/** Ways to make a linearizable register history, with unique values, certainly invalid. */
 public enum Forgery {
-    /** A read tells what was overwritten before it was asked. */
+    /** A read returns a value that was overwritten before the read started. */
     STALE_READ {
         @Override
         public Optional<List<Operation>> of(List<Operation> right) {
@@ -24,7 +24,7 @@ public enum Forgery {
                                             read.answering(foundIn(older(right, read)))));
         }
     },
-    /** A read tells what nobody wrote. */
+    /** A read returns a value that was never written. */
     UNWRITTEN_VALUE {
         @Override
         public Optional<List<Operation>> of(List<Operation> right) {
@@ -32,7 +32,7 @@ public enum Forgery {
                     .map(o -> replaced(right, o, o.answering(new Found("?", version(o)))));
         }
     },
-    /** A read tells a later version of what was written once. */
+    /** A read returns a later version of a value that was written once. */
     DOUBLE_APPLY {
         @Override
         public Optional<List<Operation>> of(List<Operation> right) {
@@ -40,7 +40,7 @@ public enum Forgery {
                     .map(o -> replaced(right, o, o.answering(again((Found) o.result()))));
         }
     },
-    /** What was read of it is there, and the write is not. */
+    /** A read sees a write that is removed from the history. */
     REJECTED_WRITE_SEEN {
         @Override
         public Optional<List<Operation>> of(List<Operation> right) {
@@ -56,7 +56,7 @@ public enum Forgery {
                     .map(o -> with(right, o.answering(new Stored(Long.MAX_VALUE))));
         }
     },
-    /** What was refused for its condition is told to be done. */
+    /** A write whose condition failed is reported as successful. */
     WRONG_VERSION {
         @Override
         public Optional<List<Operation>> of(List<Operation> right) {
@@ -65,7 +65,7 @@ public enum Forgery {
         }
     };
 
-    /** Empty when there is nothing in it to forge so. */
+    /** Empty if the history has no suitable operation. */
     public abstract Optional<List<Operation>> of(List<Operation> right);
 
     private static Optional<Operation> last(List<Operation> all, Predicate<Operation> wanted) {
@@ -104,7 +104,7 @@ public enum Forgery {
         return all.stream().anyMatch(o -> o.result().equals(new Stored(found.version())));
     }
 
-    /** Writes that another had replaced before that operation was invoked, the last first. */
+    /** The writes that were overwritten before that operation was invoked, newest first. */
     private static List<Operation> older(List<Operation> all, Operation operation) {
         List<Operation> before =
                 all.stream()

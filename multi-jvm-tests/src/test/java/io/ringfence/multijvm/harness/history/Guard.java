@@ -1,12 +1,12 @@
 package io.ringfence.multijvm.harness.history;
 
 /**
- * On which version of the key a write depends.
+ * The precondition of a write.
  *
- * @param version that it must have; or {@code ABSENT} or {@code NONE}
+ * @param version the required version of the key, or {@code ABSENT} or {@code NONE}
  */
 public record Guard(long version) {
-    /** The version of what is not there: entries have indexes from 1. */
+    /** The version of a missing key. Log indexes start at 1. */
     public static final long ABSENT = 0;
 
     private static final Guard UNGUARDED = new Guard(-1);

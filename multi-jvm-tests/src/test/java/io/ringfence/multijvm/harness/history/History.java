@@ -13,9 +13,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What all clients asked and were told.
+ * The requests and responses of all clients.
  *
- * @param operations without those that were rejected, for these never happened
+ * @param operations excluding the rejected ones, which never took effect
  */
 public record History(List<Operation> operations) {
     public History {
@@ -25,9 +25,7 @@ public record History(List<Operation> operations) {
                         .toList();
     }
 
-    /**
-     * Key by key, since each is an object of its own: a history is right if each of its parts is.
-     */
+    /** Linearizability is compositional, so each key can be checked separately. */
     public Map<String, List<Operation>> byKey() {
         return operations.stream()
                 .collect(Collectors.groupingBy(Operation::key, TreeMap::new, Collectors.toList()));
@@ -37,14 +35,14 @@ public record History(List<Operation> operations) {
         return operations.stream().filter(wanted).count();
     }
 
-    /** The same with another answer to one of its operations. */
+    /** A copy in which one operation has another result. */
     public History with(Operation one, Result other) {
         List<Operation> changed = new ArrayList<>(operations);
         changed.set(operations.indexOf(one), one.answering(other));
         return new History(changed);
     }
 
-    /** How many of each kind of call, and with which kind of answer. */
+    /** Counts the operations by kind of call and result. */
     public String summary() {
         Map<String, Long> kinds =
                 operations.stream()
@@ -59,9 +57,9 @@ public record History(List<Operation> operations) {
     }
 
     /**
-     * Holds it to be linearizable.
+     * Asserts that the history is linearizable.
      *
-     * @param file where the operations of an offending key are written
+     * @param file receives the operations of an offending key
      */
     public void verify(Checker checker, Path file) {
         byKey().forEach((key, ofKey) -> verify(key, ofKey, checker.check(ofKey), file));

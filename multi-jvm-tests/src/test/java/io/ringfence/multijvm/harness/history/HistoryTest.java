@@ -43,7 +43,7 @@ class HistoryTest {
     }
 
     @Test
-    void keysAreJudgedEachByItself() {
+    void keysAreCheckedSeparately() {
         Operation other = new Operation("c", "other", WRITTEN.call(), WRITTEN.result(), 0, 1);
         History history = new History(List.of(WRITTEN, other, READ));
         assertThat(history.byKey()).containsOnlyKeys("k", "other");

@@ -2,7 +2,7 @@ package io.ringfence.multijvm.harness.history;
 
 import java.time.Duration;
 
-/** How long a search may take, and how much it may remember. */
+/** The time and memory limits of a search. */
 record Limit(int placesMax, Duration time, long beganNanos) {
     private static final int PLACES_MAX = 1_000_000;
     private static final Duration TIME = Duration.ofSeconds(30);

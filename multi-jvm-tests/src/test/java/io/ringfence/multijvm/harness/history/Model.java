@@ -3,7 +3,7 @@ package io.ringfence.multijvm.harness.history;
 import java.util.List;
 
 /**
- * What an object may answer that does one thing at a time. A pure function over immutable states.
+ * The sequential specification of an object: a pure function over immutable states.
  *
  * @param <S> a state, with {@code equals}
  */
@@ -11,13 +11,13 @@ public interface Model<S> {
     S empty();
 
     /**
-     * The states in which the object may be after that operation took effect in the given one; none
-     * when it cannot have done so there with that result. Of an open one only those that matter:
-     * never to take effect is always possible.
+     * The possible states after the operation takes effect in the given state; none if its result
+     * is impossible there. For an open operation (one with an unknown outcome), only the states
+     * that matter: it may always have had no effect.
      */
     List<S> after(S state, Operation operation);
 
-    /** Open operations for which this is equal can stand for one another, and nobody can tell. */
+    /** Open operations for which this is equal are interchangeable. */
     Object likeness(Operation open);
 
     /** Whether that open operation cannot take effect any more, whatever follows this state. */

@@ -3,10 +3,10 @@ package io.ringfence.multijvm.harness.history;
 import java.util.Locale;
 
 /**
- * One request of a client, and its end.
+ * One request of a client, and its result.
  *
- * @param invokedNanos before it was sent; on a clock that all clients of a history share
- * @param returnedNanos after its answer was there; of an open one, {@code NEVER}
+ * @param invokedNanos taken before it was sent, on a clock that all clients of a history share
+ * @param returnedNanos taken after its response arrived; {@code NEVER} if the outcome is unknown
  */
 public record Operation(
         String client,
@@ -35,12 +35,12 @@ public record Operation(
         return returnedNanos == NEVER;
     }
 
-    /** The same request, otherwise answered. */
+    /** A copy with another result. */
     public Operation answering(Result other) {
         return new Operation(client, key, call, other, invokedNanos, returnedNanos);
     }
 
-    /** How it looked at that time: open, if it had not returned. */
+    /** The operation as seen at that time: open if it had not returned yet. */
     Operation asOf(long nanos) {
         return returnedNanos <= nanos
                 ? this

@@ -13,18 +13,17 @@ import io.ringfence.multijvm.harness.history.Result.Stored;
 import java.util.List;
 
 /**
- * A key of the registry. Each write that is done gives it a version above all that it had before,
- * also across a deletion.
+ * A key of the registry. Each successful write gives it a higher version than ever before, even
+ * after a deletion.
  *
- * <p>Of an open put the version is not known, but {@link Sightings} tell which ones it may have
- * got. So every state has an exact version, and one version follows another: which keeps the search
- * narrow.
+ * <p>The version of an open put is unknown, but {@link Sightings} lists the candidates. So every
+ * state has an exact version and versions follow one another, which keeps the search narrow.
  */
 public final class Register implements Model<Cell> {
     /**
      * @param value null when there is no such key
      * @param latest the version of the last put, deleted or not
-     * @param owed an open deletion made it absent, and nobody has seen that yet
+     * @param owed whether an open deletion removed the key, and no operation has observed that yet
      */
     public record Cell(String value, long latest, boolean owed) {
         long version() {
@@ -69,7 +68,7 @@ public final class Register implements Model<Cell> {
         throw new IllegalArgumentException("not of a register: " + operation);
     }
 
-    /** Values that nobody read are all alike. */
+    /** Values that were never read are interchangeable. */
     @Override
     public Object likeness(Operation open) {
         return open.call() instanceof Put put && !sightings.isRead(put.value())
@@ -77,7 +76,7 @@ public final class Register implements Model<Cell> {
                 : open.call();
     }
 
-    /** No version ever comes back, nor can a put get one that is lower than another's. */
+    /** A version never recurs, and a put cannot get a version below the latest. */
     @Override
     public boolean isSpent(Cell cell, Operation open) {
         Guard guard = Sightings.guard(open.call());
@@ -95,7 +94,7 @@ public final class Register implements Model<Cell> {
 
     private List<Cell> afterPut(Cell cell, Put put, Result result) {
         if (!put.guard().holds(cell.version())) return refused(cell, result);
-        // What is overwritten unseen need not have been deleted: that way was tried without it.
+        // An unobserved deletion before an overwrite is redundant: the order without it was tried.
         if (cell.owed() && put.guard().equals(Guard.none())) return List.of();
         return versions(put, result).stream()
                 .filter(version -> sightings.mayFollow(cell.latest(), version))

@@ -1,6 +1,6 @@
 package io.ringfence.multijvm.harness.history;
 
-/** What a client was told. Who was rejected has none: nothing happened. */
+/** The response that a client got. A rejected request has none, because nothing happened. */
 public sealed interface Result {
     /** The value is stored, as that version. */
     record Stored(long version) implements Result {

@@ -2,7 +2,7 @@ package io.ringfence.multijvm.harness.history;
 
 import java.util.List;
 
-/** Operations on one key in few words, for tests. Times are plain numbers. */
+/** Concise builders of operations on one key, for tests. Times are plain numbers. */
 final class Scene {
     static final String KEY = "k";
 

@@ -13,24 +13,24 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The search of Wing and Gong for an order that explains all answers: depth first, one operation
- * after another of those that nothing else precedes in real time. As Lowe has it, who arrives a
- * second time at the same operations taken and the same state turns back.
+ * Wing and Gong's depth-first search for a linearization. Each step takes an operation that no
+ * remaining one precedes in real time. With Lowe's memoization, it backtracks on reaching the same
+ * set of operations and the same state again.
  *
- * <p>Open operations come last among the choices, and need not be taken at all. Of several that are
- * alike one choice is enough: what the first of them can do, the others can do no better.
+ * <p>Open operations are tried last, and need not be taken at all. Of several interchangeable ones,
+ * only the first is tried.
  */
 final class Search<S> {
     private static final int TOLD = 6;
 
     /**
-     * @param operation of the ordered ones; behind them, of the open ones
+     * @param operation an index into the ordered operations, followed by the open ones
      */
     private record Move<S>(int operation, S state) {}
 
     private record Step<S>(Move<S> by, Iterator<Move<S>> untried) {}
 
-    /** All before {@code first} are taken, and behind it those that are in {@code more}. */
+    /** A search state: all operations before {@code first} are taken, and those in {@code more}. */
     private record Place<S>(int first, BitSet more, S state) {}
 
     private final Model<S> model;
@@ -40,7 +40,7 @@ final class Search<S> {
     private final BitSet orderedTaken = new BitSet();
     private final BitSet openTaken = new BitSet();
 
-    /** With which open operations still to come it was at a place. */
+    /** For each search state, the sets of open operations that were still available there. */
     private final Map<Place<S>, List<BitSet>> seen = new HashMap<>();
 
     private final Deque<Step<S>> path = new ArrayDeque<>();
@@ -61,7 +61,7 @@ final class Search<S> {
                         .toList();
     }
 
-    /** Of a violation it names the farthest that an order came, and no offending operation yet. */
+    /** A violation names the longest order found, but no offending operation yet. */
     Verdict run() {
         arrive(new Move<>(-1, model.empty()));
         while (!path.isEmpty()) {
@@ -80,7 +80,7 @@ final class Search<S> {
         else mark(move, false);
     }
 
-    /** Who was here with the same open operations to come, or with more, could do all that too. */
+    /** An earlier visit with the same open operations available, or more, subsumes this one. */
     private boolean isNew(S state) {
         int first = orderedTaken.nextClearBit(0);
         BitSet more = orderedTaken.get(first, Math.max(first, orderedTaken.length()));
@@ -131,7 +131,7 @@ final class Search<S> {
         List<Integer> next = next();
         for (int i : next) {
             List<S> after = model.after(state, ordered.get(i));
-            // What fits and changes nothing can come now as well as at any later time.
+            // A valid operation that changes nothing can be taken now without losing any order.
             if (after.equals(List.of(state))) return List.of(new Move<>(i, state));
             after.forEach(s -> moves.add(new Move<>(i, s)));
         }
@@ -147,9 +147,7 @@ final class Search<S> {
         return moves;
     }
 
-    /**
-     * The ordered ones that are left and that none of these precedes; who returned first, first.
-     */
+    /** The remaining ordered operations that no other one precedes, by return time. */
     private List<Integer> next() {
         List<Integer> next = new ArrayList<>();
         long firstReturn = Operation.NEVER;

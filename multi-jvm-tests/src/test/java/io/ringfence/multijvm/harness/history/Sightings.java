@@ -11,16 +11,16 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What all answers together tell of a key's versions. */
+/** What all responses together reveal about a key's versions. */
 final class Sightings {
     private static final TreeSet<Long> NONE = new TreeSet<>();
 
-    /** Each of these was certainly made, once. */
+    /** The versions that were certainly created, each once. */
     private final TreeSet<Long> made = new TreeSet<>();
 
     private final Map<String, TreeSet<Long>> read = new HashMap<>();
 
-    /** Those of which it is not known which put made them. */
+    /** The versions whose put is unknown. */
     private final TreeSet<Long> valueless = new TreeSet<>();
 
     private Sightings() {}
@@ -36,8 +36,8 @@ final class Sightings {
     }
 
     /**
-     * What a put of that value may have become whose answer is not known. If it became something
-     * that nobody has seen, nobody can tell it from one that never took effect.
+     * The versions that an open put of that value may have created. A put whose version was never
+     * observed is indistinguishable from one without effect.
      */
     List<Long> versionsOf(String value) {
         List<Long> versions = new ArrayList<>(read.getOrDefault(value, NONE));
@@ -45,7 +45,7 @@ final class Sightings {
         return versions;
     }
 
-    /** {@code ABSENT} when there is none of {@link #versionsOf}. */
+    /** {@code ABSENT} if {@link #versionsOf} is empty. */
     long highestOf(String value) {
         return Math.max(highest(read.getOrDefault(value, NONE)), highest(valueless));
     }
@@ -58,7 +58,7 @@ final class Sightings {
         return read.containsKey(value);
     }
 
-    /** Versions only grow: whatever was made above the one has to be made before the other. */
+    /** Versions only grow, so no version that was certainly created may be skipped. */
     boolean mayFollow(long latest, long version) {
         return version > latest && made.subSet(latest, false, version, false).isEmpty();
     }
@@ -74,7 +74,7 @@ final class Sightings {
         if (result instanceof Stored || result instanceof Deleted) {
             seeMade(guard(operation.call()).version());
         }
-        // Whether its condition ever held is as open as whether it took effect.
+        // For an open operation, it is also unknown whether its condition ever held.
         if (operation.isOpen()) valueless.add(guard(operation.call()).version());
     }
 

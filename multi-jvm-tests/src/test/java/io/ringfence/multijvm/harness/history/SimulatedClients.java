@@ -7,8 +7,8 @@ import java.util.PriorityQueue;
 import java.util.Random;
 
 /**
- * A history that is right because it was made so: each operation takes effect at a moment between
- * its invocation and its return, at a register that is one variable. It all comes out of a seed.
+ * Generates a history from a seed that is linearizable by construction: each operation takes effect
+ * on a single variable, between its invocation and its return.
  */
 final class SimulatedClients {
     private static final int OPEN_PERCENT = 4;
@@ -69,7 +69,7 @@ final class SimulatedClients {
         return new Call.Put("v" + operations.size(), guard());
     }
 
-    /** What was current lately: so that conditions hold often, and often do not. */
+    /** Picks a recent version, so that conditions often hold and often fail. */
     private Guard guard() {
         int choice = random.nextInt(6);
         if (choice == 0) return Guard.absent();

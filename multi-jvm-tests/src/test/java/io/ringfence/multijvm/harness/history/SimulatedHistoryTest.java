@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Right histories out of seeds, and the same made wrong. */
+/** Generated linearizable histories, and forgeries of them. */
 @DisplayName("C5 the checker of histories")
 class SimulatedHistoryTest {
     private static final int SEEDS = 300;
@@ -19,7 +19,7 @@ class SimulatedHistoryTest {
     private static final Checker CHECKER = Checker.create();
 
     @Test
-    void everyRightHistoryPasses() {
+    void everyLinearizableHistoryPasses() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             assertThat(CHECKER.check(history(seed)))
                     .as("seed %d", seed)
@@ -34,7 +34,7 @@ class SimulatedHistoryTest {
         assertThat(forged).as("histories that could be forged").isGreaterThan(SEEDS / 2);
     }
 
-    /** False when the history has nothing to forge so. */
+    /** False if the history has no operation that suits the forgery. */
     private static boolean isFound(Forgery forgery, long seed) {
         Optional<List<Operation>> wrong = forgery.of(history(seed));
         wrong.ifPresent(
@@ -46,7 +46,7 @@ class SimulatedHistoryTest {
     }
 
     @Test
-    void aLongHistoryIsJudged() {
+    void aLongHistoryIsChecked() {
         List<Operation> right = SimulatedClients.run(7, 12, 3_000);
         assertThat(CHECKER.check(right)).isEqualTo(new Verdict.Linearizable());
         List<Operation> wrong = Forgery.STALE_READ.of(right).orElseThrow();

@@ -3,18 +3,17 @@ package io.ringfence.multijvm.harness.history;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Whether what was told of one key can be. */
+/** Whether the history of one key is linearizable. */
 public sealed interface Verdict {
-    /** There is an order that explains it. */
     record Linearizable() implements Verdict {}
 
     /**
-     * There is none, not even up to the offending operation's return.
+     * No linearization exists, not even up to the offending operation's return.
      *
-     * @param offending the first whose answer, when it came, could no longer be explained
-     * @param before the last of the longest order that was found
-     * @param state in which these leave the object
-     * @param stuck those of which one must come next, and none can
+     * @param offending the first operation whose response could not be explained
+     * @param before the last operations of the longest order that was found
+     * @param state the object's state after that order
+     * @param stuck the operations of which one must come next, but none can
      */
     record Violation(
             Operation offending, List<Operation> before, String state, List<Operation> stuck)
@@ -40,6 +39,6 @@ public sealed interface Verdict {
         }
     }
 
-    /** The search was given up: nothing is known, which is no pass. */
+    /** The search hit its limit, which does not count as a pass. */
     record Undecided(String reason) implements Verdict {}
 }

@@ -5,7 +5,7 @@ import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Registry.Written;
 
 /**
- * A write that was tried, once.
+ * One attempt at a write.
  *
  * @param sentNanos on this JVM's monotonic clock
  */

@@ -4,11 +4,13 @@ import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.history.Call;
 import io.ringfence.multijvm.harness.history.Result;
 
-/** A way into the registry, which tries everything once. */
+/** A gateway to the registry, which never retries. */
 public interface Door {
     Answer<Result> send(String key, Call call);
 
-    /** Whether it takes keys that end with {@link HttpDoor#PAIR} as two, by transactions. */
+    /**
+     * Whether it treats a key that ends with {@link HttpDoor#PAIR} as two keys, using transactions.
+     */
     default boolean takesPairs() {
         return false;
     }

@@ -9,11 +9,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 
-/**
- * One client, which does one thing at a time and never tries again, and whose values are all new.
- */
+/** A sequential client that never retries, and writes only unique values. */
 final class HistoryClient {
-    /** Behind a key's name, the same key as a counter: its history is one of its own. */
+    /** The suffix under which a key's counter operations form a separate history. */
     private static final String COUNTED = " as a counter";
 
     private final String name;
@@ -28,7 +26,7 @@ final class HistoryClient {
         this.random = random;
     }
 
-    /** Something that one does to a register. */
+    /** Performs a random register operation. */
     void ask(String key, Door gateway) {
         Call call = call(key);
         Answer<Result> answer = recorded(key, gateway, call);
@@ -59,7 +57,7 @@ final class HistoryClient {
         else seen.remove(key);
     }
 
-    /** Adds one, or reads; what that takes of the registry is recorded as well. */
+    /** Increments or reads a counter, and also records the underlying registry operations. */
     void count(String key, Door gateway) {
         boolean adds = random.nextInt(3) > 0;
         Call call = adds ? new Call.Add(1) : new Call.Read();
@@ -71,11 +69,14 @@ final class HistoryClient {
         return recorded(key, gateway, new Call.Get()).map(r -> new Result.Total(number(r)));
     }
 
-    /** Until nobody comes between reading and writing; a write is open, and so is the addition. */
+    /**
+     * Retries the read and the conditional write until no other client intervenes. An open write
+     * leaves the addition open.
+     */
     private Answer<Result> add(String key, Door gateway) {
         while (true) {
             Answer<Result> read = recorded(key, gateway, new Call.Get());
-            // Whatever became of the reading, nothing was written.
+            // Whatever the outcome of the read, nothing was written.
             if (!read.isDone()) return notRead();
             long total = number(read.done()) + 1;
             Call put = new Call.Put(Long.toString(total), unchanged(read.done()));
@@ -93,7 +94,7 @@ final class HistoryClient {
         return recorder.keep(name, key, call, () -> gateway.send(key, call));
     }
 
-    /** What is not there counts as nothing. */
+    /** A missing key counts as zero. */
     private static long number(Result read) {
         return read instanceof Result.Found found ? Long.parseLong(found.value()) : 0;
     }

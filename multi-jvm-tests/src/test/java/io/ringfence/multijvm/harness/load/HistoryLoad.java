@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
-/** Clients that ask for a few keys, all at once and by several doors, and record it. */
+/** Concurrent clients that use a few keys through several gateways, and record the history. */
 public final class HistoryLoad implements AutoCloseable {
     private static final List<String> KEYS = List.of("/1", "/2", "/3", HttpDoor.PAIR);
     private static final String COUNTER = "/counter";
 
-    /** Of the clients the last ones. */
+    /** How many of the last clients use counters. */
     private static final int COUNTING = 2;
 
     private static final Duration INTERVAL = Duration.ofMillis(30);
@@ -42,9 +42,9 @@ public final class HistoryLoad implements AutoCloseable {
     }
 
     /**
-     * Starts them, and waits for the first answers.
+     * Starts the clients, and waits for the first responses.
      *
-     * @param prefix of the keys, which the cluster does not have yet
+     * @param prefix a key prefix that the cluster does not have yet
      * @param gateways one for each client
      */
     public static HistoryLoad start(TestCluster cluster, String prefix, List<Door> gateways) {
@@ -54,7 +54,7 @@ public final class HistoryLoad implements AutoCloseable {
         return load;
     }
 
-    /** Waits until so many more requests have an answer. */
+    /** Waits for that many more responses. */
     public void awaitMore(int count, Duration atMost) {
         int wanted = recorder.answered() + count;
         cluster.await(
@@ -64,7 +64,6 @@ public final class HistoryLoad implements AutoCloseable {
         checkClients();
     }
 
-    /** Ends it. */
     public History stop() {
         close();
         checkClients();

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The way over HTTP, to one of the nodes by chance; for one client.
+ * One client's HTTP gateway, which picks a random node for each request.
  *
- * @param stubborn asks any node, also one that is paused, and waits there
+ * @param stubborn whether it also picks paused nodes, and waits for them
  * @param consistency of its reads
  */
 public record HttpDoor(TestCluster cluster, Random random, boolean stubborn, String consistency)
         implements Door {
-    /** The end of a name behind which are two keys, for transactions. */
+    /** The suffix of a name that stands for two keys, for transactions. */
     static final String PAIR = "/pair";
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -30,7 +30,7 @@ public record HttpDoor(TestCluster cluster, Random random, boolean stubborn, Str
         this(cluster, random, stubborn, "linearizable");
     }
 
-    /** So many, of which the first ones are stubborn. */
+    /** Creates {@code count} gateways, of which the first {@code stubborn} are stubborn. */
     public static List<Door> several(TestCluster cluster, int count, int stubborn) {
         return several(cluster, count, stubborn, "linearizable");
     }
@@ -78,7 +78,7 @@ public record HttpDoor(TestCluster cluster, Random random, boolean stubborn, Str
                 : Condition.version(guard.version());
     }
 
-    /** That a key is not there, or not as the condition wants it, is an answer as well. */
+    /** A missing key or a failed condition is a result too. */
     private static Answer<Result> told(Answer<Result> answer) {
         if (answer.isRejected(404)) return new Answer.Done<>(new Result.Missing());
         if (!answer.isRejected(412)) return answer;

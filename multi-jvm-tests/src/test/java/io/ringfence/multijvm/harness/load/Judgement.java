@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 
-/** Holds a recorded history to be linearizable, and the judge to be one that would notice. */
+/**
+ * Asserts that a recorded history is linearizable, and that the checker would detect a violation.
+ */
 public final class Judgement {
     private static final int OPERATIONS_MIN = 1_000;
     private static final int OPERATIONS_OF_A_SHORT_ONE_MIN = 100;
@@ -23,7 +25,7 @@ public final class Judgement {
     private Judgement() {}
 
     /**
-     * @param story whose history it is
+     * @param story the name of the test
      */
     public static void of(History history, String story) {
         isWorthIt(history);
@@ -31,7 +33,7 @@ public final class Judgement {
         wouldNotice(history);
     }
 
-    /** The same of one that is too short to be sure to have everything in it. */
+    /** Checks a history that may be too short to contain every kind of result. */
     public static void ofShort(History history, String story) {
         assertThat(history.operations()).hasSizeGreaterThan(OPERATIONS_OF_A_SHORT_ONE_MIN);
         assertThat(history.count(o -> o.result() instanceof Result.Found)).isPositive();
@@ -45,7 +47,7 @@ public final class Judgement {
         Report.line("%s judged in %d ms", story, millisSince(began));
     }
 
-    /** All kinds of answers are in it, and some that nobody knows. */
+    /** Asserts that the history contains every kind of result, including unknown ones. */
     private static void isWorthIt(History history) {
         assertThat(history.operations()).hasSizeGreaterThan(OPERATIONS_MIN);
         for (Class<?> kind : Result.class.getPermittedSubclasses()) {
@@ -55,7 +57,7 @@ public final class Judgement {
         }
     }
 
-    /** What was just recorded, with one answer falsified, does not pass. */
+    /** Asserts that the history fails the check once a response is forged. */
     private static void wouldNotice(History history) {
         List<Operation> busiest =
                 history.byKey().values().stream()
@@ -74,7 +76,7 @@ public final class Judgement {
         }
     }
 
-    /** Nobody deletes what counts; and only there are values written twice. */
+    /** Counter keys are never deleted, and only they repeat values. */
     private static boolean isOfDifferentValues(Operation operation) {
         return operation.call() instanceof Call.Delete;
     }

@@ -9,8 +9,8 @@ import io.ringfence.multijvm.harness.history.Result;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Two keys that only transactions touch, both at once: so they are one register, whose halves are
- * always equal.
+ * Two keys that transactions always access together, so that they act as one register with equal
+ * halves.
  */
 final class KeyPair {
     private final String one;
@@ -46,7 +46,7 @@ final class KeyPair {
         return "{\"delete\":\"" + key + "\"}";
     }
 
-    /** Of one half: the other one is as it is. */
+    /** The condition on one half, which implies that on the other. */
     private String condition(Guard guard) {
         if (guard.equals(Guard.none())) return "";
         String version = "\"version\":" + guard.version();
@@ -74,7 +74,7 @@ final class KeyPair {
                 : new Result.Found(half.required("value").textValue(), version);
     }
 
-    /** What the first half says, and the second one has to say as well. */
+    /** The result for the first half, which the second must match. */
     private static JsonNode half(JsonNode answer) {
         JsonNode one = answer.required("results").required(0);
         JsonNode other = answer.required("results").required(1);

@@ -11,14 +11,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Keeps what clients ask and are told, and when. Safe for use by several threads. */
+/** Records requests and responses with their times. Thread-safe. */
 public final class Recorder {
     private final long originNanos = System.nanoTime();
     private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
     private final AtomicInteger answered = new AtomicInteger();
     private final AtomicInteger rejected = new AtomicInteger();
 
-    /** Has it done, and keeps what became of it. */
+    /** Runs the request, and records its outcome. */
     public Answer<Result> keep(
             String client, String key, Call call, Supplier<Answer<Result>> request) {
         long invoked = now();
@@ -38,12 +38,12 @@ public final class Recorder {
         return System.nanoTime() - originNanos;
     }
 
-    /** How many have an answer, up to now. */
+    /** How many requests have a response. */
     public int answered() {
         return answered.get();
     }
 
-    /** How many certainly did nothing, up to now: they are no part of the history. */
+    /** How many requests were rejected. They are not part of the history. */
     int rejected() {
         return rejected.get();
     }

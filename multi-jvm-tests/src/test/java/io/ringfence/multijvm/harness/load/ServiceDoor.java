@@ -21,9 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The way of a service: the actor API, in a JVM without a replica. When a request was sent and
- * answered is told by the clock here: some milliseconds around what it took there. Safe for use by
- * several threads.
+ * A gateway through the actor API of a service JVM without a replica. Requests are timed on this
+ * JVM's clock, which widens each interval by a few milliseconds. Thread-safe.
  */
 public final class ServiceDoor implements Door, AutoCloseable {
     private static final String NAME = "registry-service";
@@ -56,7 +55,7 @@ public final class ServiceDoor implements Door, AutoCloseable {
 
     @Override
     public Answer<Result> send(String key, Call call) {
-        // The file may begin with the answers of an earlier service.
+        // The file may start with the responses of an earlier service.
         String id = process.pid() + "-" + ids.incrementAndGet();
         CompletableFuture<Answer<Result>> answer = new CompletableFuture<>();
         asked.put(id, answer);
@@ -105,7 +104,7 @@ public final class ServiceDoor implements Door, AutoCloseable {
         }
     }
 
-    /** Other lines are those of its log. */
+    /** Ignores the service's log lines. */
     private void hear(String line) {
         String[] words = line.split(" ", 3);
         if (!words[0].equals("answer")) return;
@@ -134,7 +133,7 @@ public final class ServiceDoor implements Door, AutoCloseable {
         };
     }
 
-    /** Ends the service's input, and with it the service; nothing runs on. */
+    /** Closes the service's input, which stops it. */
     @Override
     public void close() {
         process.endInput(END);

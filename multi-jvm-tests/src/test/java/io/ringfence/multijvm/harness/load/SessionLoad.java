@@ -14,9 +14,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
 /**
- * Clients that write in sessions, each key once, and send a write again, to one node after the
- * other, until it is done. When it was done before, its answer says so: it is that of the first
- * time. An attempt tells of the last time it was sent.
+ * Clients that write each key once in a session, and retry on one node after another until the
+ * write is done. A retry of an applied write gets the original response. An attempt describes the
+ * last retry.
  */
 public final class SessionLoad implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -24,12 +24,12 @@ public final class SessionLoad implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final Duration PACE = Duration.ofMillis(10);
 
-    /** Of a load that goes on while JVMs start. */
+    /** For a load that runs while JVMs start. */
     private static final Duration SLOW_PACE = Duration.ofMillis(40);
 
     private static final Duration STOP = LIMIT.plusSeconds(10);
 
-    /** A session has room for 1,024 answers that can be told again. */
+    /** A session stores up to 1,024 responses for retries. */
     private static final int ANSWERS = 1000;
 
     private final TestCluster cluster;
@@ -51,12 +51,15 @@ public final class SessionLoad implements AutoCloseable {
         }
     }
 
-    /** All answers can be told again. A client whose session has no more room opens another. */
+    /**
+     * Clients acknowledge no response, so every write can be retried. A client whose session is
+     * full opens another.
+     */
     public static SessionLoad start(TestCluster cluster, String prefix, int clients) {
         return start(new SessionLoad(cluster, prefix, clients, Ticket::next));
     }
 
-    /** Each client acknowledges an answer with its next write, and may write without end. */
+    /** Each client acknowledges a response with its next write, so it can write indefinitely. */
     public static SessionLoad startEndless(TestCluster cluster, String prefix, int clients) {
         SessionLoad load = new SessionLoad(cluster, prefix, clients, Ticket::nextOfAnswered);
         load.pace = SLOW_PACE;
@@ -68,7 +71,7 @@ public final class SessionLoad implements AutoCloseable {
         return load;
     }
 
-    /** Those that are done up to now; none is ever anything else. */
+    /** The writes that are done so far. No write has another outcome. */
     public Map<Ticket, Attempt> done() {
         if (failure != null) throw new AssertionError("a client failed", failure);
         return Map.copyOf(done);

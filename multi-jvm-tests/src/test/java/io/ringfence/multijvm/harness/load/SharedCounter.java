@@ -19,14 +19,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * A counter in one key that several clients increment, each by its own share: the value is the list
- * of the shares. An increment is a write on condition of the version read; after an unknown outcome
- * the client's own share tells whether it was applied, so that the count stays exact.
+ * A counter in one key, whose value lists each client's share. An increment is a compare-and-set.
+ * After an unknown outcome the client's own share shows whether it was applied, so the count stays
+ * exact.
  */
 public final class SharedCounter {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** Of one increment or reading, whatever befalls the cluster meanwhile. */
+    /** The deadline of one increment or read, whatever faults occur meanwhile. */
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final TestCluster cluster;
@@ -52,7 +52,7 @@ public final class SharedCounter {
         }
     }
 
-    /** All clients at once, until the counter says exactly that many. */
+    /** Increments from all clients concurrently, until the counter has exactly that total. */
     public void incrementTo(long total) {
         long missing = total - total();
         assertThat(missing).isPositive();
@@ -94,7 +94,7 @@ public final class SharedCounter {
         throw new AssertionError("no increment in " + LIMIT + "\n" + cluster.describe());
     }
 
-    /** What all clients counted together, read at any node. */
+    /** The sum of all shares, read at any node. */
     public long total() {
         return read(0).total();
     }

@@ -19,15 +19,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What became of the writes of one load, and whether a cluster holds what it owes for them.
+ * The outcomes of one load's writes, and their verification against a cluster.
  *
- * @param prefix of all their keys
+ * @param prefix the prefix of all their keys
  */
 public record Tally(String prefix, List<Attempt> attempts) {
-    /** Each waits most of the time. */
+    /** Each reader mostly waits. */
     private static final int READERS = 16;
 
-    /** The part of it that was asked of these nodes. */
+    /** Only the attempts that were sent to these nodes. */
     public Tally at(Collection<String> nodes) {
         return new Tally(prefix, attempts.stream().filter(a -> nodes.contains(a.node())).toList());
     }
@@ -36,17 +36,17 @@ public record Tally(String prefix, List<Attempt> attempts) {
         return attempts.stream().filter(a -> a.answer().isDone()).toList();
     }
 
-    /** What a client would have to show to its user. */
+    /** The attempts that a client would have to report as errors. */
     public List<Attempt> errors() {
         return attempts.stream().filter(a -> !a.answer().isDone()).toList();
     }
 
-    /** Those that were sent since then. */
+    /** The errors among the attempts sent since then. */
     public List<Attempt> errorsSince(long nanos) {
         return errors().stream().filter(a -> a.sentNanos() - nanos >= 0).toList();
     }
 
-    /** The first that was acknowledged in an epoch above the given one. */
+    /** The first attempt that was acknowledged in an epoch above the given one. */
     public Optional<Attempt> acknowledgedAbove(long epoch) {
         return acknowledged().stream()
                 .filter(a -> a.written().epoch() > epoch)
@@ -65,7 +65,7 @@ public record Tally(String prefix, List<Attempt> attempts) {
         return Duration.ofNanos(first - last);
     }
 
-    /** From then until each write that had been sent had an outcome, whichever. */
+    /** The time from {@code nanos} until each write in flight had an outcome. */
     public Duration outcomesSince(long nanos) {
         return Duration.ofNanos(
                 attempts.stream()
@@ -80,7 +80,7 @@ public record Tally(String prefix, List<Attempt> attempts) {
         return longestGap(acknowledged());
     }
 
-    /** The same of what was acknowledged since then. */
+    /** The longest time without an acknowledgement since then. */
     public Duration longestGapSince(long nanos) {
         return longestGap(
                 acknowledged().stream().filter(a -> a.answeredNanos() - nanos >= 0).toList());
@@ -95,7 +95,7 @@ public record Tally(String prefix, List<Attempt> attempts) {
         return Duration.ofNanos(longest);
     }
 
-    /** How long each acknowledged write took that was sent in that time, sorted. */
+    /** The sorted latencies of the acknowledged writes that were sent in that interval. */
     public List<Long> millisBetween(long fromNanos, long toNanos) {
         return acknowledged().stream()
                 .filter(a -> a.sentNanos() - fromNanos >= 0 && toNanos - a.sentNanos() >= 0)
@@ -104,7 +104,7 @@ public record Tally(String prefix, List<Attempt> attempts) {
                 .toList();
     }
 
-    /** Holds a cluster to it, as that node tells what is there. */
+    /** Verifies the writes against the keys that the node returns. */
     public void verify(NodeClient client) {
         verify(
                 client.listAll(prefix + "/"),
@@ -112,10 +112,10 @@ public record Tally(String prefix, List<Attempt> attempts) {
     }
 
     /**
-     * Every acknowledged write is there as it was written, once; of those rejected there is none;
-     * and nothing is there that nobody wrote.
+     * Verifies that every acknowledged write was applied exactly once, that no rejected write was
+     * applied, and that no other key exists.
      *
-     * @param values safe for use by several threads
+     * @param values must be thread-safe
      */
     public void verify(List<Item> items, Function<String, String> values) {
         Map<String, Item> found =
@@ -131,7 +131,7 @@ public record Tally(String prefix, List<Attempt> attempts) {
         return acknowledged().stream().filter(a -> !found.containsKey(a.key())).toList();
     }
 
-    /** A key's version is the index of the entry that wrote it last: a second time would show. */
+    /** A key's version is the index of its last write, which reveals a second application. */
     private List<Attempt> doubled(Map<String, Item> found) {
         return acknowledged().stream()
                 .filter(a -> found.get(a.key()).version() != a.written().index())
@@ -168,8 +168,8 @@ public record Tally(String prefix, List<Attempt> attempts) {
     }
 
     /**
-     * No index was acknowledged for two writes, and those of a later epoch all lie behind those of
-     * an earlier one: two leaders never acknowledged side by side.
+     * Verifies that no index was acknowledged for two writes, and that a later epoch's indexes all
+     * exceed an earlier epoch's. So two leaders never acknowledged concurrently.
      */
     public void verifyEpochsDoNotOverlap() {
         TreeMap<Long, Long> byIndex = new TreeMap<>();

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The checker finds what it is there to find. */
+/** The verification detects each kind of anomaly. */
 class TallyTest {
     private static String asWritten(String key) {
         return "value of " + key;
@@ -23,7 +23,7 @@ class TallyTest {
     private static final Attempt Z = acknowledged("p/z", 2, 6, 900);
 
     @Test
-    void whatIsAsItWasAcknowledgedPasses() {
+    void aCorrectStatePasses() {
         Attempt rejected = attempt("p/r", new Answer.Rejected<>(503, "", NullNode.instance));
         Attempt unknown = attempt("p/u", new Answer.Unknown<>("lost"));
         Tally tally = new Tally("p", List.of(X, rejected, unknown));
@@ -53,14 +53,14 @@ class TallyTest {
     }
 
     @Test
-    void anotherValueIsFound() {
+    void aWrongValueIsFound() {
         Tally tally = new Tally("p", List.of(X));
         assertThatThrownBy(() -> tally.verify(List.of(item(X)), key -> "another"))
                 .hasMessageContaining("with another value");
     }
 
     @Test
-    void aRejectedWriteThatIsThereIsFound() {
+    void anAppliedRejectedWriteIsFound() {
         Attempt rejected = attempt("p/r", new Answer.Rejected<>(503, "", NullNode.instance));
         Tally tally = new Tally("p", List.of(rejected));
         assertThatThrownBy(() -> tally.verify(List.of(new Item("p/r", 3, 1)), TallyTest::asWritten))
@@ -68,7 +68,7 @@ class TallyTest {
     }
 
     @Test
-    void aKeyThatNobodyWroteIsFound() {
+    void aKeyThatWasNeverWrittenIsFound() {
         Tally tally = new Tally("p", List.of(X));
         assertThatThrownBy(
                         () ->
@@ -85,7 +85,7 @@ class TallyTest {
     }
 
     @Test
-    void twoLeadersSideBySideAreFound() {
+    void twoConcurrentLeadersAreFound() {
         Tally tally = new Tally("p", List.of(X, Y, Z, acknowledged("p/v", 1, 7, 950)));
         assertThatThrownBy(tally::verifyEpochsDoNotOverlap).hasMessageContaining("epochs by index");
         assertThatCode(new Tally("p", List.of(Z, Y, X))::verifyEpochsDoNotOverlap)

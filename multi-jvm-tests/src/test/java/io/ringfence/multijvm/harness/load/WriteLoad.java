@@ -17,16 +17,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Clients that write, at a steady pace, each key once and each value once, and never try again what
- * may have been applied: so that what became of every single write can be told afterwards.
+ * Clients that write unique keys and values at a fixed rate. They never retry a write that may have
+ * been applied, so that every write can be verified afterwards.
  */
 public final class WriteLoad implements AutoCloseable {
-    /** What a client waits for an outcome; while no one leads, it shall ask another node soon. */
+    /**
+     * The request timeout. It is short, so that a client soon tries another node during a failover.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private static final Duration STOP = Duration.ofSeconds(90);
 
-    /** After all nodes have refused. */
+    /** The backoff after all nodes have rejected a write. */
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private static final int NOT_SERVING = 503;
@@ -58,9 +60,9 @@ public final class WriteLoad implements AutoCloseable {
     }
 
     /**
-     * Starts it, and waits until a write was acknowledged.
+     * Starts the load, and waits until a write was acknowledged.
      *
-     * @param prefix of the keys, which no other load of the cluster has
+     * @param prefix a key prefix that is unique to this load
      * @param writesPerSecond of all clients together
      */
     public static WriteLoad start(
@@ -69,9 +71,9 @@ public final class WriteLoad implements AutoCloseable {
     }
 
     /**
-     * The same with clients that go on to the next node, for so long, while a node takes nothing:
-     * as the interface has it, whatever was rejected was certainly not applied. They leave a node
-     * that refused them alone for as long as it asked to, while there are others.
+     * Starts clients that retry a rejected write on the next node, for up to {@code moves}. That is
+     * safe, because a rejected write was not applied. They avoid a rejecting node for as long as it
+     * requested, if others are available.
      */
     public static WriteLoad startMoving(
             TestCluster cluster, String prefix, int clients, int writesPerSecond, Duration moves) {
@@ -79,8 +81,8 @@ public final class WriteLoad implements AutoCloseable {
     }
 
     /**
-     * The same with clients that also wait so long for an outcome. For stories that allow no error:
-     * on a busy machine a JVM that has just started takes more than {@link #PATIENCE} for a write.
+     * Like {@link #startMoving}, with {@code waits} as the request timeout too. For tests that
+     * allow no error: on a busy machine a cold JVM needs more than {@link #PATIENCE} for a write.
      */
     public static WriteLoad startPatient(
             TestCluster cluster, String prefix, int clients, int writesPerSecond, Duration waits) {
@@ -89,13 +91,13 @@ public final class WriteLoad implements AutoCloseable {
         return started(load);
     }
 
-    /** The same with clients that each stay with one node, whatever becomes of it. */
+    /** Starts clients that each stay with one node, whatever happens to it. */
     public static WriteLoad startSettled(
             TestCluster cluster, String prefix, int clientsPerNode, int writesPerSecond) {
         return startSettled(cluster, prefix, clientsPerNode, writesPerSecond, PATIENCE);
     }
 
-    /** The same with clients that wait so long for an outcome. */
+    /** Starts clients that each stay with one node, with {@code waits} as the request timeout. */
     public static WriteLoad startSettled(
             TestCluster cluster,
             String prefix,
@@ -128,7 +130,7 @@ public final class WriteLoad implements AutoCloseable {
         checkClients();
     }
 
-    /** Waits until so many more were acknowledged. */
+    /** Waits until that many more writes were acknowledged. */
     public void awaitMore(int count, Duration atMost) {
         int wanted = acknowledged.get() + count;
         cluster.await(
@@ -138,12 +140,12 @@ public final class WriteLoad implements AutoCloseable {
         checkClients();
     }
 
-    /** What became of the writes up to now. */
+    /** The outcomes so far. */
     public Tally tally() {
         return new Tally(prefix, List.copyOf(attempts));
     }
 
-    /** Ends it, and tells what became of all its writes. */
+    /** Stops the load, and returns all outcomes. */
     public Tally stop() {
         close();
         checkClients();
@@ -174,7 +176,8 @@ public final class WriteLoad implements AutoCloseable {
                 Attempt attempt = attempt(client, number);
                 attempts.add(attempt);
                 if (attempt.answer().isDone()) acknowledged.incrementAndGet();
-                // Clients that waited together keep their own turns, or the load came in bursts.
+                // Clients that were blocked together keep their own slots, or the load would come
+                // in bursts.
                 next += intervalNanos * Math.max(1, (System.nanoTime() - next) / intervalNanos);
             }
         } catch (RuntimeException | AssertionError e) {

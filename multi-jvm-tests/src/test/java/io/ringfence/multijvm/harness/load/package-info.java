@@ -1,2 +1,2 @@
-/** Clients that put a cluster under load, and the checks of what they were told. */
+/** Load generators, and the checks of their results. */
 package io.ringfence.multijvm.harness.load;
