@@ -19,24 +19,25 @@ import scala.util.Try;
  * and every replica derives its state from them. Therefore:
  *
  * <ul>
- *   <li>keep the serializer, its identifier and its manifests for ever, able to read what they once
- *       wrote, as for persisted events: Jackson with migrations or Protocol Buffers, say, and never
- *       Java's own serialization;
+ *   <li>never remove the serializer, its identifier or its manifests, and keep all earlier data
+ *       readable, as for persisted events. Use Jackson with migrations or Protocol Buffers, for
+ *       example, and never Java serialization;
  *   <li>configure the same serializers and bindings on all nodes and services. A replica that
- *       cannot read a command treats it as failed, and its state differs from then on. Deploy a new
- *       class, or a new field that changes what a command does, to every node before you use it;
- *   <li>let equal replies give equal bytes on every JVM: the replies of sessions are a part of what
- *       replicas compare. A {@code HashMap} in a reply does not;
- *   <li>put no {@code ActorRef} into them: the actor is gone when they are read again.
+ *       cannot read a command treats it as failed, and its state diverges. Deploy a new class, or a
+ *       new field that changes what a command does, to every node before you use it;
+ *   <li>make equal replies serialize to equal bytes on every JVM, because replicas compare the
+ *       replies that sessions store. A {@code HashMap} in a reply breaks this rule;
+ *   <li>do not put an {@code ActorRef} into a command or a reply: the actor is gone when the value
+ *       is read again.
  * </ul>
  *
- * <p>A codec belongs to its actor system; two of the same system and classes are equal.
+ * <p>A codec belongs to its actor system. Codecs with the same system and classes are equal.
  *
  * @param <C> commands and queries
  * @param <R> replies
  */
 public final class AkkaCodec<C, R> implements Codec<C, R> {
-    /** The first byte; another means another layout of what follows. */
+    /** The first byte, which identifies the layout of the rest. */
     private static final byte VERSION = 1;
 
     private static final int HEAD = 1 + Integer.BYTES + Short.BYTES;
@@ -53,7 +54,8 @@ public final class AkkaCodec<C, R> implements Codec<C, R> {
     }
 
     /**
-     * @param system whose serializers are used
+     * Creates a codec with the serializers of the given actor system.
+     *
      * @param commands the common type of all commands and queries. Other types are rejected, also
      *     when they are decoded
      * @param replies the common type of all replies
@@ -64,7 +66,7 @@ public final class AkkaCodec<C, R> implements Codec<C, R> {
     }
 
     /**
-     * @throws IllegalArgumentException when no serializer can write it; the message says why
+     * @throws IllegalArgumentException if no serializer can write the command
      */
     @Override
     public byte[] encodeCommand(C command) {
@@ -77,7 +79,7 @@ public final class AkkaCodec<C, R> implements Codec<C, R> {
     }
 
     /**
-     * @throws IllegalArgumentException when no serializer can write it; the message says why
+     * @throws IllegalArgumentException if no serializer can write the reply
      */
     @Override
     public byte[] encodeReply(R reply) {

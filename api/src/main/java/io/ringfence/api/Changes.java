@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The next changes of a watch.
  *
- * @param changes in the order of the log; none, when there was nothing new for a while
+ * @param changes in log order; empty if the wait ended without a change
  * @param next the index from which to continue, at any node; all earlier changes of this watch have
  *     been delivered
  */

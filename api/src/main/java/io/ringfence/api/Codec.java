@@ -1,10 +1,10 @@
 package io.ringfence.api;
 
 /**
- * Commands, queries and replies of one state machine as bytes. Commands are kept in logs for as
- * long as the group lives: what was once written must stay readable.
+ * Encodes and decodes the commands, queries and replies of a state machine. Commands stay in the
+ * log for the lifetime of the group, so all earlier encodings must remain readable.
  *
- * <p>Called on actor threads, from several at once; must not block.
+ * <p>Called concurrently on actor threads; must not block.
  *
  * @param <C> commands and queries
  * @param <R> replies
@@ -13,7 +13,7 @@ public interface Codec<C, R> {
     byte[] encodeCommand(C command);
 
     /**
-     * @throws IllegalArgumentException when the bytes are not a valid command; the message says why
+     * @throws IllegalArgumentException if the bytes are not a valid command
      */
     C decodeCommand(byte[] bytes);
 
@@ -29,7 +29,7 @@ public interface Codec<C, R> {
     }
 
     /**
-     * @throws IllegalArgumentException when the bytes are not a valid reply; the message says why
+     * @throws IllegalArgumentException if the bytes are not a valid reply
      */
     R decodeReply(byte[] bytes);
 }

@@ -5,30 +5,30 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Term;
 
 /**
- * How new the state must be that a read sees. Every response names the entry of its state, and an
- * upper bound on how stale that is: {@link Outcome.Done#at} and {@link Outcome.Done#ageMillis}.
+ * The consistency level of a read. Every response names the entry of the state that was read, and
+ * an upper bound on its staleness: {@link Outcome.Done#at} and {@link Outcome.Done#ageMillis}.
  *
- * @param epoch of the entry that a read by {@link Kind#AT_LEAST} has to see; zero when only its
+ * @param epoch the epoch of the entry that an {@link Kind#AT_LEAST} read must see; zero if only the
  *     index is known
- * @param index of that entry; zero for all others
+ * @param index the index of that entry; zero for the other kinds
  */
 public record Consistency(Kind kind, Term epoch, Index index) {
     /** What a read has to see. */
     public enum Kind {
         /**
-         * All that was {@code Done} before the read was asked; costs a round of messages from the
-         * leader to a majority.
+         * Sees everything that was {@code Done} before the read started. Costs a round trip from
+         * the leader to a majority.
          */
         LINEARIZABLE,
         /**
-         * The same, without that round, as long as the leader's lease runs: right only if the
-         * nodes' monotonic clocks differ in speed by less than a tenth. In a group without lease
-         * reads, or while there is no lease, it is as {@link #LINEARIZABLE}.
+         * Linearizable without a round trip while the leader holds a read lease. Correct only if
+         * the rates of the nodes' monotonic clocks differ by less than 10%. Falls back to {@link
+         * #LINEARIZABLE} if read leases are off, or while the leader has no lease.
          */
         LEASE,
-        /** A given entry, and whatever else the asked node's replica has applied. Waits for it. */
+        /** Reads from the contacted node's replica, once that has applied a given entry. */
         AT_LEAST,
-        /** Whatever the asked node's replica has applied. Also works without a leader. */
+        /** Reads the current state of the contacted node's replica. Also works without a leader. */
         LOCAL
     }
 

@@ -6,7 +6,7 @@ import java.time.Instant;
 /**
  * The log position and the time of a command. They are the same on every replica.
  *
- * @param entryId of the command: grows with every command for ever
+ * @param entryId the command's entry; increases with every command
  * @param timeMillis the replicated clock, in milliseconds since the Unix epoch; never decreases. A
  *     query has no entry: it gets the time of the last applied entry in an {@link EventSourced}
  *     state machine, however old that is, and 0 in a {@link StateMachine}

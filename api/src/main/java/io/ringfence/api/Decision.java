@@ -19,7 +19,7 @@ public record Decision<E, R>(List<E> events, R reply, Effects effects) {
         Objects.requireNonNull(effects, "effects");
     }
 
-    /** Without timers and outboxes. */
+    /** Creates a decision without timers and outboxes. */
     public Decision(List<E> events, R reply) {
         this(events, reply, Effects.NONE);
     }
@@ -48,7 +48,7 @@ public record Decision<E, R>(List<E> events, R reply, Effects effects) {
         return new Decision<>(List.of(event), reply);
     }
 
-    /** All of them are persisted, or none. */
+    /** Persists the events atomically. */
     public static <E, R> Decision<E, R> persistAll(List<? extends E> events, R reply) {
         return new Decision<>(List.copyOf(events), reply);
     }

@@ -24,7 +24,7 @@ import org.pcollections.TreePSet;
 public final class Effects {
     public static final Effects NONE = new Effects(TreePMap.empty(), TreePSet.empty());
 
-    /** The most characters of a timer's key. */
+    /** The maximum length of a timer's key, in characters. */
     public static final int KEY_LENGTH_MAX = 1_024;
 
     private static final Pattern OUTBOX = Pattern.compile("[A-Za-z0-9_-]{1,64}");

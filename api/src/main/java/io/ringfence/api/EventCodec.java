@@ -1,10 +1,10 @@
 package io.ringfence.api;
 
 /**
- * Events of one state machine as bytes. They are kept in logs for as long as the group lives: what
- * was once written must stay readable, and keep its meaning.
+ * Encodes and decodes the events of a state machine. Events stay in the log for the lifetime of the
+ * group, so all earlier encodings must remain readable, and keep their meaning.
  *
- * <p>Called on actor threads, from several at once; must not block.
+ * <p>Called concurrently on actor threads; must not block.
  *
  * @param <E> events
  */
@@ -12,7 +12,7 @@ public interface EventCodec<E> {
     byte[] encode(E event);
 
     /**
-     * @throws IllegalArgumentException when the bytes are not a valid event; the message says why
+     * @throws IllegalArgumentException if the bytes are not a valid event
      */
     E decode(byte[] bytes);
 }

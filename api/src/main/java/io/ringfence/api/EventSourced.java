@@ -13,7 +13,7 @@ import java.util.function.Function;
  * {@code decide} runs, the leader does nothing else, and a leader that is unresponsive for too long
  * is replaced.
  *
- * @param <S> state: immutable, best a persistent collection
+ * @param <S> state: immutable, preferably a persistent collection
  * @param <C> commands and queries
  * @param <E> events
  * @param <R> replies
@@ -58,11 +58,12 @@ public interface EventSourced<S, C, E, R> {
     }
 
     /**
-     * The answer to a query; an exception becomes {@code Rejected(Failed(message))}. By default it
-     * is what {@link #decide} replies, and a command that has events or effects is rejected.
+     * Returns the reply to a query; an exception becomes {@code Rejected(Failed(message))}. The
+     * default returns the reply of {@link #decide}, and rejects a command that has events or
+     * effects.
      *
-     * @param context of the last entry that was applied here. Its time is not the current time: it
-     *     stands still while the group has no writes
+     * @param context the context of the last entry that this replica applied. Its time is not the
+     *     current time, and does not advance while the group has no writes
      */
     default R query(S state, Context context, C query) {
         Decision<E, R> decision = decide(state, context, query);
@@ -71,22 +72,23 @@ public interface EventSourced<S, C, E, R> {
     }
 
     /**
-     * The change that a command made, for watches. Empty when it is nothing to watch. Returns one
+     * The change that a command made, for watches. Empty if there is nothing to report. Returns one
      * value for all events of the command. After an exception, watches have to start again.
      */
     default Optional<R> change(S before, Context context, List<E> events, S after) {
         return Optional.empty();
     }
 
-    /** As {@link StateMachine#watched}. */
+    /** See {@link StateMachine#watched}. */
     default Function<R, Optional<R>> watched(C query) {
         throw new IllegalArgumentException("this state machine has nothing to watch");
     }
 
     /**
-     * The version of the events that this release knows. Raised with a release that has new ones,
-     * if {@code decide} waits for {@link Context#version} before it persists them: otherwise
-     * replicas of the release before stop at the first one, until they are replaced. At least 1.
+     * The highest event version that this release supports, at least 1. Raise it in a release that
+     * adds events, and make {@code decide} check {@link Context#version} before it persists them.
+     * Otherwise replicas of the previous release halt at the first new event, until they are
+     * upgraded.
      */
     default int version() {
         return 1;
@@ -98,23 +100,22 @@ public interface EventSourced<S, C, E, R> {
     }
 
     /**
-     * Encodes commands and replies: by default as JSON, as {@link JsonCodec} has it, by the types
-     * that the class names. Lists and maps that are empty are left out, and one that is missing is
-     * read as empty.
+     * Encodes commands and replies. The default is the JSON of {@link JsonCodec}, for the type
+     * arguments that the implementing class declares. Empty lists and maps are omitted, and a
+     * missing one is read as empty.
      *
-     * @throws IllegalArgumentException when the class leaves a type open; the message says what to
-     *     do
+     * @throws IllegalArgumentException if the class does not declare all type arguments
      */
     default Codec<C, R> codec() {
         return json().typesOf(this).codec();
     }
 
-    /** Encodes events: by default as {@link #codec}. */
+    /** Encodes events; by default as JSON, like {@link #codec}. */
     default EventCodec<E> events() {
         return json().typesOf(this).events();
     }
 
-    /** Encodes the state for snapshots: by default as {@link #codec}. */
+    /** Encodes the state for snapshots; by default as JSON, like {@link #codec}. */
     default SnapshotCodec<S> snapshots() {
         return json().typesOf(this).snapshots();
     }

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A client of a group, for any service in the same cluster, with or without a replica. Get it from
- * {@link RingfenceClient}. A {@code GroupHandle} also implements this interface. Safe for use by
- * any thread. Its callbacks run one at a time, outside the group's actors. A callback may {@code
- * join} another stage; run other blocking work by {@code …Async} with an executor of your own.
+ * {@link RingfenceClient}. A {@code GroupHandle} also implements this interface. Thread-safe. Its
+ * callbacks run one at a time, outside the group's actors. A callback may {@code join} another
+ * stage; run other blocking work with an {@code …Async} method and your own executor.
  *
  * @param <C> commands and queries
  * @param <R> replies
@@ -47,22 +47,22 @@ public interface GroupClient<C, R> {
     /**
      * A new session, for commands that are applied exactly once. Nothing is sent yet.
      *
-     * <p>One is enough for a process: a group has room for 1,000 sessions by default. It is not
-     * part of {@link #ref}. Give the same one to each actor that needs it.
+     * <p>One session is enough for a process, and a group allows 1,000 by default. Sessions are not
+     * available through {@link #ref}: pass the same session to each actor that needs it.
      */
     GroupSession<C, R> session();
 
     /**
-     * The next changes that the query watches, from that index on: committed, each once, in the
-     * order of the log. Completes as soon as there are any, or without any when {@code within} is
-     * over. Continue from {@link Changes#next} to miss no change, also when the leader or a node is
-     * lost. To read the state first, list, and start after the listing's entry, at {@code
+     * Returns the next committed changes that match the query, starting at the given index, each
+     * once and in log order. Completes as soon as there is a change, or with none after {@code
+     * within}. Continue from {@link Changes#next} to miss no change, even if the leader or a node
+     * is lost. To read the state first, list, and start after the listing's entry, at {@code
      * at.index().next()}.
      *
-     * <p>{@code Rejected(ChangesGone)}: they are no longer kept. Start again with the state. {@code
-     * Rejected(Failed)}: the state machine cannot watch that query. {@code Rejected(NotServing)}:
-     * the contacted replica has failed or halted, or no node responded; use another node. Never
-     * completes exceptionally.
+     * <p>{@code Rejected(ChangesGone)}: the changes are no longer kept, so read the state again.
+     * {@code Rejected(Failed)}: the state machine cannot watch that query. {@code
+     * Rejected(NotServing)}: the contacted replica has failed or halted, or no node responded; use
+     * another node. Never completes exceptionally.
      *
      * @param query selects the changes, as the state machine defines
      * @param within at most 30 s
@@ -78,9 +78,9 @@ public interface GroupClient<C, R> {
     Source<Change<R>, NotUsed> watch(C query, Index from);
 
     /**
-     * Tells the subscriber whether the group serves: the current state, then every change, once and
-     * in order, until the subscriber stops. The news comes from a reachable node, and may be late.
-     * While there is none, the group counts as not serving.
+     * Notifies the subscriber whether the group is serving: the current state, then every change,
+     * once and in order, until the subscriber stops. The state comes from a reachable node, and may
+     * be stale. While no node is reachable, the group is reported as not serving.
      */
     void subscribeServing(ActorRef<ServingState> subscriber);
 

@@ -6,8 +6,8 @@ import io.ringfence.protocol.ServingState;
 import java.time.Duration;
 
 /**
- * The messages of a group's actor, {@code ref()} of a {@link GroupClient} or of the handle on a
- * node with a replica. They are made for {@code ask}, and stay within the JVM.
+ * The messages for {@link GroupClient#ref}. They are designed for {@code ask}, and must stay within
+ * the JVM.
  *
  * @param <C> commands and queries
  * @param <R> replies
@@ -27,10 +27,7 @@ public sealed interface GroupMessage<C, R> {
         }
     }
 
-    /**
-     * Asks for the next changes, once: see {@link GroupClient#changes}. Ask again from {@link
-     * Changes#next} on.
-     */
+    /** Requests the next changes once: see {@link GroupClient#changes}. */
     record Watch<C, R>(C query, Index from, Duration within, ActorRef<Outcome<Changes<R>>> replyTo)
             implements GroupMessage<C, R> {}
 

@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Commands of one client that are applied once, however often they have to be sent. The session is
- * opened by its first command. Keep it for as long as you have commands, because each session takes
- * memory on every replica. Safe for use by any thread, and made to be shared by all threads and
- * actors of a process. Callbacks run as those of a {@link GroupClient}.
+ * A client session, whose commands are applied once, however often they are retried. The first
+ * command opens the session. Reuse it, because each session takes memory on every replica.
+ * Thread-safe, and meant to be shared by all threads and actors of a process. Callbacks run like
+ * those of a {@link GroupClient}.
  *
  * @param <C> commands
  * @param <R> replies
@@ -34,10 +34,10 @@ public interface GroupSession<C, R> {
     CompletionStage<Outcome<R>> submit(C command, Duration within);
 
     /**
-     * Frees the session's room at once. Otherwise it stays until its time to live is over, or
-     * another session needs the room. Call it after the last command has its outcome. Later
-     * commands are {@code Rejected(BadRequest)}. While a node of an older version may be among the
-     * replicas, the session ends by its time to live. Never completes exceptionally.
+     * Closes the session, which frees its slot at once. Otherwise a session stays until its TTL
+     * expires, or until it is evicted. Call this after the last command has its outcome. Later
+     * commands are {@code Rejected(BadRequest)}. While a replica may run an older version, the
+     * session only expires by its TTL. Never completes exceptionally.
      *
      * @param within at most a day
      */

@@ -8,10 +8,9 @@ import io.ringfence.api.internal.codec.JsonCommands;
  * {"Add":{"amount":1}}}. Needs {@code jackson-databind}, which comes with {@code ringfence-node},
  * but not with {@code ringfence-api}.
  *
- * <p>What was once written must stay readable. So keep the names of the records and of their
- * fields. A field can be added: in what was written before it is null, 0 or false, and as long as
- * it is, nothing of it is written. Upgrade every node and service before one of them uses it,
- * because earlier releases reject unknown fields.
+ * <p>Stored data must stay readable, so do not rename records or their fields. You can add a field:
+ * it is read as null, 0 or false from earlier data, and is omitted while it has that value. Upgrade
+ * every node and service before you set the field, because earlier releases reject unknown fields.
  *
  * <p>Each command and reply is read back when it is encoded. The manual's page on types lists the
  * types that work; {@link JsonMapping} adds Jackson modules for others.
@@ -35,7 +34,7 @@ public record JsonCodec<C, R>(Class<C> commands, Class<R> replies) implements Co
     }
 
     /**
-     * @throws IllegalArgumentException when it is not read back as it is; the message says why
+     * @throws IllegalArgumentException if the command is not read back as the same value
      */
     @Override
     public byte[] encodeCommand(C command) {
@@ -48,7 +47,7 @@ public record JsonCodec<C, R>(Class<C> commands, Class<R> replies) implements Co
     }
 
     /**
-     * @throws IllegalArgumentException when it is not read back as it is; the message says why
+     * @throws IllegalArgumentException if the reply is not read back as the same value
      */
     @Override
     public byte[] encodeReply(R reply) {

@@ -15,7 +15,7 @@ import java.util.function.Function;
 /**
  * The JSON of {@link JsonCodec} with Jackson modules of your own, for types that it does not know.
  * An {@link EventSourced} state machine returns one from {@link EventSourced#json}. Keep it in a
- * constant, because each instance builds Jackson's mappers anew. Thread-safe.
+ * constant, because each instance builds its own Jackson mappers. Thread-safe.
  *
  * <p>A module takes precedence over the built-in handling of a type. What it has written must stay
  * readable, and equal values must have equal JSON.
@@ -34,19 +34,19 @@ public final class JsonMapping {
         return new JsonMapping(new JsonMappers(List.of(modules)));
     }
 
-    /** As {@link JsonCodec#of}. */
+    /** Like {@link JsonCodec#of}, with these modules. */
     public <C, R> Codec<C, R> codec(Class<C> commands, Class<R> replies) {
         return new JsonCommands<>(
                 JsonType.of(mappers, JsonForm.WITHOUT_NULLS, commands),
                 JsonType.of(mappers, JsonForm.WITHOUT_NULLS, replies));
     }
 
-    /** As {@link JsonCodec#events}. */
+    /** Like {@link JsonCodec#events}, with these modules. */
     public <E> EventCodec<E> events(Class<E> events) {
         return new JsonEvents<>(JsonType.of(mappers, JsonForm.WITHOUT_EMPTY, events));
     }
 
-    /** As {@link JsonCodec#snapshots}. */
+    /** Like {@link JsonCodec#snapshots}, with these modules. */
     public <S> SnapshotCodec<S> snapshots(Class<S> state) {
         return new JsonSnapshots<>(JsonType.of(mappers, JsonForm.WITHOUT_NULLS, state));
     }

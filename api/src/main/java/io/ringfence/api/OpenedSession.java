@@ -6,8 +6,9 @@ import java.time.Duration;
 /**
  * An open session, for a client that numbers its commands itself.
  *
- * @param id names it in each of its commands
- * @param timeToLive without a command, on the group's replicated clock, until it expires
- * @param outstandingMax from the lowest command that is not acknowledged to the newest
+ * @param id identifies the session in each of its commands
+ * @param timeToLive the idle time after which the session expires, on the replicated clock
+ * @param outstandingMax the maximum number of commands from the lowest unacknowledged one to the
+ *     newest
  */
 public record OpenedSession(EntryId id, Duration timeToLive, int outstandingMax) {}

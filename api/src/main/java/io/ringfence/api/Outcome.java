@@ -7,15 +7,16 @@ import java.util.function.Function;
 /**
  * The outcome of a request. Each request gets exactly one.
  *
- * @param <R> what the state machine answers
+ * @param <R> the state machine's reply
  */
 public sealed interface Outcome<R> {
     /**
-     * Applied, once, and durable on a quorum. Of a query: answered from the state at {@code at}.
+     * A command was applied once, and is durable on a quorum. A query was served from the state at
+     * {@code at}.
      *
-     * @param at the entry's id: an ever-growing token that an outside resource can check
-     * @param ageMillis of a query: how long ago, at most, that state was the newest; 0 when it
-     *     holds all that was {@code Done} before the query was asked
+     * @param at the entry id: an increasing fencing token that an external resource can check
+     * @param ageMillis for a query, an upper bound on the staleness of the state; 0 if the state
+     *     includes everything that was {@code Done} before the query started
      */
     record Done<R>(R result, EntryId at, long ageMillis) implements Outcome<R> {
         public Done(R result, EntryId at) {
@@ -29,9 +30,7 @@ public sealed interface Outcome<R> {
     /** May or may not be applied, now or later: leadership or the response was lost meanwhile. */
     record Unknown<R>(String reason) implements Outcome<R> {}
 
-    /**
-     * Transforms the result of {@code Done}; {@code Rejected} and {@code Unknown} stay as they are.
-     */
+    /** Transforms the result of {@code Done}. Other outcomes are unchanged. */
     default <T> Outcome<T> map(Function<? super R, ? extends T> mapping) {
         if (this instanceof Rejected<R> o) return new Rejected<>(o.rejection());
         if (this instanceof Unknown<R> o) return new Unknown<>(o.reason());
@@ -49,10 +48,7 @@ public sealed interface Outcome<R> {
         throw new NotDone(this);
     }
 
-    /**
-     * The result of {@code Done}, or the function's result for {@code Rejected} and {@code
-     * Unknown}.
-     */
+    /** The result of {@code Done}, or the function's result for any other outcome. */
     default R orElseGet(Function<? super Outcome<R>, ? extends R> other) {
         return this instanceof Done<R> done ? done.result() : other.apply(this);
     }

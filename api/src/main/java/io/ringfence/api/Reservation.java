@@ -5,8 +5,8 @@ import java.util.Optional;
 /**
  * Values that a leader has reserved in its epoch, such as timestamps, and gives out to queries one
  * by one. A command reserves them; the queries write nothing. Immutable, and kept in memory only:
- * each epoch begins with {@link StateMachine#reservation}, and what an older epoch did not use is
- * never used.
+ * each epoch starts with {@link StateMachine#reservation}, and the unused values of an older epoch
+ * are discarded.
  *
  * <p>Called on the actor thread of the replica on the leader's node, one call at a time.
  *
@@ -16,17 +16,17 @@ import java.util.Optional;
  */
 public interface Reservation<S, C, R> {
     /**
-     * Answers a query by using some of the reservation. Empty when the query uses nothing, and is
-     * answered from the state. An exception becomes {@code Rejected(Failed(message))}.
+     * Serves a query from the reservation. Empty if the query needs no reserved value, and is
+     * served from the state. An exception becomes {@code Rejected(Failed(message))}.
      *
-     * <p>By now a majority has confirmed the leader's epoch, in a round that began after the query
-     * arrived, or the leader's read lease has, for {@link Consistency#LEASE}. The reservation is
-     * good only while the state shows no later reservation or use, because the commands of clients
-     * bypass this method.
+     * <p>Before this call, a majority has confirmed the leader's epoch in a round that started
+     * after the query arrived; for {@link Consistency#LEASE}, the read lease may have done so. The
+     * reservation is valid only while the state shows no later reservation or use, because the
+     * commands of clients bypass this method.
      *
      * @param state includes everything that was done before the query arrived
      * @param timeMillis the leader's clock, in milliseconds since the Unix epoch. 0 for a query
-     *     that waited for this reservation, which is good for it at any time
+     *     that waited for this reservation, and may use it regardless of the time
      */
     Optional<Use<S, C, R>> use(S state, long timeMillis, C query);
 

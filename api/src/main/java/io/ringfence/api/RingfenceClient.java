@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The groups of a cluster, for a service that is a member of it, whether or not it hosts replicas.
+ * Gives a service in the cluster access to the groups, whether or not the service hosts replicas.
  *
  * <pre>{@code
  * var registry = RingfenceClient.get(system).group("registry", Registry.codec());
@@ -38,16 +38,16 @@ public final class RingfenceClient implements Extension {
     private static final String SETTINGS = "ringfence.client";
     private static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
 
-    /** The size of a message around its content. */
+    /** The overhead of a message around its payload. */
     private static final int ENVELOPE_BYTES = 64 * 1024;
 
-    /** Each codec has actors of its own, so a new one for each request must not go on for ever. */
+    /** Each codec has its own actors, so a new codec for each request would leak actors. */
     private static final int CODECS_MAX = 16;
 
     private final ActorSystem<?> system;
     private final Config settings;
 
-    /** Artery drops what is larger than a frame silently, and the request would never end. */
+    /** Artery silently drops a message that exceeds the frame size, so no response would come. */
     private final int commandBytesMax;
 
     private final Map<String, Map<Codec<?, ?>, GroupClient<?, ?>>> clients = new HashMap<>();
@@ -69,13 +69,13 @@ public final class RingfenceClient implements Extension {
     }
 
     /**
-     * A group by its name; asked for again with an equal codec, the same client. Returns at once,
-     * whether or not a node that hosts the group is known yet: requests wait for one. Safe for use
-     * by any thread.
+     * Returns the client of the named group; the same instance for an equal codec. Does not wait
+     * until a node that hosts the group is known: requests wait for one. Thread-safe.
      *
-     * @param codec as the group's state machine has it. A group of {@link
-     *     io.ringfence.machines.Suite} can be asked by the codecs of its parts, side by side
-     * @throws IllegalArgumentException when the name was asked for with many other codecs: keep one
+     * @param codec the codec of the group's state machine. A {@link io.ringfence.machines.Suite}
+     *     also accepts the codecs of its parts, which can be used side by side
+     * @throws IllegalArgumentException if the group was already requested with too many other
+     *     codecs
      */
     @SuppressWarnings("unchecked") // the codec is the same, and with it the types
     public synchronized <C, R> GroupClient<C, R> group(String name, Codec<C, R> codec) {
@@ -97,7 +97,8 @@ public final class RingfenceClient implements Extension {
     }
 
     /**
-     * @param which tells the actors of several codecs apart. No group's name has a dot
+     * @param which distinguishes the actors of several codecs by a dot, which no group name
+     *     contains
      */
     private <C, R> GroupClient<C, R> start(String name, Codec<C, R> codec, String which) {
         ActorRef<ClientActor.Command> actor =

@@ -6,18 +6,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A state as records, for snapshots, and back. Snapshots are kept for as long as the group lives:
- * what was once written must stay readable.
+ * Converts a state to the records of a snapshot, and back. Snapshots are kept for the lifetime of
+ * the group, so all earlier encodings must remain readable.
  *
- * <p>Called on threads that may wait, not on the replica's.
+ * <p>Called on threads that may block, not on the replica's thread.
  *
  * @param <S> state
  */
 public interface SnapshotCodec<S> {
     /**
-     * Raised with a release in which equal states give other records than before: replicas of two
-     * versions, side by side while nodes are upgraded one by one, do not compare their digests. Not
-     * negative.
+     * The encoding version, not negative. Raise it in a release that encodes equal states
+     * differently: during a rolling upgrade, replicas with different versions do not compare their
+     * digests.
      */
     default int version() {
         return 1;
@@ -30,19 +30,16 @@ public interface SnapshotCodec<S> {
      */
     Iterator<byte[]> encode(S state);
 
-    /**
-     * Encodes the state for the given state machine version, like {@link Codec#encodeReply(Object,
-     * int)}.
-     */
+    /** Encodes for a state machine version: see {@link Codec#encodeReply(Object, int)}. */
     default Iterator<byte[]> encode(S state, int version) {
         return encode(state);
     }
 
     /**
-     * The state of these records. The iterator throws if the records are damaged; let that
-     * exception propagate.
+     * Decodes a state. The iterator throws if the records are damaged; let that exception
+     * propagate.
      *
-     * @throws IllegalArgumentException when the records are not a valid state; the message says why
+     * @throws IllegalArgumentException if the records are not a valid state
      */
     S decode(Iterator<byte[]> records);
 
@@ -57,7 +54,7 @@ public interface SnapshotCodec<S> {
      * depend on one another. So a codec for large states overrides this method, and checks one
      * record at a time.
      *
-     * @throws IllegalArgumentException when they do not; the message shows the difference
+     * @throws IllegalArgumentException with the difference, if the decoded state differs
      */
     default void verify(S state, Iterator<byte[]> records) {
         S read = decode(records);

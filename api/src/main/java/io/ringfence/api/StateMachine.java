@@ -17,7 +17,7 @@ import java.util.function.Function;
  * <p>A later release that decides differently needs a {@link #version}. {@link EventSourced} state
  * machines need none.
  *
- * @param <S> state: immutable, best a persistent collection
+ * @param <S> state: immutable, preferably a persistent collection
  * @param <C> commands and queries
  * @param <R> replies
  */
@@ -52,7 +52,7 @@ public interface StateMachine<S, C, R> {
     }
 
     /**
-     * The answer to a query; an exception becomes {@code Rejected(Failed(message))}. By default it
+     * The reply to a query; an exception becomes {@code Rejected(Failed(message))}. By default it
      * is what {@link #apply} replies, and a command that would change the state is rejected. That
      * call has no entry: its {@link Context#timeMillis} is 0, its entry id is {@link EntryId#ZERO},
      * and its version is {@link #version}. A query that needs the time must contain it. An override
@@ -68,7 +68,7 @@ public interface StateMachine<S, C, R> {
      * What a leader reserves at the start of its epoch, to answer queries that use something up,
      * such as unique numbers. Empty for a machine without such queries.
      *
-     * @param ahead how far ahead to reserve what is used up by time
+     * @param ahead how far ahead to reserve time-based values, such as timestamps
      */
     default Optional<Reservation<S, C, R>> reservation(Duration ahead) {
         return Optional.empty();
@@ -88,7 +88,7 @@ public interface StateMachine<S, C, R> {
      * What a watch with that query sees of a change: all of it, a part, or nothing. This method and
      * the returned function are called on other threads than the replica's.
      *
-     * @throws IllegalArgumentException when there is nothing to watch by it; the message says why
+     * @throws IllegalArgumentException if the query cannot be watched
      */
     default Function<R, Optional<R>> watched(C query) {
         throw new IllegalArgumentException("this state machine has nothing to watch");

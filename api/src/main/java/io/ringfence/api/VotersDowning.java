@@ -26,7 +26,7 @@ public final class VotersDowning extends DowningProvider {
         this.system = system;
     }
 
-    /** Overlapping leaders are harmless: the next one starts at once. */
+    /** Zero, because overlapping leaders are harmless: the next leader can start at once. */
     @Override
     public FiniteDuration downRemovalMargin() {
         return Duration.Zero();

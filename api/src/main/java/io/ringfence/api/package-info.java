@@ -1,5 +1,2 @@
-/**
- * What services compile against that use a group: its client, outcomes and codecs; and what a state
- * machine is, for whoever writes one.
- */
+/** The API for services that use a group (client, outcomes, codecs), and for state machines. */
 package io.ringfence.api;

@@ -61,7 +61,7 @@ public final class TermFenceTable {
             Verdict verdict = fence.classify(boundary, term);
             if (!(verdict instanceof Adopted adopted)) return verdict;
             if (raise(fence.current(), fence.adopt(adopted.newer()).current())) return verdict;
-            // Somebody else raised it in between, so this ends: the term never falls.
+            // Another caller raised the term meanwhile. The loop ends, because terms only grow.
         }
     }
 

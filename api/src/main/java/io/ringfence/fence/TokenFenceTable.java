@@ -18,7 +18,7 @@ import javax.sql.DataSource;
  * <pre>{@code
  * connection.setAutoCommit(false);
  * if (fence.admit(connection, token) instanceof TokenFence.Fenced) {
- *     connection.rollback();                // somebody else has the lease now
+ *     connection.rollback();                // the lease has a newer holder
  * } else {
  *     write(connection);
  *     connection.commit();
@@ -38,7 +38,7 @@ public final class TokenFenceTable {
             "UPDATE ringfence_token_fence SET epoch = ?, idx = ?"
                     + " WHERE name = ? AND (epoch, idx) < (?, ?)";
 
-    /** Whoever has a newer token waits until this transaction has ended. */
+    /** The share lock makes a newer token wait until this transaction has ended. */
     private static final String HIGHEST =
             "SELECT epoch, idx FROM ringfence_token_fence WHERE name = ? FOR SHARE";
 
@@ -49,8 +49,7 @@ public final class TokenFenceTable {
     }
 
     /**
-     * The fence with that name, before its first token when it is new. Creates the table if
-     * necessary.
+     * Opens the named fence, and creates the table if necessary. A new fence admits any token.
      *
      * @param database where the guarded data is
      * @param name 1 to 255 characters, such as the lease's name

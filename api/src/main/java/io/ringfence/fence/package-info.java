@@ -1,6 +1,6 @@
 /**
- * Fences that outlive their process, for any service at its own boundary: {@link
- * io.ringfence.fence.TokenFenceTable} for what a lease guards, and those that compare terms alone.
- * Needs the JDK, and for a table the database's driver.
+ * Durable fences for any service: {@link io.ringfence.fence.TokenFenceTable} for data that a lease
+ * protects, and fences that compare only terms. They need only the JDK, and a JDBC driver for a
+ * table.
  */
 package io.ringfence.fence;

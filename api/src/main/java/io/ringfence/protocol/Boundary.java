@@ -1,21 +1,21 @@
 package io.ringfence.protocol;
 
-/** The places where a stale term is refused. */
+/** The places where a stale term is rejected. */
 public enum Boundary {
     /** A request for a vote. */
     VOTE,
-    /** The founding of a group. */
+    /** The bootstrap of a group. */
     FOUNDING,
-    /** The log of a grant, fetched by the leader it was granted to. */
+    /** A new leader's fetch of the log from a replica that voted for it. */
     FETCH,
     /** The opening of a stream. */
     HANDSHAKE,
     /** Entries, heartbeats and advances of the commit index. */
     APPLY,
-    /** Offers of a snapshot, and its pieces. */
+    /** Snapshot offers and chunks. */
     SNAPSHOT,
-    /** What a service lets in by terms. What a lease guards needs a {@link TokenFence}. */
+    /** A read lease request, or a service's own term check. Locks need a {@link TokenFence}. */
     LEASE,
-    /** A verdict on what a replica applied. */
+    /** The leader's order to quarantine a replica whose digests have diverged. */
     DIGEST
 }

@@ -60,7 +60,7 @@ public final class Describe {
         return text.toString();
     }
 
-    /** As a command says it: {@code replace r2 with r4}. */
+    /** In the syntax of the command line: {@code replace r2 with r4}. */
     public static String change(MemberChange change) {
         if (change instanceof MemberChange.Add c) return "add " + names(c.replicas());
         if (change instanceof MemberChange.Promote c) return "promote " + names(c.replicas());

@@ -3,13 +3,13 @@ package io.ringfence.protocol;
 import java.util.HexFormat;
 
 /**
- * A digest that a shell computed, in hexadecimal; the rules compare it and nothing else.
+ * A digest in hexadecimal. The protocol only compares digests, and never computes them.
  *
- * @param version of how the digested was put into bytes; of two versions neither tells of the other
+ * @param version the encoding version of the digested data; different versions are not comparable
  * @param hex lower case, two digits a byte; empty for {@link #NONE}
  */
 public record Digest(int version, String hex) {
-    /** Without a digest. It equals and contradicts no other. */
+    /** The absence of a digest. It contradicts no other. */
     public static final Digest NONE = new Digest("");
 
     private static final int BYTES_MAX = 64;
@@ -22,7 +22,7 @@ public record Digest(int version, String hex) {
         HexFormat.of().parseHex(hex);
     }
 
-    /** For a digest with one form only. */
+    /** For data that has only one encoding. */
     public Digest(String hex) {
         this(0, hex);
     }

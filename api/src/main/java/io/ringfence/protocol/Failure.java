@@ -5,24 +5,14 @@ package io.ringfence.protocol;
  * what the leader does.
  */
 public sealed interface Failure {
-    /**
-     * Trying again may help, for example when the database is away for a moment.
-     *
-     * @param reason a sentence
-     */
+    /** A retry may help, for example while the database is briefly unavailable. */
     record Transient(String reason) implements Failure {}
 
-    /**
-     * Another leader came; to try again mends nothing.
-     *
-     * @param reason a sentence
-     */
+    /** Another leader has taken over, so a retry cannot help. */
     record Superseded(String reason) implements Failure {}
 
     /**
-     * Nothing mends it in this process: a broken invariant, a journal that cannot be read.
-     *
-     * @param cause a sentence
+     * This process cannot recover, for example from a broken invariant or an unreadable journal.
      */
     record Permanent(String cause) implements Failure {}
 }

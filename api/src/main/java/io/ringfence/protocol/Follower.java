@@ -1,21 +1,21 @@
 package io.ringfence.protocol;
 
-/** Holds {@link Times}, which programs know by this name. */
+/** Holds {@link Times}, whose qualified name is part of the API. */
 public final class Follower {
     private Follower() {}
 
     /**
-     * How long a leader counts for a replica.
+     * The timeouts of a follower.
      *
-     * @param electionTimeoutMillis as alive, after its last message
-     * @param leaseMillis as the only one, after it asked for a read lease; 0 for a group without
-     *     read leases
+     * @param electionTimeoutMillis how long a leader is considered alive after its last message
+     * @param leaseMillis how long a read lease lasts after the leader requested it; 0 for a group
+     *     without read leases
      */
     public record Times(long electionTimeoutMillis, long leaseMillis) {
-        /** The longest lease there is. */
+        /** The maximum duration of a read lease. */
         public static final long LEASE_MILLIS_MAX = 60_000;
 
-        /** How long a vote is held: the lease, and the most that two clocks may differ. */
+        /** How long a follower withholds its vote: the lease plus the maximum clock drift. */
         public long heldMillis() {
             return leaseMillis == 0 ? 0 : heldMillis(leaseMillis);
         }

@@ -5,11 +5,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How a group was founded: its id, the term in which all voters agreed, and the incarnations that
- * are its first voters.
+ * The bootstrap of a group: its id, the term in which all voters agreed, and the incarnations of
+ * its initial voters.
  *
- * @param origin the last entry of the log that the group was founded anew from, which all of its
- *     leaders hold; {@link EntryId#ZERO} for a group that began empty
+ * @param origin the last entry of the log that the group was recovered from, which all of its
+ *     leaders hold; {@link EntryId#ZERO} for a group that started empty
  */
 public record Founding(
         GroupId group, Term term, SortedMap<ReplicaId, Incarnation> voters, EntryId origin) {
@@ -23,7 +23,7 @@ public record Founding(
         }
     }
 
-    /** For a group that begins empty. */
+    /** For a group that starts empty. */
     public Founding(GroupId group, Term term, SortedMap<ReplicaId, Incarnation> voters) {
         this(group, term, voters, EntryId.ZERO);
     }

@@ -1,9 +1,6 @@
 package io.ringfence.protocol;
 
-/**
- * One founding of a group: the name that users chose and a nonce of the founder's, so that two
- * groups of one name are told apart.
- */
+/** A group's name, and a nonce from its bootstrap that tells groups of the same name apart. */
 public record GroupId(String name, String nonce) {
     @Override
     public String toString() {

@@ -4,10 +4,10 @@ package io.ringfence.protocol;
  * Identifies a command of a session. A command that is sent again has the same number, and is
  * applied once.
  *
- * @param session the id of the entry that opened it
- * @param sequence the client's own number for the command, from 1 on
- * @param acknowledgedBelow the client needs the answer to no command below this number any more,
- *     and sends none again; 1 when it has none yet
+ * @param session the id of the entry that opened the session
+ * @param sequence the client's own number for the command, starting at 1
+ * @param acknowledgedBelow the client no longer needs the replies to commands below this number,
+ *     and will not resend them; 1 at first
  */
 public record InSession(EntryId session, long sequence, long acknowledgedBelow) {
     public InSession {

@@ -1,10 +1,10 @@
 package io.ringfence.protocol;
 
 /**
- * One life of a replica's journal. A wiped replica draws a new nonce at its first start; a replica
- * that quarantines itself keeps its nonce and begins the next generation, so that in both cases the
- * votes and acknowledgements of its former life name another incarnation and count for nothing once
- * it is readmitted.
+ * The identity of a replica's journal. A wiped replica draws a new nonce at its first start. A
+ * replica that quarantines itself keeps its nonce, and starts the next generation. In both cases
+ * its earlier votes and acknowledgements name another incarnation, and do not count once it is
+ * readmitted.
  *
  * @param nonce drawn at random at the first start on an empty journal
  * @param generation how often this journal was quarantined

@@ -1,18 +1,18 @@
 package io.ringfence.protocol;
 
 /**
- * The newest leader that somebody heard of. News of an older epoch is ignored.
+ * The newest known leader. Information about an older epoch is ignored.
  *
- * @param epoch of that leader; {@link Term#ZERO} before any was heard of
- * @param word what was heard: where it is, say
+ * @param epoch the leader's epoch; {@link Term#ZERO} while no leader is known
+ * @param word what is known about the leader, such as its address
  */
 public record LeaderHint<W>(Term epoch, W word) {
-    /** After an announcement by the leader of {@code of} itself. Its newest one counts. */
+    /** Applies the leader's own announcement, which also replaces one of the same epoch. */
     public LeaderHint<W> told(Term of, W newer) {
         return of.isBefore(epoch) ? this : new LeaderHint<>(of, newer);
     }
 
-    /** After learning from others that {@code of} has a leader: news only if its epoch is newer. */
+    /** Applies another node's report about a leader, but only if its epoch is newer. */
     public LeaderHint<W> learnt(Term of, W newer) {
         return of.isAfter(epoch) ? new LeaderHint<>(of, newer) : this;
     }

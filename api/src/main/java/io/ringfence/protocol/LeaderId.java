@@ -7,7 +7,7 @@ package io.ringfence.protocol;
  * @param name unique among all campaigns of the group
  */
 public record LeaderId(ReplicaId replica, String name) {
-    /** The vote in a term that was learnt from an entry. It is spent, and nobody knows on whom. */
+    /** The vote in a term that was learned from an entry: spent, on an unknown candidate. */
     public static final LeaderId SPENT = new LeaderId(new ReplicaId("nobody"), "-");
 
     @Override

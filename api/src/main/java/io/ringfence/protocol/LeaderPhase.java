@@ -1,28 +1,28 @@
 package io.ringfence.protocol;
 
-/** The phases of a leader, from probing to serving. */
+/** The phases of a leader, from pre-vote to serving. */
 public enum LeaderPhase {
-    /** Not leading; probes again after a randomised pause. */
+    /** Not leading; starts another pre-vote after a randomized backoff. */
     WAITING,
-    /** Asks every voter what it knows; burns no term. */
+    /** Pre-vote: requests the state of every voter, without incrementing the term. */
     PROBING,
-    /** Asks for the vote of a fresh term. */
+    /** Requests votes for a new term. */
     CAMPAIGNING,
-    /** Asks every voter to agree to be founded, all logs being empty. */
+    /** Bootstrap: all logs are empty, and every voter has to agree. */
     FOUNDING,
-    /** Reads the best log among the grants. */
+    /** Fetches the most up-to-date log among the replicas that granted their votes. */
     RECOVERING,
     /** Opens streams and commits one no-op entry of its own epoch on a quorum. */
     FENCING,
-    /** Takes requests. */
+    /** Accepts requests. */
     SERVING;
 
-    /** From the campaign on. An answer with a newer term ends it. */
+    /** True from the campaign on. A response with a newer term ends these phases. */
     public boolean holdsTerm() {
         return compareTo(CAMPAIGNING) >= 0;
     }
 
-    /** It has a log and streams. */
+    /** Whether the leader has a log and replication streams. */
     public boolean replicates() {
         return this == FENCING || this == SERVING;
     }

@@ -1,13 +1,13 @@
 package io.ringfence.protocol;
 
 /**
- * The limits and times of a leader. All times in milliseconds, all sizes in bytes.
+ * The limits and timeouts of a leader. Times are in milliseconds, and sizes in bytes.
  *
  * @param electionTimeoutMillis how long a step before serving may take without progress
- * @param checkQuorumMillis a leader that heard no quorum for so long steps down
- * @param heartbeatMillis the longest silence toward a replica
- * @param retransmitMillis how long an answer may take before the question is asked again
- * @param backoffMillis the shortest pause before probing again; doubles with each failure
+ * @param checkQuorumMillis a leader steps down after this long without responses from a quorum
+ * @param heartbeatMillis the longest interval between two messages to a replica
+ * @param retransmitMillis how long to wait for a response before a request is resent
+ * @param backoffMillis the shortest pause before the next pre-vote; doubles with each failure
  * @param batchEntriesMax entries in one append
  * @param batchBytesMax bytes in one append; below the transport's frame
  * @param windowMax appends in flight to one replica
@@ -45,7 +45,7 @@ public record LeaderSettings(
         }
     }
 
-    /** For a local network. {@code application.conf} has the same numbers. */
+    /** Settings for a local network. A node takes its settings from its configuration instead. */
     public static LeaderSettings standard() {
         return new LeaderSettings(
                 1_000,

@@ -61,14 +61,12 @@ public record Members(
         return new Members(founding.voters(), new TreeMap<>(), new TreeMap<>());
     }
 
-    /**
-     * Whether the voters are changing, so that a quorum also needs a majority of the old voters.
-     */
+    /** Whether a joint consensus is in progress, in which the old voters count too. */
     public boolean areChanging() {
         return !before.isEmpty();
     }
 
-    /** A majority of the voters, and while they change also of those before. */
+    /** A majority of the voters, and during a membership change also of the old voters. */
     public Quorum quorum() {
         Quorum majority = Quorum.majorityOf(voters.keySet());
         return areChanging() ? majority.and(Quorum.majorityOf(before.keySet())) : majority;

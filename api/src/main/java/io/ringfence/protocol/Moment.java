@@ -1,9 +1,9 @@
 package io.ringfence.protocol;
 
 /**
- * A moment on both clocks of one process, in milliseconds. What of the two says that more time
- * passed is believed: a monotonic clock may stand still with a machine that was suspended, and a
- * wall clock may be set back.
+ * A moment on both clocks of one process, in milliseconds. The clock that shows more elapsed time
+ * is trusted: a monotonic clock may stop while the machine is suspended, and a wall clock may be
+ * set back.
  *
  * @param nowMillis on the monotonic clock
  * @param wallMillis since the Unix epoch

@@ -1,4 +1,4 @@
 package io.ringfence.protocol;
 
-/** The members of a group, and the entry that named them. */
+/** The members of a group, and the entry that set this membership. */
 public record NamedMembers(Members members, EntryId at) {}

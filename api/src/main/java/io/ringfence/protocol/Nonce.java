@@ -1,6 +1,6 @@
 package io.ringfence.protocol;
 
-/** Ties an answer to the question it answers: a mailbox outlives an actor's restart. */
+/** Correlates a response with its request, because a mailbox outlives an actor's restart. */
 public record Nonce(long value) {
     @Override
     public String toString() {

@@ -1,15 +1,15 @@
 package io.ringfence.protocol;
 
 /**
- * What a replica's process was started as, which it tells the leader.
+ * The role and the capabilities of a replica's process, which the replica reports to the leader.
  *
- * @param reader whether the replica is only read from, and never votes
- * @param version of the state machine's rules that the process knows; 0 when it tells none
+ * @param reader whether it is a read-only replica, which never votes
+ * @param version the highest state machine version that the process supports; 0 if it reports none
  * @param format the highest data format that the process knows; 0 when it reports none: its build
  *     is older than data formats, or its state machine writes the same bytes in all of them
  */
 public record Program(boolean reader, int version, int format) {
-    /** Of a replica that votes, and tells no version. */
+    /** A voting replica that reports no version. */
     public static final Program VOTER = new Program(false, 0);
 
     public Program {

@@ -10,11 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tells which sets of replicas can decide. Any two of them share a voter.
+ * Defines which sets of replicas can make a decision. Any two such sets share a voter.
  *
- * @param voters the replicas that count
- * @param needed how many of them it takes
- * @param also while the voters change, another quorum that has to be met as well
+ * @param needed how many of the voters are required
+ * @param also during a membership change, a second quorum that has to be met as well
  */
 public record Quorum(Collection<ReplicaId> voters, int needed, Optional<Quorum> also) {
     public Quorum(Collection<ReplicaId> voters, int needed) {
@@ -30,14 +29,14 @@ public record Quorum(Collection<ReplicaId> voters, int needed, Optional<Quorum> 
         return new Quorum(voters, needed, Optional.of(other));
     }
 
-    /** All who count, while the voters change also those before. */
+    /** All voters, including the old ones during a membership change. */
     public Set<ReplicaId> all() {
         Set<ReplicaId> all = new TreeSet<>(voters);
         also.ifPresent(other -> all.addAll(other.all()));
         return all;
     }
 
-    /** Whether these replicas can decide. Others than voters do not count. */
+    /** Whether these replicas form a quorum. Non-voters are ignored. */
     public boolean isMetBy(Set<ReplicaId> replicas) {
         int counted = 0;
         for (ReplicaId voter : voters) if (replicas.contains(voter)) counted++;

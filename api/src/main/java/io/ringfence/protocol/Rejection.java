@@ -28,9 +28,7 @@ public sealed interface Rejection {
         }
     }
 
-    /**
-     * The state machine rejected the command with an exception. All replicas have the same result.
-     */
+    /** The state machine rejected the command with an exception, on all replicas alike. */
     record Failed(String message) implements Rejection {
         @Override
         public String reason() {

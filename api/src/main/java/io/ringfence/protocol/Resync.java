@@ -1,12 +1,12 @@
 package io.ringfence.protocol;
 
 /**
- * The progress of a replica that receives a snapshot, for status.
+ * The progress of a snapshot transfer to a replica, for status reports.
  *
- * @param snapshot the entry that it stands for
- * @param source who is asked for the pieces
- * @param storedBytes how much of it is in the replica's store, taking all pieces for equally large
- * @param bytes of the whole
+ * @param snapshot the snapshot's last entry
+ * @param source the replica that serves the chunks
+ * @param storedBytes the bytes stored so far, assuming that all chunks have the same size
+ * @param bytes the size of the snapshot
  */
 public record Resync(EntryId snapshot, ReplicaId source, long storedBytes, long bytes) {
     public Resync {

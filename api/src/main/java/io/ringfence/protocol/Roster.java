@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The group as its operator configured it: a name and the replicas that found it. All of these must
- * be given the same; who differs is refused with both named. Who votes after that, the log says.
+ * A group's configured name and initial voters. All initial voters must have the same roster; a
+ * mismatch is rejected with a message that names both rosters. After the bootstrap, the log defines
+ * the voters.
  *
- * @param voters sorted, without duplicates; none for a replica that joins a group that exists
+ * @param voters sorted, without duplicates; empty for a replica that joins an existing group
  */
 public record Roster(String group, List<ReplicaId> voters) {
     public Roster {
@@ -23,7 +24,7 @@ public record Roster(String group, List<ReplicaId> voters) {
         return new Roster(group, List.of(voters).stream().map(ReplicaId::of).toList());
     }
 
-    /** Of a replica that joins a group that exists, and founds nothing. */
+    /** The roster of a replica that joins an existing group, and never bootstraps one. */
     public static Roster joining(String group) {
         return new Roster(group, List.of());
     }

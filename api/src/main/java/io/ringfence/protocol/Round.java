@@ -1,8 +1,8 @@
 package io.ringfence.protocol;
 
 /**
- * One confirmation round: allotted after the reads that it serves arrived, echoed by each replica,
- * so that an answer sent earlier never confirms them.
+ * One round of leadership confirmation for reads. Its number is assigned after the reads arrived,
+ * and each replica echoes it, so that an earlier response never confirms them.
  */
 public record Round(long value) implements Comparable<Round> {
     public static final Round ZERO = new Round(0);

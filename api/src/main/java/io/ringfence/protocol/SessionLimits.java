@@ -4,10 +4,10 @@ package io.ringfence.protocol;
  * The limits of a session. The entry that opens it carries them, so that replicas with different
  * settings agree on the outcome of each command.
  *
- * @param ttlMillis without a command, on the replicated clock, until it expires
- * @param sessionsMax how many may live when it is opened, this one included
- * @param repliesMax remembered for it at a time
- * @param replyBytesMax of the replies remembered for it; over that, no further command is executed
+ * @param ttlMillis the idle time after which the session expires, on the replicated clock
+ * @param sessionsMax the maximum number of open sessions when this one is opened, including it
+ * @param repliesMax the maximum number of replies that the session stores
+ * @param replyBytesMax the size of the stored replies above which no further command is executed
  */
 public record SessionLimits(long ttlMillis, int sessionsMax, int repliesMax, long replyBytesMax) {
     private static final int SILENT_PART = 60;
@@ -29,7 +29,7 @@ public record SessionLimits(long ttlMillis, int sessionsMax, int repliesMax, lon
         }
     }
 
-    /** After so long without a command a session may end for want of room. */
+    /** The idle time after which a session may be evicted at the session limit. */
     public long silentMillis() {
         return Math.max(1, ttlMillis / SILENT_PART);
     }

@@ -1,10 +1,10 @@
 package io.ringfence.protocol;
 
 /**
- * Names the content of a snapshot for ever: its pieces may come from whoever holds that very one.
+ * Identifies a snapshot by its content, so its chunks may come from any replica that has it.
  *
- * @param at the entry that it stands at
- * @param content over all its bytes
+ * @param at the snapshot's last entry
+ * @param content the digest of all its bytes
  */
 public record SnapshotId(EntryId at, Digest content) {
     public Index index() {

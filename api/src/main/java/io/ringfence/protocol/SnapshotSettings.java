@@ -1,18 +1,20 @@
 package io.ringfence.protocol;
 
 /**
- * When snapshots are taken, how much of the log stays behind them, and how fast they travel. All
- * replicas of a group need the same positions, because digests are compared there.
+ * When snapshots are taken, how much of the log is kept after compaction, and how snapshots are
+ * transferred. All replicas of a group need the same positions, because digests are compared there.
  *
- * @param everyEntries a snapshot at each multiple of it; 0 for none but at marks
- * @param everyBytes a snapshot as well wherever the bytes of all entries, from the first one on,
- *     pass a multiple of it; 0 for only the others
- * @param fingerprintEveryEntries a fingerprint at each multiple of it; 0 for none
- * @param tailEntriesMax entries up to the snapshot that stay in the log
- * @param tailBytesMax bytes of these; entries since the snapshot before stay as well, within them
- * @param heldBytesMax bytes of the log that a leader keeps for replicas that lag
- * @param chunksInFlightMax pieces that a replica asks for at a time
- * @param retransmitMillis how long a piece may take before it is asked for again
+ * @param everyEntries a snapshot is taken at each multiple of this index; 0 for snapshots on
+ *     request only
+ * @param everyBytes a snapshot is also taken whenever the total size of all entries, from the first
+ *     one on, passes a multiple of this size; 0 turns that off
+ * @param fingerprintEveryEntries a fingerprint is taken at each multiple of this index; 0 for none
+ * @param tailEntriesMax how many entries up to the snapshot are kept in the log
+ * @param tailBytesMax the size limit of that tail. All entries since the previous snapshot are kept
+ *     if they fit into it
+ * @param heldBytesMax bytes of the log that a leader keeps for lagging replicas
+ * @param chunksInFlightMax how many chunks a replica requests at a time
+ * @param retransmitMillis how long to wait for a chunk before it is requested again
  */
 public record SnapshotSettings(
         long everyEntries,
@@ -23,7 +25,7 @@ public record SnapshotSettings(
         long heldBytesMax,
         int chunksInFlightMax,
         long retransmitMillis) {
-    /** Without a mark no snapshot is taken and no log is cut; no fingerprint is compared. */
+    /** No automatic snapshots or compaction, and no comparison of fingerprints. */
     public static final SnapshotSettings OFF = new SnapshotSettings(0, 0, 0, 0, 0, 0, 1, 1_000);
 
     public SnapshotSettings {

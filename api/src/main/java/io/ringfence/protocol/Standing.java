@@ -1,26 +1,29 @@
 package io.ringfence.protocol;
 
 /**
- * The author of an answer: the replica, its incarnation, and whether that keeps its promises. A
- * vote or an acknowledgement counts only for the incarnation that the log names.
+ * The status of the replica that sends a response: its id, its incarnation, and whether its durable
+ * state can be trusted. A vote or an acknowledgement counts only for the incarnation that the log
+ * names.
  *
- * @param changes whether this process knows that members can change; false for older versions
+ * @param changes whether the process supports membership changes; false for older versions
  */
 public record Standing(ReplicaId replica, Incarnation incarnation, Kind kind, boolean changes) {
-    /** Whether the promises of an incarnation are worth anything. */
+    /** Whether the votes and acknowledgements of an incarnation can be trusted. */
     public enum Kind {
-        /** Nothing of any group in the journal: its grant counts for a founding by all, only. */
+        /**
+         * Uninitialized: the journal has no group. Its vote counts only for a unanimous bootstrap.
+         */
         UNFOUNDED,
         /**
-         * What it promised is durable: it was founded, readmitted, or joined as the incarnation it
-         * is. Whether it votes, a log says.
+         * Its votes and acknowledgements are durable: this incarnation was bootstrapped, was
+         * readmitted, or joined. The log determines whether it is a voter or a learner.
          */
         VOTER,
-        /** It lost something: it grants, confirms and counts for nothing. */
+        /** It lost data, so it does not vote, confirm reads, or count towards a quorum. */
         RECOVERING
     }
 
-    /** Of a process of this version. */
+    /** The status of a process that runs this version. */
     public Standing(ReplicaId replica, Incarnation incarnation, Kind kind) {
         this(replica, incarnation, kind, true);
     }

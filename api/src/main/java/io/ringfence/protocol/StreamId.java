@@ -1,8 +1,8 @@
 package io.ringfence.protocol;
 
 /**
- * One opened stream from a leader to a replica. A leader allots them in growing order; what belongs
- * to an older stream is dropped.
+ * Identifies a replication stream from a leader to a replica. A leader assigns increasing ids, and
+ * messages of an older stream are dropped.
  */
 public record StreamId(long value) implements Comparable<StreamId> {
     /** No stream, as after a restart, or at the start of a rebuild. */

@@ -8,7 +8,7 @@ package io.ringfence.protocol;
  * <p>It does not protect a lease, because successive holders under one leader have the same term.
  * Use {@link TokenFence} for leases.
  *
- * @param current the highest term admitted so far; never falls
+ * @param current the highest term admitted so far; never decreases
  */
 public record TermFence(Term current) {
     /** The result of a check. */

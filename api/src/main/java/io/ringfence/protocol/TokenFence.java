@@ -9,10 +9,10 @@ package io.ringfence.protocol;
  * In a database, use the same transaction, as {@link io.ringfence.fence.TokenFenceTable} does. Use
  * a separate fence for each lease.
  *
- * @param highest of the tokens admitted so far; never falls
+ * @param highest the highest token admitted so far; never decreases
  */
 public record TokenFence(EntryId highest) {
-    /** Before the first token: it admits any. */
+    /** A fence that has seen no token, and admits any. */
     public static final TokenFence NEW = new TokenFence(EntryId.ZERO);
 
     /** The result of a check. */

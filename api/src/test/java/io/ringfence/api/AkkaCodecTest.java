@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AkkaCodecTest {
-    /** Version 1, serializer 77,001, a manifest of two bytes, "p1", and what that one wrote. */
+    /** Version 1, serializer 77,001, the two-byte manifest "p1", and the serializer's payload. */
     private static final String GOLDEN = "01" + "00012cc9" + "0002" + "7031" + "6c65667433";
 
     private static final Config SETTINGS =
@@ -40,7 +40,7 @@ class AkkaCodecTest {
     /** A user's command. */
     record Parcel(String to, int weight) {}
 
-    /** Known to the same serializer, and no command. */
+    /** Bound to the same serializer, but not a command. */
     record Stamp() {}
 
     /** A class that no serializer is configured for. */
@@ -87,7 +87,7 @@ class AkkaCodecTest {
     }
 
     @Test
-    void aReplyMayBeOfAnotherSerializer() {
+    void aReplyMayUseAnotherSerializer() {
         assertThat(codec.decodeReply(codec.encodeReply("ümläut"))).isEqualTo("ümläut");
     }
 
@@ -104,14 +104,14 @@ class AkkaCodecTest {
                     0100012cc900027331       | no io.ringfence.api.AkkaCodecTest$Parcel, but a
                     0100012cc9000270316c6565 | For input string
                     """)
-    void whatItDoesNotKnowIsRefused(String hex, String why) {
+    void malformedOrUnknownBytesAreRejected(String hex, String why) {
         assertThatThrownBy(() -> codec.decodeCommand(HexFormat.of().parseHex(hex)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(why);
     }
 
     @Test
-    void aClassWithoutASerializerIsRefused() {
+    void aClassWithoutASerializerIsRejected() {
         AkkaCodec<Unbound, String> other = AkkaCodec.of(KIT.system(), Unbound.class, String.class);
         assertThatThrownBy(() -> other.encodeCommand(new Unbound()))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -119,7 +119,7 @@ class AkkaCodecTest {
     }
 
     @Test
-    void twoOfTheSameSystemAndClassesAreEqual() {
+    void codecsWithTheSameSystemAndClassesAreEqual() {
         assertThat(AkkaCodec.of(KIT.system(), Parcel.class, String.class))
                 .isEqualTo(codec)
                 .hasSameHashCodeAs(codec)

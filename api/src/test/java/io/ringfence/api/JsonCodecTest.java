@@ -19,11 +19,11 @@ import org.pcollections.TreePVector;
 class JsonCodecTest {
     private final JsonCodec<Order, Long> codec = JsonCodec.of(Order.class, Long.class);
 
-    /** A user's commands, of which one has kinds itself. */
+    /** A user's commands, one of which has subtypes. */
     sealed interface Order {}
 
     record Buy(String what, long amount, Payment by) implements Order {
-        /** Not a component, so not written. */
+        /** Not a field, so it is not written. */
         public boolean isLarge() {
             return amount > 100;
         }
@@ -52,20 +52,20 @@ class JsonCodecTest {
                 "{'Look':{}}"
             },
             quoteCharacter = '`')
-    void commandsAreJsonByTheNamesOfTheirRecords(String json) {
+    void theJsonOfACommandNamesItsRecord(String json) {
         byte[] bytes = bytes(json);
         assertThat(codec.encodeCommand(codec.decodeCommand(bytes))).isEqualTo(bytes);
     }
 
     @Test
-    void aCommandAndAReplyComeBack() {
+    void aCommandAndAReplyRoundTrip() {
         Order order = new Buy("tea", 2, new Card("7"));
         assertThat(codec.decodeCommand(codec.encodeCommand(order))).isEqualTo(order);
         assertThat(codec.decodeReply(codec.encodeReply(5L))).isEqualTo(5L);
     }
 
     @Test
-    void aComponentThatWasAddedLaterIsNullOrZero() {
+    void aFieldThatWasAddedLaterIsNullOrZero() {
         assertThat(codec.decodeCommand(bytes("{'Buy':{'what':'tea'}}")))
                 .isEqualTo(new Buy("tea", 0, null));
     }
@@ -82,15 +82,15 @@ class JsonCodecTest {
                 "null                       | null is no value"
             },
             quoteCharacter = '`')
-    void whatIsNoCommandIsRefused(String json, String why) {
+    void anInvalidCommandIsRejected(String json, String why) {
         assertThatThrownBy(() -> codec.decodeCommand(bytes(json)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(why);
     }
 
-    /** So that releases without the component read it. */
+    /** So that releases without the field can read the value. */
     @Test
-    void whatReadsBackAsTheSameIsLeftOut() {
+    void fieldsWithDefaultValuesAreOmitted() {
         assertThat(codec.encodeCommand(new Buy(null, 0, null))).isEqualTo(bytes("{'Buy':{}}"));
         EventCodec<Box> events = JsonCodec.events(Box.class);
         Box empty = new Box(List.of(), "", 0, null, false);
@@ -98,9 +98,9 @@ class JsonCodecTest {
         assertThat(events.decode(events.encode(empty))).isEqualTo(empty);
     }
 
-    /** Replicas of earlier builds write all, and what is remembered has to be the same on all. */
+    /** Replicas of earlier builds write all fields, and sessions must store the same bytes. */
     @Test
-    void allIsWrittenWhereNoVersionCountsYet() {
+    void allFieldsAreWrittenWhileNoVersionIsActive() {
         JsonCodec<Order, Buy> replies = JsonCodec.of(Order.class, Buy.class);
         Buy tea = new Buy("tea", 0, null);
         assertThat(replies.encodeReply(tea, 0))
@@ -132,7 +132,7 @@ class JsonCodecTest {
     }
 
     @Test
-    void theTypesOfAnEventSourcedMachineAreItsCodecs() {
+    void anEventSourcedMachineDerivesItsCodecsFromItsTypes() {
         Shop shop = new Shop() {};
         assertThat(shop.codec()).isEqualTo(new Shop().codec());
         assertThat(shop.codec().encodeCommand(new Look())).isEqualTo(bytes("{'Look':{}}"));
@@ -145,7 +145,7 @@ class JsonCodecTest {
     }
 
     @Test
-    void aTypeThatIsLeftOpenIsNamed() {
+    void aMissingTypeArgumentIsReported() {
         class Open<C> implements EventSourced<Long, C, Long, Long> {
             @Override
             public Long empty() {
@@ -169,9 +169,9 @@ class JsonCodecTest {
 
     record Older(Map<String, Long> amounts) {}
 
-    /** Equal states may have other bytes then. */
+    /** Their encodings of equal states may differ. */
     @Test
-    void releasesWithOtherComponentsDoNotCompareSnapshots() {
+    void releasesWithDifferentFieldsDoNotCompareSnapshots() {
         int version = JsonCodec.snapshots(Stock.class).version();
         assertThat(JsonCodec.snapshots(Older.class).version()).isEqualTo(version).isNotNegative();
         assertThat(JsonCodec.snapshots(Held.class).version()).isNotEqualTo(version);
@@ -190,7 +190,7 @@ class JsonCodecTest {
         assertThat(snapshots.decode(List.of(record).iterator())).isEqualTo(new Stock(amounts));
     }
 
-    /** A client that is asked for again is the same, if its codec is. */
+    /** {@code RingfenceClient} caches its clients by codec. */
     @Test
     void codecsOfTheSameTypesAreEqual() {
         assertThat(codec).isEqualTo(JsonCodec.of(Order.class, Long.class));

@@ -14,7 +14,7 @@ class OutcomeTest {
     private static final Outcome<Long> UNKNOWN = new Outcome.Unknown<>("the leader is lost");
 
     @Test
-    void mapChangesTheResultAlone() {
+    void mapChangesOnlyTheResult() {
         assertThat(DONE.map(Object::toString))
                 .isEqualTo(new Outcome.Done<>("7", EntryId.of(2, 5), 30));
         assertThat(REJECTED.map(Object::toString)).isEqualTo(REJECTED);
@@ -22,7 +22,7 @@ class OutcomeTest {
     }
 
     @Test
-    void orElseThrowTellsWhichOfTheOthersItIs() {
+    void orElseThrowDistinguishesRejectedFromUnknown() {
         assertThat(DONE.orElseThrow()).isEqualTo(7);
         assertThatThrownBy(REJECTED::orElseThrow)
                 .hasMessage("rejected: too much")
@@ -35,7 +35,7 @@ class OutcomeTest {
     }
 
     @Test
-    void orElseGetSeesTheOthers() {
+    void orElseGetReceivesRejectedAndUnknown() {
         assertThat(DONE.map(Object::toString).orElseGet(Outcome::toString)).isEqualTo("7");
         assertThat(UNKNOWN.map(Object::toString).orElseGet(Outcome::toString))
                 .isEqualTo(UNKNOWN.toString());

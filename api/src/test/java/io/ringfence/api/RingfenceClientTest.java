@@ -20,9 +20,9 @@ class RingfenceClientTest {
                             """)
                     .withFallback(ConfigFactory.load());
 
-    /** It would be lost, and nobody told. */
+    /** Artery would drop it silently. */
     @Test
-    void aCommandThatIsLargerThanAFrameIsRefused() {
+    void aCommandThatIsLargerThanAFrameIsRejected() {
         ActorTestKit service = ActorTestKit.create(MEMBER);
         try {
             Outcome<RegistryReply> outcome =
@@ -41,7 +41,7 @@ class RingfenceClientTest {
     }
 
     @Test
-    void anEqualCodecHasTheSameClient() {
+    void anEqualCodecGetsTheSameClient() {
         ActorTestKit service = ActorTestKit.create(MEMBER);
         try {
             RingfenceClient client = RingfenceClient.get(service.system());

@@ -30,12 +30,12 @@ class StateMachineTest {
     }
 
     @Test
-    void aQueryIsAnsweredAsTheCommandIs() {
+    void aQueryGetsTheReplyOfApplyByDefault() {
         assertThat(new Sum().query(5_000L, 0L)).isEqualTo(5_000L);
     }
 
     @Test
-    void aCommandThatChangesTheStateIsNoQuery() {
+    void aQueryThatChangesTheStateIsRejected() {
         assertThatThrownBy(() -> new Sum().query(5_000L, 1L))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("a command that changes the state: submit it");

@@ -48,7 +48,7 @@ class TermFenceFileTest {
     }
 
     @Test
-    void aLinkLeadsToTheFenceForEver() throws IOException {
+    void aSymbolicLinkIsKeptAndItsTargetIsWritten() throws IOException {
         Path target = directory.resolve("target");
         Files.createSymbolicLink(file, Path.of("..", "target"));
         TermFenceFile.open(file).admit(LEASE, Term.of(7));
@@ -57,7 +57,7 @@ class TermFenceFileTest {
     }
 
     @Test
-    void whatIsOlderOrEqualWritesNothing() throws IOException {
+    void anOlderOrEqualTermWritesNothing() throws IOException {
         TermFenceFile fence = TermFenceFile.open(file);
         fence.admit(LEASE, Term.of(7));
         Files.delete(file);
@@ -67,7 +67,7 @@ class TermFenceFileTest {
     }
 
     @Test
-    void whatCannotBeWrittenIsNotAdmitted() throws IOException {
+    void aTermThatCannotBeWrittenIsNotAdmitted() throws IOException {
         TermFenceFile fence = TermFenceFile.open(file);
         Files.delete(file);
         Files.delete(file.getParent());
@@ -87,7 +87,7 @@ class TermFenceFileTest {
                 "ringfence-term-fence 1\nterm 99999999999999999999\n",
                 "ringfence-term-fence 2\nterm 7\n"
             })
-    void aDamagedFileIsNotTakenForANewOne(String text) throws IOException {
+    void aDamagedFileIsNotMistakenForANewOne(String text) throws IOException {
         Files.writeString(file, text);
         assertThatThrownBy(() -> TermFenceFile.open(file))
                 .isInstanceOf(IOException.class)

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The tokens of the leases that Akka holds for actors of this actor system, by {@link
- * RingfenceLease}. Safe for use by any thread.
+ * The fencing tokens of the {@link RingfenceLease}s that Akka holds for the actors of this actor
+ * system. Thread-safe.
  *
  * <pre>{@code
  * var token = FencingTokens.get(context.getSystem()).ofSingleton("billing");
@@ -47,13 +47,13 @@ public final class FencingTokens implements Extension {
      * The token of the lease that Akka took for the cluster singleton with that name; empty unless
      * this node certainly holds it now.
      *
-     * @param singleton as {@code SingletonActor.of} was given it
+     * @param singleton the name that was passed to {@code SingletonActor.of}
      */
     public Optional<EntryId> ofSingleton(String singleton) {
         return of(leaseOf(system, singleton));
     }
 
-    /** The name that Akka's manager of the singleton gives it. */
+    /** The name that Akka's singleton manager gives to its lease. */
     static String leaseOf(String system, String singleton) {
         return "%1$s-singleton-akka://%1$s/system/singletonManager%2$s"
                 .formatted(system, singleton);

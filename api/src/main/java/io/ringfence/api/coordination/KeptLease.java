@@ -27,16 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One lease as Akka wants it: taken, kept by renewals until it is given back or lost, and told of
- * when it is lost. What it is asked to do it does one after the other.
+ * Implements Akka's lease contract: acquires a lease, renews it until it is released or lost, and
+ * reports its loss. Operations run one at a time, in order.
  *
- * <p>It is lost here one renewal's interval before the group would let somebody else have it: so
- * much time is left to end what the lease allowed.
+ * <p>The lease counts as lost one renewal interval before the group would grant it to another
+ * owner. That leaves the holder time to stop the work that the lease protects.
  *
- * @param <R> what the group answers
+ * @param <R> the group's reply type
  */
 final class KeptLease<R> {
-    /** Before it is asked again when the group did not take it. */
+    /** The pause before a failed request is retried. */
     static final Duration PAUSE = Duration.ofMillis(50);
 
     private static final Logger LOG = LoggerFactory.getLogger(RingfenceLease.class);
@@ -57,22 +57,22 @@ final class KeptLease<R> {
         NONE,
         /** The lease was requested, with an unknown outcome. */
         UNKNOWN,
-        /** It gave a token. */
+        /** The group granted a token. */
         GRANTED
     }
 
     /** From one acquisition to its end. */
     private static final class Holding {
-        /** Completes when it is lost, with the reason if that is not another holder. */
+        /** Completes when the lease is lost: with a cause, unless the group fenced the holder. */
         private final CompletableFuture<Optional<Throwable>> loss = new CompletableFuture<>();
 
         private boolean kept;
     }
 
     /**
-     * @param submit of the group that has the leases
-     * @throws IllegalArgumentException when the times leave no room for renewals, or a name makes
-     *     no lease; the message says why
+     * @param submit submits a command to the group that stores the leases
+     * @throws IllegalArgumentException if the timeouts leave no time for renewals, or a name is
+     *     invalid
      */
     KeptLease(
             BiFunction<LeaseCommand, Duration, CompletionStage<Outcome<R>>> submit,
@@ -116,7 +116,7 @@ final class KeptLease<R> {
                         (taken, failure) -> {
                             if (failure == null) told.complete(taken.isPresent());
                             else told.completeExceptionally(cause(failure));
-                            // Not earlier: the loss of a lease is reported only after it was given.
+                            // Only after completion: a loss must not be reported before the grant.
                             if (failure == null) taken.ifPresent(held -> keep(held, lost));
                         });
         return told;
@@ -138,7 +138,7 @@ final class KeptLease<R> {
         return holding;
     }
 
-    /** Whether the group gave a token; not if another has the lease. */
+    /** Completes with true if the group granted a token, false if another owner has the lease. */
     private CompletionStage<Boolean> ask() {
         claim(Claim.UNKNOWN);
         return persist(holder::acquire).thenApply(this::granted);
@@ -159,7 +159,7 @@ final class KeptLease<R> {
         throw new LeaseException(name + " is not held, for the group has no room: " + reply);
     }
 
-    /** There is no token from this call on. */
+    /** The token is withdrawn at once, before the group responds. */
     CompletionStage<Boolean> release() {
         end();
         CompletableFuture<Boolean> told = new CompletableFuture<>();
@@ -177,10 +177,7 @@ final class KeptLease<R> {
         return claim;
     }
 
-    /**
-     * Only a token releases a lease. A holder that never got its token acquires the lease once more
-     * for that.
-     */
+    /** A release needs the token, so a holder that never received it acquires the lease again. */
     private CompletionStage<Boolean> giveBack() {
         return switch (end()) {
             case NONE -> settled(true);
@@ -204,7 +201,7 @@ final class KeptLease<R> {
         claim = now;
     }
 
-    /** Renews it in time, and sees that time runs out. */
+    /** Starts the renewals and the expiry timer, once for each holding. */
     private void keep(Holding held, Consumer<Optional<Throwable>> lost) {
         held.loss
                 .thenAccept(lost)
@@ -217,7 +214,7 @@ final class KeptLease<R> {
             if (held.kept) return;
             held.kept = true;
         }
-        // The time until the answer arrived is already gone.
+        // The lease has already aged while the response was in flight.
         Duration age = timeout.minus(holder.remaining());
         clock.after(atLeast(interval.minus(age)), () -> renew(held));
         watch(held);
@@ -276,7 +273,7 @@ final class KeptLease<R> {
         return persist(ask, clock.nanos() + patience.toNanos());
     }
 
-    /** Repeats the request while there is time, as long as it has no outcome or an unknown one. */
+    /** Retries until the deadline while the outcome is unknown or the rejection is transient. */
     private CompletionStage<Outcome<R>> persist(
             Function<Duration, CompletionStage<Outcome<R>>> ask, long endNanos) {
         return ask.apply(Duration.ofNanos(endNanos - clock.nanos()))
@@ -295,7 +292,7 @@ final class KeptLease<R> {
                         });
     }
 
-    /** The last attempt did nothing, but an earlier one may have. */
+    /** Stays unknown if an earlier attempt may have been applied, and the last one was rejected. */
     private static <R> Outcome<R> both(Outcome<R> earlier, Outcome<R> last) {
         boolean unknown = earlier instanceof Outcome.Unknown<R>;
         return unknown && last instanceof Outcome.Rejected<R> ? earlier : last;

@@ -3,15 +3,15 @@ package io.ringfence.api.coordination;
 import akka.actor.ActorSystem;
 import java.time.Duration;
 
-/** Time as it passes for the holder of a lease: by this process's monotonic clock, and no other. */
+/** The lease holder's time, which comes only from this process's monotonic clock. */
 interface LeaseClock {
     /** Like {@link System#nanoTime}. */
     long nanos();
 
-    /** Has work done once so much time has passed, on a thread that it must not block. */
+    /** Schedules the work, which must not block. */
     void after(Duration delay, Runnable work);
 
-    /** The clock of an actor system. Timers stop when it ends. */
+    /** The clock of an actor system. Its timers stop when the system terminates. */
     static LeaseClock of(ActorSystem system) {
         return new LeaseClock() {
             @Override

@@ -9,12 +9,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Tells an actor system which group has its leases, where that is one of another cluster: for
- * {@code ActorSystem.create}, beside the {@code BootstrapSetup} with the configuration. Without it
- * the group is one of the actor system's own cluster.
+ * Makes an actor system keep its leases in a group of another cluster. Pass it to {@code
+ * ActorSystem.create}, together with the {@code BootstrapSetup} that holds the configuration.
+ * Without it, the leases are kept in a group of the actor system's own cluster.
  *
- * <p>Akka's Split Brain Resolver wants it, with {@code lease-majority}: whoever decides which half
- * of a cluster lives must not ask a group that the same partition may have stopped.
+ * <p>Akka's Split Brain Resolver needs this for {@code lease-majority}: it must not depend on a
+ * group that the same partition may have made unavailable.
  */
 public final class LeaseGroupSetup extends Setup {
     private final BiFunction<LeaseSettings, LeaseClock, KeptLease<?>> keeper;
@@ -24,8 +24,8 @@ public final class LeaseGroupSetup extends Setup {
     }
 
     /**
-     * @param submit of a {@code GroupHandle} or a {@code GroupClient} of another actor system, of a
-     *     group that has leases; called by any thread
+     * @param submit the {@code submit} method of another actor system's {@code GroupHandle} or
+     *     {@code GroupClient}, for a group that supports leases; called from any thread
      */
     public static <R> LeaseGroupSetup of(
             BiFunction<LeaseCommand, Duration, CompletionStage<Outcome<R>>> submit) {

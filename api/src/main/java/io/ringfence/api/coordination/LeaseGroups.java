@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * The groups of this cluster as its leases ask them: by clients of their own, for a service may ask
- * the same group with the codec of one machine alone.
+ * The clients through which leases reach the groups of this cluster. They are separate from the
+ * service's own clients, which may use the same group with another codec.
  */
 final class LeaseGroups implements Extension {
     private static final ExtensionId<LeaseGroups> ID = new Id();
@@ -41,8 +41,8 @@ final class LeaseGroups implements Extension {
     }
 
     /**
-     * @param lease {@code group} and {@code machine} of the lease's settings
-     * @throws IllegalArgumentException when the machine has no leases; the message says which have
+     * @param lease the lease's settings, with {@code group} and {@code machine}
+     * @throws IllegalArgumentException if that state machine does not support leases
      */
     synchronized LeaseGroupSetup group(Config lease) {
         String group = lease.getString("group");

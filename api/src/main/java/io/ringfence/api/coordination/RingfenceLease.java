@@ -12,18 +12,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Akka's coordination lease, held in a Ringfence group: for cluster singletons, sharding, and
- * whoever else asks Akka's {@code LeaseProvider}. Name {@code ringfence.coordination.lease} as the
- * path of its configuration:
+ * An Akka coordination lease that is stored in a Ringfence group, for Cluster Singleton, Cluster
+ * Sharding and other users of {@code LeaseProvider}. Its configuration path is {@code
+ * ringfence.coordination.lease}:
  *
  * <pre>{@code
  * akka.cluster.singleton.use-lease = "ringfence.coordination.lease"
  * }</pre>
  *
- * <p>It keeps Akka's contract, and has a token beside: Akka's {@code true} may be old when it is
- * acted upon, and only the resource that the lease guards can refuse that, by the token ({@link
- * io.ringfence.protocol.TokenFence}). An actor that Akka took the lease for finds its token by
- * {@link FencingTokens}. Safe for use by any thread; nothing here blocks.
+ * <p>It follows Akka's contract, and adds a fencing token: Akka's {@code true} may be stale by the
+ * time it is acted upon, and only the protected resource can detect that, by checking the token
+ * ({@link io.ringfence.protocol.TokenFence}). An actor for which Akka acquired the lease gets its
+ * token from {@link FencingTokens}. Thread-safe and non-blocking.
  */
 public final class RingfenceLease extends Lease {
     private final LeaseSettings settings;
@@ -32,8 +32,8 @@ public final class RingfenceLease extends Lease {
     /**
      * Called by Akka's {@code LeaseProvider}.
      *
-     * @throws IllegalArgumentException when the lease would wait for itself, or a setting makes no
-     *     sense; the message says why
+     * @throws IllegalArgumentException if a setting is invalid, or if the Split Brain Resolver
+     *     would depend on a group of its own cluster
      */
     public RingfenceLease(LeaseSettings settings, ExtendedActorSystem system) {
         this.settings = settings;
@@ -47,7 +47,7 @@ public final class RingfenceLease extends Lease {
         FencingTokens.get(typed).add(this);
     }
 
-    /** A group of the actor system's own cluster, whether it hosts a replica of it or not. */
+    /** A group in the actor system's own cluster. This node need not host a replica. */
     private static LeaseGroupSetup here(LeaseSettings settings, ActorSystem<?> system) {
         MajorityLease.danger(system.settings().config())
                 .ifPresent(
@@ -63,9 +63,9 @@ public final class RingfenceLease extends Lease {
     }
 
     /**
-     * Completes with {@code true} when the lease is held, which this process then keeps by itself;
-     * with {@code false} when another owner has it; and fails when that is unknown after {@code
-     * lease-operation-timeout}, or when the group has no room.
+     * Completes with {@code true} when the lease is held, and then renews it automatically; with
+     * {@code false} when another owner has it. Fails if the outcome is still unknown after {@code
+     * lease-operation-timeout}, or if the group has reached its lease limit.
      */
     @Override
     public CompletionStage<Boolean> acquire() {
@@ -73,9 +73,10 @@ public final class RingfenceLease extends Lease {
     }
 
     /**
-     * Also reports when the lease is lost: once, and after the stage has completed. Without a
-     * reason when the lease expired or somebody else has it; with one when the group did not answer
-     * in time. This comes {@code heartbeat-interval} before anybody else can have the lease.
+     * Also reports the loss of the lease: once, and after the stage has completed. The cause is
+     * empty if the lease expired or has another owner. It is present if the group did not respond
+     * in time, which is reported {@code heartbeat-interval} before another owner can acquire the
+     * lease.
      */
     @Override
     public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLostCallback) {

@@ -22,8 +22,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * An event-sourced state machine as one whose log has commands. Groups that had such a log go on
- * with it: those commands are decided and applied by every replica.
+ * Adapts an event-sourced state machine to {@link StateMachine}. In a group whose log already
+ * contains commands, every replica decides and applies those commands.
  */
 public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C, R> {
     private final EventSourced<S, C, E, R> rules;
@@ -35,7 +35,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     /** This state machine in each data format. */
     private final List<EventSourcedMachine<S, C, E, R>> formats;
 
-    /** With the codecs as the state machine gives them, which write the current data format. */
+    /** Uses the state machine's own codecs, which write the current data format. */
     public EventSourcedMachine(EventSourced<S, C, E, R> rules) {
         this.rules = rules;
         this.codec = rules.codec();
@@ -57,7 +57,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         this.formats = given.formats;
     }
 
-    /** That machine with its type of events, if it is made of those rules. */
+    /** Returns the machine with its event type, if it wraps the given rules. */
     @SuppressWarnings("unchecked") // equal rules have the same types
     public static <C, E, R> Optional<EventSourcedMachine<?, C, E, R>> of(
             StateMachine<?, ?, ?> machine, EventSourced<?, C, E, R> rules) {
@@ -80,11 +80,11 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         return events;
     }
 
-    /** What a command comes to: its events as bytes, its reply, and the state after them. */
+    /** The result of a command: its encoded events and reply, and the state after the events. */
     public record Decided<S>(
             List<Payload> events, Payload reply, S after, List<?> decoded, EntryEffects effects) {}
 
-    /** An event or a reply of a decision cannot be written, or does not come back as it was. */
+    /** An event or a reply cannot be encoded, or is not read back as the same value. */
     public static final class EncodingFailure extends IllegalArgumentException {
         private static final long serialVersionUID = 1L;
 
@@ -94,8 +94,8 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     }
 
     /**
-     * On the leader, once. It applies the events as they are decoded, like every other replica.
-     * Whatever this method throws rejects the command.
+     * Runs once, on the leader. Applies the decoded events, as every other replica does. Anything
+     * that this method throws rejects the command.
      */
     public Decided<S> decide(S state, Context context, C command) {
         Decision<E, R> decision =
@@ -193,7 +193,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     }
 
     /**
-     * @throws RuntimeException when this release does not know one of them
+     * @throws RuntimeException if this release cannot decode one of the events
      */
     public List<E> decode(List<Payload> encoded) {
         List<E> decoded = new ArrayList<>();
@@ -245,7 +245,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         return snapshots;
     }
 
-    /** Descriptions of a group are equal if the machine of its user is. */
+    /** Group definitions are equal if the wrapped state machines are equal. */
     @Override
     public boolean equals(Object other) {
         return other instanceof EventSourcedMachine<?, ?, ?, ?> that && rules.equals(that.rules);

@@ -8,7 +8,7 @@ public final class FailureText {
     /** The length of the longest text in an entry or a response. */
     public static final int CHARS_MAX = 1_000;
 
-    /** Begins the text of a failure that is not a deliberate rejection. */
+    /** The prefix for a failure that is not a deliberate rejection. */
     public static final String ERROR = "state machine error: ";
 
     /** Leaves room for the sentence around a text. */
@@ -25,7 +25,7 @@ public final class FailureText {
                     NegativeArraySizeException.class,
                     NullPointerException.class);
 
-    /** The same in later JDKs, in Kotlin and in Scala. */
+    /** Programming errors of later JDKs, Kotlin and Scala. */
     private static final List<String> PROGRAMMING_ERROR_NAMES =
             List.of(
                     "java.lang.MatchException",
@@ -35,7 +35,7 @@ public final class FailureText {
 
     private FailureText() {}
 
-    /** Whether it is of a class that programs do not throw in order to reject a command. */
+    /** Whether its class is one that applications do not throw in order to reject a command. */
     public static boolean isProgrammingError(Throwable thrown) {
         for (Class<? extends Throwable> type : PROGRAMMING_ERRORS) {
             if (type.isInstance(thrown)) return true;
@@ -50,7 +50,7 @@ public final class FailureText {
         return cut(uncut(thrown), CHARS_MAX);
     }
 
-    /** As {@link #of}, but short enough to be a part of a sentence. */
+    /** Like {@link #of}, but short enough to be part of a sentence. */
     public static String part(Throwable thrown) {
         return cut(uncut(thrown), PART_CHARS_MAX);
     }
@@ -69,7 +69,7 @@ public final class FailureText {
         return thrown.getClass().getName() + (message == null ? "" : ": " + message);
     }
 
-    /** The whole message, or the name of the class if there is none. */
+    /** The untruncated message, or the class name if there is none. */
     public static String message(Throwable thrown) {
         String message = ownMessage(thrown);
         return message == null ? thrown.getClass().getName() : message;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The defaults of each library are in a {@code reference.conf} of its own. Whoever puts several
- * jars together into one loses them, unless he keeps all these files.
+ * Detects missing default settings. Each library has its own {@code reference.conf}, and a fat jar
+ * loses defaults unless its build merges these files.
  */
 public final class LibraryDefaults {
     private static final ConfigResolveOptions PARTLY =
@@ -17,12 +17,7 @@ public final class LibraryDefaults {
 
     private LibraryDefaults() {}
 
-    /**
-     * The defaults of all libraries.
-     *
-     * @param libraries as {@link #check} has them
-     * @throws ConfigException as there
-     */
+    /** Returns the defaults of all libraries, after {@link #check}ing them. */
     public static Config all(Map<String, String> libraries) {
         try {
             Config all = ConfigFactory.defaultReferenceUnresolved();
@@ -37,8 +32,8 @@ public final class LibraryDefaults {
 
     /**
      * @param config with or without its substitutions resolved
-     * @param libraries each with a setting that only its own file has
-     * @throws ConfigException which names the libraries without defaults, and says what to do
+     * @param libraries maps each library to a setting that only its own file contains
+     * @throws ConfigException if the defaults of a library are missing
      */
     public static void check(Config config, Map<String, String> libraries) {
         Config known = config.resolve(PARTLY);

@@ -15,9 +15,9 @@ public final class MajorityLease {
     private MajorityLease() {}
 
     /**
-     * Why Akka's resolver cannot rely on the group; empty when it does not try to.
+     * Returns why Akka's resolver cannot rely on the group; empty if it is not configured to.
      *
-     * @param config of an actor system in the cluster of the group that has its leases
+     * @param config the settings of an actor system whose leases are kept in its own cluster
      */
     public static Optional<String> danger(Config config) {
         if (!config.getString(DOWNING).equals(RESOLVER)) return Optional.empty();

@@ -1,6 +1,5 @@
 /**
- * Internal: how the requests of services reach a group, and how the responses return. This is not
- * API, and changes without notice.
+ * Internal: how the requests of services reach a group. May change without notice.
  *
  * <p>A service's {@code ClientActor} contacts the gateway of each node that may host the group,
  * which is the actor {@code /system/ringfence-GROUP/door}, and sends its requests to the first one

@@ -23,8 +23,8 @@ public final class DurableFile {
     private DurableFile() {}
 
     /**
-     * On return the content is on disk under its name, with the attributes. A link stays, and leads
-     * to the new content.
+     * On return the content and the attributes are durable. A symbolic link is kept, and its target
+     * is replaced.
      */
     public static void write(Path named, String content, FileAttribute<?>... attributes)
             throws IOException {
@@ -39,7 +39,7 @@ public final class DurableFile {
         move(fresh, file);
     }
 
-    /** Where links lead, whether or not something is there. */
+    /** Follows symbolic links, whether or not the target exists. */
     public static Path behindLinks(Path named) throws IOException {
         Path file = named;
         for (int links = 0; Files.isSymbolicLink(file); links++) {

@@ -8,10 +8,10 @@ import java.sql.Statement;
 import javax.sql.DataSource;
 
 /**
- * A table in PostgreSQL with a row for each fence, in the schema that the connections are in.
+ * A PostgreSQL table with a row for each fence, in the connections' default schema.
  *
- * @param columns beside the name, with their types
- * @param first their values in the row of a new fence
+ * @param columns the definitions of the columns other than the name
+ * @param first the values of these columns for a new fence
  */
 public record FenceTable(DataSource database, String table, String columns, String first) {
     /** "termfenc" as a number. Only one process at a time creates a table. */
@@ -24,11 +24,7 @@ public record FenceTable(DataSource database, String table, String columns, Stri
         T on(Connection connection) throws SQLException;
     }
 
-    /**
-     * Makes the table and the row of that fence, if they are not there.
-     *
-     * @throws SQLException when the database does not answer, or the user lacks permissions
-     */
+    /** Creates the table and the fence's row, if they do not exist. */
     public void prepare(String name) throws SQLException {
         if (name.isEmpty() || name.length() > NAME_MAX) {
             throw new IllegalArgumentException(
@@ -66,7 +62,7 @@ public record FenceTable(DataSource database, String table, String columns, Stri
         }
     }
 
-    /** Committed to the disk when it returns, however the connections are set otherwise. */
+    /** Runs a transaction with a synchronous commit, whatever the connection's settings are. */
     public <T> T durably(Work<T> work) throws SQLException {
         try (Connection connection = database.getConnection()) {
             boolean before = connection.getAutoCommit();

@@ -1,2 +1,2 @@
-/** How what is kept comes to the disk. No API: it changes without notice. */
+/** Internal: durable storage for fences. May change without notice. */
 package io.ringfence.fence.internal;

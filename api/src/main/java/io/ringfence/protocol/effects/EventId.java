@@ -2,11 +2,7 @@ package io.ringfence.protocol.effects;
 
 import io.ringfence.protocol.EntryId;
 
-/**
- * Names one event for ever.
- *
- * @param position of the event among the events of its entry, from 0
- */
+/** Identifies an event by its entry, and its position in that entry, starting at 0. */
 public record EventId(EntryId entry, int position) implements Comparable<EventId> {
     public static final EventId ZERO = new EventId(EntryId.ZERO, 0);
 

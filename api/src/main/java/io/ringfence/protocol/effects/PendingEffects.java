@@ -10,9 +10,7 @@ import java.util.SortedSet;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
-/**
- * The timers and the outboxes of a group after one entry. They depend on the log alone. Immutable.
- */
+/** The timers and outboxes of a group after one entry, derived from the log alone. Immutable. */
 public final class PendingEffects {
     public static final PendingEffects NONE =
             new PendingEffects(TreePMap.empty(), TreePSet.empty(), TreePMap.empty());

@@ -22,9 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * What Akka's documentation wants of a lease, point by point; the state machine is the real one.
- */
+/** Checks Akka's documented lease contract, point by point, against the real state machine. */
 class KeptLeaseTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -70,7 +68,7 @@ class KeptLeaseTest {
     }
 
     @Test
-    @DisplayName("acquire says true when the lease is acquired, and false while another has it")
+    @DisplayName("acquire returns true on success, and false while another owner has the lease")
     void oneOwnerAtATime() {
         held(a);
         assertThat(now(acquire(b))).isFalse();
@@ -83,8 +81,8 @@ class KeptLeaseTest {
             value = Way.class,
             names = {"GOOD", "LATE"},
             mode = EnumSource.Mode.EXCLUDE)
-    @DisplayName("acquire fails when the group cannot be asked, after lease-operation-timeout")
-    void whatIsUnknownIsAFailure(Way way) {
+    @DisplayName("acquire fails when the group is unavailable, after lease-operation-timeout")
+    void anUnknownOutcomeFailsTheAcquire(Way way) {
         group.way(way);
         CompletableFuture<Boolean> acquired = acquire(a);
         clock.pass(OPERATION.minus(KeptLease.PAUSE.multipliedBy(2)));
@@ -96,7 +94,7 @@ class KeptLeaseTest {
 
     @Test
     @DisplayName("checkLease is false until acquire has completed")
-    void beforeItIsAcquiredItIsNotHeld() {
+    void aLeaseIsNotHeldUntilAcquireCompletes() {
         assertThat(a.token()).isEmpty();
         group.way(Way.LOST);
         CompletableFuture<Boolean> acquired = acquire(a);
@@ -118,9 +116,8 @@ class KeptLeaseTest {
     }
 
     @Test
-    @DisplayName(
-            "F5 an owner that was restarted has a later token at once, and fences its former self")
-    void aRestartedOwnerFencesItsFormerSelf() {
+    @DisplayName("F5 a restarted owner gets a newer token at once, and fences its previous process")
+    void aRestartedOwnerFencesItsPreviousProcess() {
         EntryId token = held(a);
         KeptLease<LeaseReply> again = lease("a:1");
         assertThat(held(again)).isGreaterThan(token);
@@ -131,8 +128,8 @@ class KeptLeaseTest {
     }
 
     @Test
-    @DisplayName("release says true, and another owner has the lease at once, with a later token")
-    void whatIsGivenBackIsFree() {
+    @DisplayName("release returns true, and another owner gets a newer token at once")
+    void aReleasedLeaseIsFree() {
         EntryId token = held(a);
         CompletionStage<Boolean> released = a.release();
         assertThat(a.token()).isEmpty();
@@ -143,9 +140,8 @@ class KeptLeaseTest {
     }
 
     @Test
-    @DisplayName(
-            "release says true of what is not held, false when it was not released, and fails else")
-    void aReleaseSaysWhatBecameOfIt() {
+    @DisplayName("release returns true if not held, false if rejected, and fails if unknown")
+    void aReleaseReportsItsOutcome() {
         assertThat(now(a.release())).isTrue();
         held(a);
         group.way(Way.NOT_SERVING);
@@ -163,7 +159,7 @@ class KeptLeaseTest {
     }
 
     @Test
-    @DisplayName("release does not say false when one of its attempts may have released it")
+    @DisplayName("release does not return false when one of its attempts may have released it")
     void oneUnknownAttemptMakesAReleaseUnknown() {
         held(a);
         group.way(Way.ANSWER_LOST);
@@ -174,8 +170,8 @@ class KeptLeaseTest {
     }
 
     @Test
-    @DisplayName("release gives back what an acquire took that had failed")
-    void whatWasTakenUnknowinglyIsGivenBack() {
+    @DisplayName("release frees a lease that a failed acquire was granted")
+    void aLeaseWhoseGrantWasLostIsReleased() {
         group.way(Way.ANSWER_LOST);
         CompletableFuture<Boolean> acquired = acquire(a);
         clock.pass(OPERATION);
@@ -204,7 +200,7 @@ class KeptLeaseTest {
 
     @Test
     @DisplayName("a lease is kept for as long as its owner lives, under one token")
-    void renewalsKeepIt() {
+    void renewalsKeepTheLease() {
         EntryId token = held(a);
         clock.pass(Duration.ofHours(1));
         assertThat(a.token()).contains(token);
@@ -213,8 +209,8 @@ class KeptLeaseTest {
     }
 
     @Test
-    @DisplayName("a lease whose answer was late is renewed at once")
-    void aLateAnswerIsMadeUpFor() {
+    @DisplayName("a lease whose grant arrived late is renewed at once")
+    void aLateGrantIsRenewedAtOnce() {
         group.way(Way.LATE);
         CompletableFuture<Boolean> acquired = acquire(a);
         clock.pass(INTERVAL.multipliedBy(2));
@@ -227,7 +223,7 @@ class KeptLeaseTest {
     }
 
     @Test
-    @DisplayName("a change of leader in the time to live loses nothing")
+    @DisplayName("a lease survives a leader change within its TTL")
     void anOutageIsSurvived() {
         EntryId token = held(a);
         for (Way way : Way.values()) {
@@ -241,9 +237,8 @@ class KeptLeaseTest {
     }
 
     @Test
-    @DisplayName(
-            "F5 without answers the lease is lost, and told so, an interval before another has it")
-    void whatCannotBeProvedIsLostInTime() {
+    @DisplayName("F5 without responses the loss is reported one interval before the lease expires")
+    void aLeaseThatCannotBeRenewedIsLostBeforeItExpires() {
         EntryId token = held(a);
         group.way(Way.LOST);
         clock.pass(TIMEOUT.minus(INTERVAL).minus(MOMENT));
@@ -266,7 +261,7 @@ class KeptLeaseTest {
         EntryId token = held(a);
         clock.pause(TIMEOUT.minus(INTERVAL));
         assertThat(a.token()).isEmpty();
-        // Nobody else can have had it yet: a renewal says so.
+        // No other owner can have had the lease yet, and a renewal confirms that.
         clock.pass(MOMENT);
         assertThat(a.token()).contains(token);
         clock.pause(TIMEOUT);
@@ -278,8 +273,8 @@ class KeptLeaseTest {
     }
 
     @Test
-    @DisplayName("a lease that was lost is acquired anew, under a later token")
-    void whatWasLostMayBeAcquiredAgain() {
+    @DisplayName("a lease that was lost is acquired again, with a newer token")
+    void aLostLeaseMayBeAcquiredAgain() {
         EntryId token = held(a);
         group.way(Way.LOST);
         clock.pass(TIMEOUT);
@@ -291,8 +286,8 @@ class KeptLeaseTest {
     }
 
     @Test
-    @DisplayName("the loss is told after acquire has completed")
-    void aLossComesAfterTheLease() {
+    @DisplayName("the loss is reported after acquire has completed")
+    void aLossIsReportedAfterTheGrant() {
         List<String> order = new ArrayList<>();
         group.way(Way.LOST);
         CompletionStage<Boolean> acquired = a.acquire(cause -> order.add("lost"));
@@ -310,7 +305,7 @@ class KeptLeaseTest {
         "10000, 0, has to be 1 ms",
         "86400001, 1000, a lease lives"
     })
-    void timesWithoutRoomAreRefused(long timeout, long interval, String reason) {
+    void timeoutsThatLeaveNoTimeForRenewalsAreRejected(long timeout, long interval, String reason) {
         LeaseSettings settings =
                 settings("a", Duration.ofMillis(timeout), Duration.ofMillis(interval));
         assertThatThrownBy(() -> new KeptLease<>(group::submit, settings, clock))

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pcollections.TreePMap;
 
-/** The leases of a group, whose replicated clock is the test's, and the ways to ask it. */
+/** A fake group with the real lease state machine, the test's clock, and injectable faults. */
 final class LeaseGroup {
     private static final Outcome<LeaseReply> UNKNOWN = new Outcome.Unknown<>("leadership lost");
 
@@ -24,18 +24,18 @@ final class LeaseGroup {
     private long index;
     private Way way = Way.GOOD;
 
-    /** What becomes of a command on its way. */
+    /** What happens to a command. */
     enum Way {
         GOOD,
-        /** It is applied at once, and the answer takes 2 s. */
+        /** Applied at once; the response takes 2 s. */
         LATE,
-        /** It is taken to nobody, and that is told when its time is over. */
+        /** Reaches no leader, and is rejected at its deadline. */
         NOT_SERVING,
-        /** It is lost with its leader, and that is told at once. */
+        /** Lost with its leader, which is reported at once. */
         LOST,
-        /** It is applied, and the answer is lost with the leader. */
+        /** Applied, but the response is lost with the leader. */
         ANSWER_LOST,
-        /** Nobody says anything. */
+        /** No response at all. */
         SILENCE
     }
 

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Time that passes when a test says so. */
+/** A clock that the test advances. */
 final class ManualClock implements LeaseClock {
-    /** About to turn negative, as nanoseconds of this clock may be. */
+    /** Close to overflow, which {@code System.nanoTime} may be too. */
     private long nanos = Long.MAX_VALUE - Duration.ofSeconds(30).toNanos();
 
     private final List<Due> due = new ArrayList<>();
@@ -24,7 +24,7 @@ final class ManualClock implements LeaseClock {
         due.add(new Due(nanos + delay.toNanos(), work));
     }
 
-    /** What is due on the way is done, each at its time. */
+    /** Advances the clock, and runs each task at its due time. */
     void pass(Duration time) {
         long end = nanos + time.toNanos();
         while (true) {
@@ -37,7 +37,7 @@ final class ManualClock implements LeaseClock {
         nanos = end;
     }
 
-    /** This process gets no time meanwhile: what was due is late, and not yet done. */
+    /** Simulates a process pause: advances the clock without running the tasks that are due. */
     void pause(Duration time) {
         nanos += time.toNanos();
     }

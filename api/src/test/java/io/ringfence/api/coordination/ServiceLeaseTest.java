@@ -11,7 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What Akka gives a service that has this module alone, and its settings as they come. */
+/** The lease that Akka provides to a service with only this module and its default settings. */
 class ServiceLeaseTest {
     private static final String PATH = "ringfence.coordination.lease";
     private static final Config SERVICE =
@@ -35,13 +35,13 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void itsSettingsNameTheLease() {
+    void theDefaultSettingsSelectRingfenceLease() {
         assertThat(lease("")).isInstanceOf(RingfenceLease.class);
         assertThat(FencingTokens.get(service.system()).of("jobs")).isEmpty();
     }
 
     @Test
-    void aResolverThatWouldWaitForItselfIsRefused() {
+    void aResolverThatDependsOnItsOwnClusterIsRejected() {
         String settings =
                 """
                 # In a cluster the resolver itself asks for the lease, and the actor system ends.

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a service does when one node says that the process of another has ended. */
+/** What a service does when one node reports that another node's process has exited. */
 class DoubtedNodeTest {
     private final HostingMember member = HostingMember.start();
     private final TestProbe<ClientWire.ToNode> gateway = member.gateway();
@@ -32,7 +32,7 @@ class DoubtedNodeTest {
         member.close();
     }
 
-    /** The question whether it is alive; the service looks for another node at the same time. */
+    /** Reports the exit, and returns the sender of the liveness check. Skips reconnects. */
     private ActorRef<ClientWire.ToService> doubted() {
         ears.tell(new ClientWire.ProcessEnded(member.address()));
         ClientWire.Connect question = member.connecting();
@@ -41,7 +41,7 @@ class DoubtedNodeTest {
     }
 
     @Test
-    void whatANodeHadThatIsSilentHasItsOutcome() {
+    void aCommandAtAnUnresponsiveSuspectIsUnknown() {
         CompletableFuture<Outcome<Payload>> write = member.ask(ClientRequest.Kind.COMMAND);
         gateway.expectMessageClass(ClientWire.PlainRequest.class);
         doubted();
@@ -52,11 +52,11 @@ class DoubtedNodeTest {
     }
 
     @Test
-    void whatANodeHasThatIsAliveIsAnsweredFromThere() {
+    void aSuspectThatIsAliveCompletesItsRequests() {
         CompletableFuture<Outcome<Payload>> write = member.ask(ClientRequest.Kind.COMMAND);
         long id = gateway.expectMessageClass(ClientWire.PlainRequest.class).id();
         doubted().tell(new ClientWire.Connected(gateway.getRef(), true, false));
-        // The next is taken there again.
+        // The next request goes to that node again.
         member.ask(ClientRequest.Kind.COMMAND);
         gateway.expectMessageClass(ClientWire.PlainRequest.class);
         Outcome<Payload> done = new Outcome.Done<>(Payload.EMPTY, EntryId.of(3, 7));
@@ -69,7 +69,7 @@ class DoubtedNodeTest {
         member.ask(ClientRequest.Kind.QUERY);
         long id = gateway.expectMessageClass(ClientWire.PlainRequest.class).id();
         ActorRef<ClientWire.ToService> answer = doubted();
-        // What the node had sent before its end does not count as a sign of life.
+        // A message that the node sent before it exited does not prove that it is alive.
         ears.tell(new ClientWire.Connected(gateway.getRef(), true, true));
         TestProbe<ClientWire.ToNode> next = member.gateway();
         answer.tell(new ClientWire.Connected(next.getRef(), true, false));
@@ -77,9 +77,9 @@ class DoubtedNodeTest {
         gateway.expectNoMessage(Duration.ofMillis(100));
     }
 
-    /** Another process may be there next, and would not tell the service of others that end. */
+    /** A new process at that address would not know the service, and would not notify it. */
     @Test
-    void anIdleServiceConnectsAgainToANodeThatWasSaidToHaveEnded() {
+    void anIdleServiceReconnectsToANodeThatWasReportedDead() {
         doubted().tell(new ClientWire.Connected(gateway.getRef(), true, true));
         long before;
         long last = System.nanoTime();
@@ -87,7 +87,7 @@ class DoubtedNodeTest {
             before = last;
             assertThat(member.connecting().takesNews()).isTrue();
             last = System.nanoTime();
-            // As long as it has no node, it asks much more often.
+            // A service without a gateway reconnects much more often.
         } while (Duration.ofNanos(last - before).toMillis() < 1_000);
     }
 }

@@ -12,10 +12,10 @@ import io.ringfence.protocol.Payload;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a service hears of a node around its end. */
+/** Which gateways a service uses while nodes stop or join. */
 class GoneNodeTest {
     @Test
-    void aWordThatIsReadAfterItsNodesEndCountsForNothing() {
+    void aLateMessageFromATerminatedGatewayIsIgnored() {
         try (HostingMember member = HostingMember.start()) {
             TestProbe<ClientWire.ToNode> first = member.gateway();
             TestProbe<ClientWire.ToNode> second = member.gateway();
@@ -38,9 +38,9 @@ class GoneNodeTest {
         }
     }
 
-    /** Nobody becomes a full member while another is unreachable and not downed. */
+    /** No node becomes {@code Up} while another is unreachable and not downed. */
     @Test
-    void aNodeThatOnlyJoinsIsUsedToo() {
+    void aJoiningNodeIsUsedToo() {
         try (HostingMember member = HostingMember.startJoining()) {
             TestProbe<ClientWire.ToNode> gateway = member.gateway();
             member.connecting()

@@ -17,10 +17,7 @@ import io.ringfence.protocol.Payload;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A member of a cluster that may host the group, and a service on it. The test answers in place of
- * the group.
- */
+/** A cluster member with a service on it. The test plays the group's gateway. */
 final class HostingMember implements AutoCloseable {
     private static final String GROUP = "g";
 
@@ -66,7 +63,7 @@ final class HostingMember implements AutoCloseable {
         return new HostingMember(MEMBER);
     }
 
-    /** It joins, and becomes no full member. */
+    /** Starts a member that stays {@code Joining}. */
     static HostingMember startJoining() {
         Config waits = ConfigFactory.parseString("akka.cluster.min-nr-of-members = 2");
         return new HostingMember(waits.withFallback(MEMBER));
@@ -76,12 +73,12 @@ final class HostingMember implements AutoCloseable {
         return Cluster.get(kit.system()).selfMember().address().toString();
     }
 
-    /** What the service next asks whoever hosts the group. */
+    /** The service's next handshake. */
     ClientWire.Connect connecting() {
         return asked.expectMessageClass(ClientWire.Connect.class);
     }
 
-    /** Accepts requests, if the service is told of it. */
+    /** A gateway that the test can announce to the service. */
     TestProbe<ClientWire.ToNode> gateway() {
         return kit.createTestProbe();
     }

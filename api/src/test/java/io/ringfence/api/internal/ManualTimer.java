@@ -4,7 +4,7 @@ import io.ringfence.api.internal.client.CallMonitor;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** A timer whose checks run when the test says so. */
+/** A timer that the test advances. */
 public final class ManualTimer implements CallMonitor.Timer {
     private final Queue<Runnable> checks = new ConcurrentLinkedQueue<>();
 

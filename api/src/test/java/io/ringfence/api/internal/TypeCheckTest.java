@@ -53,7 +53,7 @@ class TypeCheckTest {
     record State(PMap<String, Reservation> holds) {}
 
     @Test
-    void aProblemIsNamedWithItsPathAndWhatToDo() {
+    void aProblemIsReportedWithItsPathAndARemedy() {
         assertThat(problems(new TypeReference<State>() {}))
                 .containsExactly(
                         "State.holds → Reservation.owner: Owner is abstract and not sealed, so the"

@@ -25,9 +25,9 @@ public final class CallMonitor {
         void schedule(Runnable check, long afterMillis);
     }
 
-    /** Is notified on the timer's thread, and must not block. */
+    /** Called on the timer's thread; must not block. */
     public interface Observer {
-        /** That thread has been in that call for at least that long. */
+        /** The thread has been in the call for at least {@code millis}. */
         void running(Thread thread, String call, long millis);
     }
 
@@ -43,7 +43,7 @@ public final class CallMonitor {
     private volatile long intervalMillis;
 
     /**
-     * @param intervalMillis between two checks. It grows while one call is running
+     * @param intervalMillis the time between two checks, which grows during a long call
      */
     public CallMonitor(Timer timer, long intervalMillis, Observer observer) {
         this.timer = timer;

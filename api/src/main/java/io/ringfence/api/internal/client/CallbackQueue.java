@@ -29,10 +29,10 @@ final class CallbackQueue implements Executor {
     /** A callback that waits for this long loses its place in the order. */
     private static final long WAITING_MILLIS = 50;
 
-    /** The same for a runnable thread: it may read from a socket, or only lack CPU time. */
+    /** The limit for a runnable thread, which may be reading from a socket, or short of CPU. */
     private static final long RUNNABLE_MILLIS = 500;
 
-    /** The same directly after a callback that blocked, because the next one often blocks too. */
+    /** The limit right after a callback that blocked, because the next one often blocks too. */
     private static final long WAITING_AGAIN_MILLIS = 1;
 
     private final Queue<Runnable> completions = new ConcurrentLinkedQueue<>();
@@ -58,7 +58,7 @@ final class CallbackQueue implements Executor {
         worker.wake();
     }
 
-    /** Completes stages until it is replaced. It has a thread only while there are some. */
+    /** Completes stages until it is replaced. It uses a thread only while stages are queued. */
     private final class Worker implements Runnable, CallMonitor.Observer {
         private final AtomicBoolean running = new AtomicBoolean();
         private final Executor executor;

@@ -16,14 +16,14 @@ public final class Callbacks {
 
     private final RequestTimeouts timeouts;
 
-    /** With callback threads only. */
+    /** Uses callback threads only. */
     public Callbacks(String group) {
         this(group, CallbackQueue.THREADS);
     }
 
     /**
-     * @param dispatcher of the actor that has the outcomes. It completes them until a callback
-     *     blocks, which saves waking another thread
+     * @param dispatcher the dispatcher of the actor that receives the outcomes. It runs the
+     *     callbacks until one blocks, which saves waking another thread
      */
     public Callbacks(String group, Executor dispatcher) {
         SlowCallLog log = new SlowCallLog(group, System::nanoTime);
@@ -42,7 +42,7 @@ public final class Callbacks {
         outcomes.execute(task);
     }
 
-    /** A stage that completes as that one does, on a callback thread unless it is complete. */
+    /** Returns a copy of the stage that is already complete, or completes on a callback thread. */
     public <T> CompletableFuture<T> deliver(CompletableFuture<T> stage) {
         return stage.isDone()
                 ? stage.copy()
@@ -54,7 +54,7 @@ public final class Callbacks {
         timeouts.add(stage, late, nanos);
     }
 
-    /** As {@link CompletableFuture#completeOnTimeout}, but on a callback thread. */
+    /** Like {@link CompletableFuture#completeOnTimeout}, but on a callback thread. */
     public <T> CompletableFuture<T> completeOnTimeout(
             CompletableFuture<T> stage, T late, long nanos) {
         if (stage.isDone()) return stage;

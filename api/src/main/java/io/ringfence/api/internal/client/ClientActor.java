@@ -22,9 +22,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Takes the requests of a service to a node that hosts the group: the leader's, once that is known,
- * else any, which hands them on. A command is handed to a node once; it is handed on only after
- * that node said that it is certainly not applied, or if it is one of a session.
+ * Sends the requests of a service to a node that hosts the group: the leader's node once it is
+ * known, otherwise any node, which forwards them. A command is sent again only if the node reported
+ * that it was certainly not applied, or if it belongs to a session.
  */
 public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private static final Duration OPENING = Duration.ofMinutes(1);
@@ -32,22 +32,20 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     /** How often an active service checks where the leader is. */
     private static final long LOOK_MILLIS = 2_000;
 
-    /** How long a node may take to tell that it is alive, of which another says that it ended. */
+    /** How long a node that is suspected to be dead has to respond. */
     private static final Duration SIGN_OF_LIFE = Duration.ofMillis(500);
 
     private static final String ENDED = "the process of the node that had the request has ended";
     private static final String UNREACHABLE = "the node that had the request is unreachable";
 
-    /** Messages of this actor. */
     public sealed interface Command {}
 
-    /** A request. */
     public record Take(ClientRequest request) implements Command {}
 
-    /** A message of a node's gateway. */
+    /** A message from a node's gateway. */
     private record Told(ClientWire.ToService word) implements Command {}
 
-    /** Whether a node responded that was reported as ended or unreachable. */
+    /** The result of a liveness check on a node that was reported as dead or unreachable. */
     private record Judged(String address, String reason, Optional<ClientWire.ToService> sign)
             implements Command {}
 
@@ -58,7 +56,6 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     private record Forget(ActorRef<?> gateway) implements Command {}
 
-    /** Time passed. */
     private record Wake() implements Command {}
 
     private final String group;
@@ -71,7 +68,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private Optional<ActorRef<ClientWire.ToNode>> gateway = Optional.empty();
     private boolean takesBundles;
 
-    /** Of these nodes another said that they ended. They were asked, and have not answered yet. */
+    /** The nodes that were reported as dead or unreachable, and whose liveness check is pending. */
     private final Set<String> doubted = new HashSet<>();
 
     private boolean gathering;
@@ -79,7 +76,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private long lookedAtMillis;
 
     /**
-     * @param settings {@code ringfence.client}
+     * @param settings the section {@code ringfence.client}
      */
     public static Behavior<Command> create(String group, Config settings) {
         return Behaviors.setup(
@@ -154,7 +151,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                     pending.id(), request.session().get(), request.payload(), withinMillis, ears);
         }
         if (request.kind() == ClientRequest.Kind.OPEN_SESSION) {
-            // It is asked for again then: a node does not keep it for a service that ended.
+            // Capped, so that a node does not keep the request of a stopped service. It is resent.
             long patience = Math.min(withinMillis, OPENING.toMillis());
             return new ClientWire.OpenSessionRequest(pending.id(), patience, ears);
         }
@@ -185,8 +182,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     }
 
     /**
-     * Other nodes take over at once what can be repeated. The rest stays until the node itself was
-     * asked: only the way between the two may be closed.
+     * Sends repeatable requests to another node at once. The others wait for a liveness check of
+     * the suspected node, because only its link to the reporting node may have failed.
      */
     private void doubt(String address, String reason) {
         if (!doubted.add(address)) return;
@@ -221,11 +218,11 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         return holders;
     }
 
-    /** Requests that another node has are answered from there. */
+    /** Switches to the gateway if there is none, or if it leads. Sent requests are not moved. */
     private void onOpened(ClientWire.Connected connected) {
         boolean known = gateway.equals(Optional.of(connected.gateway()));
         if (known || !(gateway.isEmpty() || connected.leads())) return;
-        // It said so before it ended, or before the cluster downed its node.
+        // Ignore a message sent before the gateway terminated, or before its node was downed.
         if (pendingRequests.hasEnded(connected.gateway())) return;
         if (doubted.contains(nodes.addressOf(connected.gateway()))) return;
         if (!nodes.isReachable(connected.gateway())) return;
@@ -236,29 +233,24 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     }
 
     private void onAnswered(ClientWire.Answered answered) {
-        // The node may be about to stop, or its replica has. The next node gets the request: that
-        // may be the leader's, which answered meanwhile.
-        if (isNotServing(answered.outcome())
+        // The node may be about to stop, or its replica has stopped. The request goes to the next
+        // gateway, which may be the leader's if that has responded meanwhile.
+        if (PendingRequests.isNotServing(answered.outcome())
                 && pendingRequests.holderOf(answered.id()).equals(gateway)) {
             gateway = Optional.empty();
         }
         pendingRequests.settle(answered.id(), answered.outcome());
     }
 
-    private static boolean isNotServing(Outcome<?> outcome) {
-        return outcome instanceof Outcome.Rejected<?> rejected
-                && rejected.rejection() instanceof Rejection.NotServing;
-    }
-
     private Behavior<Command> onWake() {
         pendingRequests.expire(nowMillis());
         long sinceMillis = nowMillis() - lookedAtMillis;
         boolean meets = nodes.beginsToMeet(sinceMillis);
-        // A paused node stays a member for long. Its requests do not wait for its downing.
+        // A paused node stays a member for a long time. Do not wait until it is downed.
         for (String address : nodes.unreachable()) {
             if (!holdersAt(address).isEmpty()) doubt(address, UNREACHABLE);
         }
-        // A node that leaves still responds to what it has. The next request goes elsewhere.
+        // A leaving node still responds to the requests it has. New requests go elsewhere.
         if (gateway.filter(nodes::isReachable).isEmpty()) {
             gateway.ifPresent(away -> pendingRequests.takeBack("the node " + away + " is away"));
             gateway = Optional.empty();
@@ -269,7 +261,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         return dispatch();
     }
 
-    /** Asks every node that may host the group; the first is taken, until the leader's answers. */
+    /** Contacts every node that may host the group. The first is used until the leader responds. */
     private void connect() {
         asked = false;
         lookedAtMillis = nowMillis();

@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 /**
  * A request of a client in this JVM.
  *
- * @param payload empty for what an operator asks for
- * @param session of a command that is applied once, however often it is sent
- * @param consistency of a query
- * @param within how long its outcome may take
- * @param outcome is told once, on whatever thread; must not block
+ * @param payload empty for a kind without arguments
+ * @param session present for a command that is applied once, however often it is sent
+ * @param consistency applies to queries only
+ * @param within the timeout
+ * @param outcome called once, on any thread; must not block
  */
 public record ClientRequest(
         Kind kind,
@@ -24,31 +24,29 @@ public record ClientRequest(
         Consistency consistency,
         Duration within,
         Consumer<Outcome<Payload>> outcome) {
-    /** The kind of a request. */
     public enum Kind {
         /** A command, which may change the state. */
         COMMAND,
-        /** A session to be opened. */
         OPEN_SESSION,
         /** Closes a session, whose id is the payload. Can be repeated. */
         CLOSE_SESSION,
-        /** A snapshot at an entry that is yet to be written. */
+        /** Takes a snapshot at a new entry. */
         MARK,
-        /** A new epoch of the leader that serves. */
+        /** Starts a new epoch under the serving leader. */
         PROMOTE,
-        /** Moves the leader to another node. */
+        /** Transfers leadership to another node. */
         STEP_DOWN,
-        /** The members of the group. */
+        /** Reads the membership. */
         MEMBERS,
-        /** Changes the members of the group, as the payload says. */
+        /** A membership change, which the payload describes. */
         CHANGE_MEMBERS,
         /** Acknowledges events of an outbox, as the payload says. Can be repeated. */
         ACKNOWLEDGE,
-        /** A query, which changes nothing: it may be asked again. */
+        /** A query, which changes nothing. Can be repeated. */
         QUERY,
-        /** Asks how far the log is committed now. */
+        /** Requests the current commit index (Raft's ReadIndex). */
         CONFIRM,
-        /** Asks for news of the node itself. */
+        /** A long poll on the contacted node itself. */
         WATCH
     }
 
@@ -85,12 +83,12 @@ public record ClientRequest(
         return new ClientRequest(kind, payload, session, consistency, within, another);
     }
 
-    /** Whether it is about the members of the group, of which older versions know nothing. */
+    /** Whether it is a membership request, which older versions do not support. */
     public boolean isOfMembers() {
         return kind == Kind.MEMBERS || kind == Kind.CHANGE_MEMBERS;
     }
 
-    /** Whether its outcome is unknown when the actor that has it ends. */
+    /** Whether it is a write, whose outcome is unknown if its receiver terminates. */
     public boolean changes() {
         return switch (kind) {
             case QUERY, WATCH, CONFIRM, CLOSE_SESSION, MEMBERS -> false;

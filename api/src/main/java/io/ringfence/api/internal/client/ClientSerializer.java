@@ -3,7 +3,6 @@ package io.ringfence.api.internal.client;
 import static java.util.Map.entry;
 
 import akka.actor.ExtendedActorSystem;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.SerializerWithStringManifest;
@@ -23,8 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The messages between services and nodes as bytes, and back. The manifest is the version and the
- * kind, {@code C1:Asked}.
+ * Serializes the messages between services and nodes. A manifest consists of the version and the
+ * kind, such as {@code C1:Asked}.
  */
 public final class ClientSerializer extends SerializerWithStringManifest {
     /** "RF_" and 3. */
@@ -66,14 +65,14 @@ public final class ClientSerializer extends SerializerWithStringManifest {
     public byte[] toBinary(Object message) {
         if (message instanceof ClientWire.Connect m) {
             return ClientProto.Knock.newBuilder()
-                    .setReplyTo(text(m.replyTo()))
+                    .setReplyTo(refs.text(m.replyTo()))
                     .setTakesNews(m.takesNews())
                     .build()
                     .toByteArray();
         }
         if (message instanceof ClientWire.Connected m) {
             return ClientProto.Opened.newBuilder()
-                    .setDoor(text(m.gateway()))
+                    .setDoor(refs.text(m.gateway()))
                     .setTakesBundles(m.takesBundles())
                     .setLeads(m.leads())
                     .build()
@@ -118,7 +117,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     .setCloses(m.closes())
                     .setPayload(ProtoValues.bytes(m.payload()))
                     .setWithinMillis(m.withinMillis())
-                    .setReplyTo(text(m.replyTo()))
+                    .setReplyTo(refs.text(m.replyTo()))
                     .build()
                     .toByteArray();
         }
@@ -130,7 +129,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     .setIndex(m.consistency().index().value())
                     .setQuery(ProtoValues.bytes(m.query()))
                     .setWithinMillis(m.withinMillis())
-                    .setReplyTo(text(m.replyTo()))
+                    .setReplyTo(refs.text(m.replyTo()))
                     .build()
                     .toByteArray();
         }
@@ -140,7 +139,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     .setSession(SessionFormat.record(m.session()))
                     .setPayload(ProtoValues.bytes(m.payload()))
                     .setWithinMillis(m.withinMillis())
-                    .setReplyTo(text(m.replyTo()))
+                    .setReplyTo(refs.text(m.replyTo()))
                     .build()
                     .toByteArray();
         }
@@ -148,7 +147,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
             return ClientProto.AskedForSession.newBuilder()
                     .setId(m.id())
                     .setWithinMillis(m.withinMillis())
-                    .setReplyTo(text(m.replyTo()))
+                    .setReplyTo(refs.text(m.replyTo()))
                     .build()
                     .toByteArray();
         }
@@ -157,14 +156,14 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     .setId(m.id())
                     .setWatch(ProtoValues.bytes(m.watch()))
                     .setWithinMillis(m.withinMillis())
-                    .setReplyTo(text(m.replyTo()))
+                    .setReplyTo(refs.text(m.replyTo()))
                     .build()
                     .toByteArray();
         }
         throw new AssertionError("no bytes for " + asked);
     }
 
-    /** Throws {@link IllegalArgumentException}: such a message is logged and dropped. */
+    /** Throws {@link IllegalArgumentException} if malformed; Akka logs and drops the message. */
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
         try {
@@ -203,12 +202,12 @@ public final class ClientSerializer extends SerializerWithStringManifest {
 
     private ClientWire.Connect connect(ClientProto.Knock r) {
         ProtoValues.present(r.hasReplyTo());
-        return new ClientWire.Connect(ref(r.getReplyTo()), r.getTakesNews());
+        return new ClientWire.Connect(refs.ref(r.getReplyTo()), r.getTakesNews());
     }
 
     private ClientWire.Connected opened(ClientProto.Opened r) {
         ProtoValues.present(r.hasDoor());
-        return new ClientWire.Connected(ref(r.getDoor()), r.getTakesBundles(), r.getLeads());
+        return new ClientWire.Connected(refs.ref(r.getDoor()), r.getTakesBundles(), r.getLeads());
     }
 
     private static ClientWire.ProcessEnded ended(ClientProto.ProcessEnded r) {
@@ -225,7 +224,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                 r.getCloses(),
                 ProtoValues.payload(r.getPayload()),
                 r.getWithinMillis(),
-                ref(r.getReplyTo()));
+                refs.ref(r.getReplyTo()));
     }
 
     private ClientWire.ReadRequest asked(ClientProto.AskedToRead r) {
@@ -241,7 +240,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                 consistency,
                 ProtoValues.payload(r.getQuery()),
                 r.getWithinMillis(),
-                ref(r.getReplyTo()));
+                refs.ref(r.getReplyTo()));
     }
 
     private ClientWire.SessionRequest asked(ClientProto.AskedInSession r) {
@@ -252,13 +251,13 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                 SessionFormat.inSession(r.getSession()),
                 ProtoValues.payload(r.getPayload()),
                 r.getWithinMillis(),
-                ref(r.getReplyTo()));
+                refs.ref(r.getReplyTo()));
     }
 
     private ClientWire.OpenSessionRequest asked(ClientProto.AskedForSession r) {
         ProtoValues.present(r.hasId() && r.hasWithinMillis() && r.hasReplyTo());
         return new ClientWire.OpenSessionRequest(
-                r.getId(), r.getWithinMillis(), ref(r.getReplyTo()));
+                r.getId(), r.getWithinMillis(), refs.ref(r.getReplyTo()));
     }
 
     private ClientWire.WatchRequest asked(ClientProto.AskedToWatch r) {
@@ -267,7 +266,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                 r.getId(),
                 ProtoValues.payload(r.getWatch()),
                 r.getWithinMillis(),
-                ref(r.getReplyTo()));
+                refs.ref(r.getReplyTo()));
     }
 
     private static ClientWire.Answered answered(ClientProto.Answered r) {
@@ -279,13 +278,5 @@ public final class ClientSerializer extends SerializerWithStringManifest {
         ProtoValues.present(r.getAnswersCount() > 0);
         return new ClientWire.AnsweredAll(
                 r.getAnswersList().stream().map(ClientSerializer::answered).toList());
-    }
-
-    private String text(ActorRef<?> ref) {
-        return refs.text(ref);
-    }
-
-    private <T> ActorRef<T> ref(String text) {
-        return refs.ref(text);
     }
 }

@@ -19,11 +19,12 @@ import akka.cluster.MemberStatus;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reports to an actor when others have stopped. Akka's own death watch goes by addresses, and is
- * wrong in two ways.
+ * Notifies an actor when other actors have stopped. Akka's own death watch relies on addresses, and
+ * is wrong in two ways.
  *
  * <p>It silently drops a watch unless the watched actor's node is known to be {@code Up} or {@code
  * WeaklyUp}. Until then the watch is repeated, and the actor is polled.
@@ -34,9 +35,7 @@ import java.util.function.Function;
  * the actor may be alive, on a node whose joining is not known here yet.
  */
 public final class DeathWatch {
-    /**
-     * How long an actor has to respond, and how often a watch is repeated until Akka accepts it.
-     */
+    /** The response timeout, and the interval at which a watch is retried until Akka accepts it. */
     static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
 
     private final ActorRef<Object> watcher;
@@ -52,8 +51,8 @@ public final class DeathWatch {
     }
 
     /**
-     * @param owner what it watches is forgotten when it restarts
-     * @param ended what the owner is told
+     * @param owner the watching actor, whose watches are dropped when it restarts
+     * @param ended creates the message for the owner
      */
     public static <M> DeathWatch of(ActorContext<M> owner, Function<ActorRef<?>, M> ended) {
         return of(owner, ended, CHECK_INTERVAL);
@@ -62,11 +61,11 @@ public final class DeathWatch {
     static <M> DeathWatch of(
             ActorContext<M> owner, Function<ActorRef<?>, M> ended, Duration checkInterval) {
         ActorRef<M> self = owner.getSelf();
-        Told told = watched -> self.tell(ended.apply(watched));
-        return new DeathWatch(owner.spawnAnonymous(Watcher.create(told, checkInterval)));
+        Consumer<ActorRef<?>> listener = watched -> self.tell(ended.apply(watched));
+        return new DeathWatch(owner.spawnAnonymous(Watcher.create(listener, checkInterval)));
     }
 
-    /** It may have ended before. Nothing changes if it is watched. */
+    /** The actor may already have stopped. Watching it twice has no further effect. */
     public void watch(ActorRef<?> watched) {
         watcher.tell(new Begin(watched));
     }
@@ -75,16 +74,12 @@ public final class DeathWatch {
         watcher.tell(new End(watched));
     }
 
-    private interface Told {
-        void ended(ActorRef<?> watched);
-    }
-
     private static final class Watcher extends AbstractBehavior<Object> {
         private static final Set<MemberStatus> UP =
                 Set.of(MemberStatus.up(), MemberStatus.weaklyUp());
 
         private final TimerScheduler<Object> timers;
-        private final Told told;
+        private final Consumer<ActorRef<?>> listener;
         private final Duration checkInterval;
         private final Set<ActorRef<?>> all = new HashSet<>();
 
@@ -94,21 +89,22 @@ public final class DeathWatch {
         /** Actors that Akka reported as terminated, and that have not responded since. */
         private final Set<ActorRef<?>> unanswered = new HashSet<>();
 
-        static Behavior<Object> create(Told told, Duration checkInterval) {
+        static Behavior<Object> create(Consumer<ActorRef<?>> listener, Duration checkInterval) {
             return Behaviors.setup(
                     context ->
                             Behaviors.withTimers(
-                                    timers -> new Watcher(context, timers, told, checkInterval)));
+                                    timers ->
+                                            new Watcher(context, timers, listener, checkInterval)));
         }
 
         private Watcher(
                 ActorContext<Object> context,
                 TimerScheduler<Object> timers,
-                Told told,
+                Consumer<ActorRef<?>> listener,
                 Duration checkInterval) {
             super(context);
             this.timers = timers;
-            this.told = told;
+            this.listener = listener;
             this.checkInterval = checkInterval;
         }
 
@@ -206,7 +202,7 @@ public final class DeathWatch {
 
         private Behavior<Object> ended(ActorRef<?> watched) {
             forget(watched);
-            told.ended(watched);
+            listener.accept(watched);
             return this;
         }
 

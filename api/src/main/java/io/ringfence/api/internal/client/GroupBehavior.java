@@ -8,12 +8,11 @@ import io.ringfence.api.GroupMessage;
 import io.ringfence.protocol.ServingState;
 import java.util.function.BiConsumer;
 
-/** A group as an actor, on a node and in a service alike: each message is a request's. */
+/** The actor behind {@code ref()}, on a node or in a service. Each message is one request. */
 public final class GroupBehavior {
     private GroupBehavior() {}
 
     /**
-     * @param requester sends the requests
      * @param serving subscribes an actor to the serving state. Called in the actor
      */
     public static <C, R> Behavior<GroupMessage<C, R>> create(

@@ -13,18 +13,15 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/**
- * The members that may host a group, as this one sees the cluster now, and which of them know the
- * service.
- */
+/** The cluster members that may host a group, and which of them know this service. */
 final class HostingNodes {
     private static final String ROLE = "ringfence";
 
-    /** Nobody becomes a full member while another is unreachable and not downed. */
+    /** Includes joining nodes, since none becomes {@code Up} while a member is unreachable. */
     private static final Set<MemberStatus> STATUSES =
             Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
 
-    /** The pause before a node is asked again that did not answer. Doubles. */
+    /** The initial backoff before a node that did not respond is contacted again. */
     private static final long PAUSE_MILLIS = 2_000;
 
     private static final long PAUSE_MAX_MILLIS = 64_000;
@@ -34,7 +31,7 @@ final class HostingNodes {
     private final Cluster cluster;
     private final String group;
 
-    /** The addresses of those that answered. */
+    /** The addresses of the nodes that responded. */
     private final Set<String> knownAt = new HashSet<>();
 
     private Set<String> seen = Set.of();
@@ -48,9 +45,9 @@ final class HostingNodes {
     }
 
     /**
-     * The addresses of those that are reachable. A node that resumes from a pause marks all others
-     * as unreachable, and the marks stay if it is paused again. So when no node is left, this
-     * node's own failure detector decides.
+     * The addresses of the reachable nodes. A node that resumes from a pause marks all others as
+     * unreachable, and the marks stay if it is paused again. So when no node is left, this node's
+     * own failure detector decides.
      */
     Set<String> addresses() {
         Set<Member> unreachable = cluster.state().getUnreachable();
@@ -83,7 +80,7 @@ final class HostingNodes {
         return unreachable;
     }
 
-    /** The actor at that address that accepts requests, if it hosts the group. */
+    /** The gateway at that address, which exists only if the node hosts the group. */
     ActorRef<ClientWire.ToNode> gatewayAt(String address) {
         return resolver.resolveActorRef(address + ClientWire.pathOf(group));
     }
@@ -103,16 +100,16 @@ final class HostingNodes {
         knownAt.add(addressOf(gateway));
     }
 
-    /** Another process may answer there next. */
+    /** Forgets the node, because another process may start at its address. */
     void ended(String address) {
         knownAt.remove(address);
     }
 
     /**
-     * Whether some node is to be asked that does not know the service yet, and could not tell it
-     * anything. One may host other groups only, and never answers.
+     * Whether it is time to contact a node that does not know this service yet, and so cannot
+     * notify it. Backs off, because a node that hosts only other groups never responds.
      *
-     * @param sinceMillis how long ago all were asked
+     * @param sinceMillis the time since all nodes were last contacted
      */
     boolean beginsToMeet(long sinceMillis) {
         Set<String> now = addresses();

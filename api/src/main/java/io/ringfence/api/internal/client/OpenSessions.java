@@ -13,12 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
-/**
- * The sessions of this JVM's that are open: they are closed when its actor system stops, once its
- * services have.
- */
+/** The open sessions of a client. Coordinated shutdown closes them in its service-stop phase. */
 final class OpenSessions {
-    /** When there are more, only the newest are closed. By default a group has no more sessions. */
+    /** Only this many of the newest sessions are closed. It is a group's default session limit. */
     private static final int KNOWN_MAX = 1_000;
 
     private static final Duration CLOSING = Duration.ofSeconds(1);

@@ -18,32 +18,30 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The requests of this JVM's clients that have no outcome yet; each gets exactly one. A command of
- * a session is sent again until its time is over, for it is applied once; of another one, whoever
- * was handed it is the only one that has it. For one thread at a time.
+ * The requests of this JVM's clients that have no outcome yet; each gets exactly one. A session
+ * command is resent until its deadline, because it is deduplicated. Any other command is held by at
+ * most one receiver at a time. Not thread-safe.
  *
- * @param <T> where requests are handed to: a leader, or a node that knows it
+ * @param <T> a receiver of requests: a leader, or a node that knows the leader
  */
 public final class PendingRequests<T> {
-    /** How long to wait for an answer before a command of a session is sent again. Doubles. */
+    /** The initial wait for a response before a session command is resent. Doubles. */
     private static final long RESEND_MILLIS = 2_000;
 
-    /** The pause before it is, once it was answered without being settled; doubles. */
+    /** The base of the backoff before a resend, after a response that was not final. */
     private static final long PAUSE_MILLIS = 50;
 
     private static final int DOUBLINGS_MAX = 5;
 
-    /** After a receiver's end, what it had sent before arrives within this time. */
+    /** How long the messages of a terminated receiver may still be in flight. */
     public static final Duration LAST_WORDS = Duration.ofSeconds(2);
 
     /**
-     * One request.
-     *
-     * @param at who has it now; empty while it waits
-     * @param reason why it waits
-     * @param due when it is sent again
-     * @param sent how often it was handed to somebody
-     * @param doubtful whether it may have been applied already
+     * @param at the current receiver; empty while the request waits
+     * @param reason why the request waits
+     * @param due when the request is resent
+     * @param sent how often the request was sent
+     * @param doubtful whether the request may have been applied already
      */
     public record PendingRequest<T>(
             long id,
@@ -86,19 +84,16 @@ public final class PendingRequests<T> {
         }
     }
 
-    /**
-     * Were never handed to anybody, in the order of their arrival. All are newer than those that
-     * wait.
-     */
+    /** Requests that were never sent, in arrival order. All are newer than the waiting ones. */
     private List<PendingRequest<T>> fresh = new ArrayList<>();
 
     private final TreeMap<Long, PendingRequest<T>> waiting = new TreeMap<>();
     private final Map<Long, PendingRequest<T>> handed = new LinkedHashMap<>();
 
-    /** Wait for a while before they wait for somebody to be handed to. */
+    /** Requests in backoff. They move to {@link #waiting} when they are due. */
     private final TreeMap<Long, PendingRequest<T>> paused = new TreeMap<>();
 
-    /** Who ended a moment ago. */
+    /** Receivers that terminated recently. */
     private final Set<Object> ended = new HashSet<>();
 
     private final String idle;
@@ -106,8 +101,8 @@ public final class PendingRequests<T> {
     private long nowMillis;
 
     /**
-     * @param first a random number, so that late answers to an earlier instance match no request
-     * @param idle why a request waits that was never sent
+     * @param first a random number, so that late responses to an earlier instance match no request
+     * @param idle the reason given for a request that was never sent
      */
     public PendingRequests(long first, String idle) {
         this.last = first >>> 2;
@@ -128,8 +123,8 @@ public final class PendingRequests<T> {
     }
 
     /**
-     * All that wait, in the order they came; from now on that one has them. None if it ended: it
-     * would never answer.
+     * Assigns all waiting requests to the receiver, and returns them in arrival order. Returns none
+     * if the receiver has terminated.
      */
     public List<PendingRequest<T>> handAllTo(T target) {
         if (hasEnded(target) || (fresh.isEmpty() && waiting.isEmpty())) return List.of();
@@ -143,7 +138,7 @@ public final class PendingRequests<T> {
         return all;
     }
 
-    /** A request that was certainly not applied, for want of a leader, waits for the next one. */
+    /** Handles a response. A request that was rejected for lack of a leader waits for the next. */
     public void settle(long id, Outcome<Payload> outcome) {
         PendingRequest<T> pending = handed.remove(id);
         if (pending == null) settleLate(id, outcome);
@@ -152,7 +147,7 @@ public final class PendingRequests<T> {
         else end(pending, outcome);
     }
 
-    /** It was taken back meanwhile: the first answer counts, and an earlier refusal does not. */
+    /** After a request was taken back, only {@code Done} for a session command completes it. */
     private void settleLate(long id, Outcome<Payload> outcome) {
         TreeMap<Long, PendingRequest<T>> where = paused.containsKey(id) ? paused : waiting;
         PendingRequest<T> pending = where.get(id);
@@ -162,7 +157,7 @@ public final class PendingRequests<T> {
         end(pending, outcome);
     }
 
-    /** Whether a command of a session, so answered, is to be sent again. */
+    /** Whether a repeatable write has to be resent after this outcome. */
     private static boolean goesOn(PendingRequest<?> pending, Outcome<Payload> outcome) {
         if (!pending.request().repeatableWrite()) return false;
         if (outcome instanceof Outcome.Unknown<Payload>) return true;
@@ -178,7 +173,7 @@ public final class PendingRequests<T> {
         paused.put(pending.id(), pending.backInDoubt(reason, due));
     }
 
-    private static boolean isNotServing(Outcome<Payload> outcome) {
+    static boolean isNotServing(Outcome<Payload> outcome) {
         return outcome instanceof Outcome.Rejected<Payload> rejected
                 && rejected.rejection() instanceof Rejection.NotServing;
     }
@@ -191,22 +186,22 @@ public final class PendingRequests<T> {
                 : Describe.rejection(rejection);
     }
 
-    /** That receiver takes nothing more. Answers that it gave before may still be on the way. */
+    /** The receiver accepts no more requests. Its earlier responses may still be in flight. */
     public void ended(Object target) {
         ended.add(target);
     }
 
-    /** {@link #LAST_WORDS} after its end. If it is still heard then, the news of that was wrong. */
+    /** Call {@link #LAST_WORDS} after {@link #ended}. A receiver that still sends then is alive. */
     public void forget(Object target) {
         ended.remove(target);
     }
 
-    /** Its end may be heard of before its last words, which then count for nothing. */
+    /** A termination notice may overtake the receiver's last messages, which must not revive it. */
     public boolean hasEnded(Object target) {
         return ended.contains(target);
     }
 
-    /** That receiver will not answer any more. The outcome of its commands is unknown. */
+    /** The receiver will never respond. Its requests are retried if repeatable, else unknown. */
     public void gone(Object target, String reason) {
         for (PendingRequest<T> pending : handedTo(target)) {
             handed.remove(pending.id());
@@ -219,12 +214,11 @@ public final class PendingRequests<T> {
         waiting.put(pending.id(), pending.backInDoubt(reason, nowMillis));
     }
 
-    /** The receiver that has that request now, if any. */
     public Optional<T> holderOf(long id) {
         return Optional.ofNullable(handed.get(id)).flatMap(PendingRequest::at);
     }
 
-    /** All who have a request now. */
+    /** The receivers with requests in flight. */
     public Set<T> holders() {
         Set<T> holders = new LinkedHashSet<>();
         for (PendingRequest<T> pending : handed.values()) holders.add(pending.at().get());
@@ -235,15 +229,12 @@ public final class PendingRequests<T> {
         return handed.values().stream().filter(e -> e.at().get().equals(target)).toList();
     }
 
-    /**
-     * A query changes nothing, and a command of a session is applied once: another may be asked
-     * without waiting for the first.
-     */
+    /** Takes back all repeatable requests in flight, so that they can go to another receiver. */
     public void takeBack(String reason) {
         takeBack(List.copyOf(handed.values()), reason);
     }
 
-    /** The same for what that receiver has. */
+    /** Takes back the repeatable requests of one receiver. */
     public void takeBackFrom(Object target, String reason) {
         takeBack(handedTo(target), reason);
     }
@@ -274,9 +265,7 @@ public final class PendingRequests<T> {
         fresh.clear();
     }
 
-    /**
-     * Searching at each tick costs less than keeping all requests in the order of their deadlines.
-     */
+    /** Scanning at each tick costs less than keeping all requests sorted by deadline. */
     private List<PendingRequest<T>> overdue() {
         return Stream.of(waiting, paused, handed)
                 .flatMap(some -> some.values().stream())
@@ -289,12 +278,15 @@ public final class PendingRequests<T> {
 
     private void expireHanded(PendingRequest<T> pending) {
         String reason = "no answer within " + pending.request().within().toMillis() + " ms";
-        end(
-                pending,
-                pending.request().changes() ? new Outcome.Unknown<>(reason) : notServing(reason));
+        end(pending, withoutResponse(pending, reason));
     }
 
-    /** Sends requests again whose pause is over, or that had no answer for long. */
+    /** The outcome of a request in flight that gets no response. */
+    private static Outcome<Payload> withoutResponse(PendingRequest<?> pending, String reason) {
+        return pending.request().changes() ? new Outcome.Unknown<>(reason) : notServing(reason);
+    }
+
+    /** Requeues the requests whose backoff is over, and repeatable writes that got no response. */
     private void resend() {
         for (PendingRequest<T> pending : List.copyOf(paused.values())) {
             if (pending.due() > nowMillis) continue;
@@ -311,12 +303,12 @@ public final class PendingRequests<T> {
         }
     }
 
-    /** For a request that no node has now. */
+    /** The outcome of a request that is not in flight. */
     private static Outcome<Payload> giveUp(PendingRequest<?> pending, String reason) {
         return pending.doubtful() ? new Outcome.Unknown<>(reason) : notServing(reason);
     }
 
-    /** This JVM's part ends. */
+    /** Completes all requests, at shutdown. */
     public void giveUp(String reason) {
         waitWithFresh();
         for (TreeMap<Long, PendingRequest<T>> unsent : List.of(waiting, paused)) {
@@ -326,11 +318,7 @@ public final class PendingRequests<T> {
             unsent.clear();
         }
         for (PendingRequest<T> pending : List.copyOf(handed.values())) {
-            end(
-                    pending,
-                    pending.request().changes()
-                            ? new Outcome.Unknown<>(reason)
-                            : notServing(reason));
+            end(pending, withoutResponse(pending, reason));
         }
         handed.clear();
     }
@@ -340,7 +328,6 @@ public final class PendingRequests<T> {
     }
 
     private void end(PendingRequest<T> pending, Outcome<Payload> outcome) {
-
         pending.request().outcome().accept(certain(pending, outcome));
     }
 

@@ -15,28 +15,24 @@ import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 
 /**
- * Requests that were waiting for the same one at the same time, and go there in one message: for
- * many small ones a message is more work than what it carries.
+ * Combines the requests that wait for the same receiver into one message. For small requests, a
+ * message costs more than its payload.
  */
 public final class RequestBatches {
     static final int REQUESTS_MAX = 512;
 
-    /**
-     * With the rest of the message, well below the smallest frame, which is Akka's default of 256
-     * KiB.
-     */
+    /** Leaves ample room in the smallest frame, which is Akka's default of 256 KiB. */
     static final int BYTES_MAX = 64 << 10;
 
-    /** More than most rejections take; no reason is longer than a message may be. */
+    /** An estimate that exceeds the size of most rejections. */
     private static final int REJECTION_BYTES = 1_024;
 
     private RequestBatches() {}
 
     /**
-     * All requests in order, in bundles. A request that is larger than a bundle is alone in its
-     * own.
+     * Splits the requests into batches, in order. An oversized request gets its own batch.
      *
-     * @param taken whether the receiver knows bundles. Older versions do not
+     * @param taken whether the receiver supports batches. Older versions do not
      */
     public static <T> List<List<PendingRequest<T>>> of(
             List<PendingRequest<T>> waiting, boolean taken) {
@@ -45,16 +41,12 @@ public final class RequestBatches {
                 : waiting.stream().map(List::of).toList();
     }
 
-    /** Older versions would drop a whole bundle for a request about members, so that goes alone. */
+    /** A membership request goes alone, because older versions would drop its whole batch. */
     private static int size(ClientRequest request) {
         return request.isOfMembers() ? BYTES_MAX + 1 : request.payload().size();
     }
 
-    /**
-     * In their order, into parts that fit a message each.
-     *
-     * @param size of one, in bytes
-     */
+    /** Splits the items, in order, into parts that each fit one message. Sizes are in bytes. */
     public static <E> List<List<E>> split(List<E> all, ToIntFunction<E> size) {
         List<List<E>> parts = new ArrayList<>();
         int first = 0;
@@ -80,8 +72,7 @@ public final class RequestBatches {
     }
 
     /**
-     * @param takesAnswers whether the sender takes several answers in one message
-     * @param serializer of each request
+     * @param takesAnswers whether the sender accepts several responses in one message
      */
     public static byte[] encode(
             List<?> requests, boolean takesAnswers, SerializerWithStringManifest serializer) {
@@ -96,10 +87,9 @@ public final class RequestBatches {
     }
 
     /**
-     * @param kind the type of the requests
-     * @param making creates the bundle, given the requests and whether the sender takes several
-     *     answers in one message
-     * @throws IllegalArgumentException when a request is malformed
+     * @param making creates the batch from the requests and from whether the sender accepts several
+     *     responses in one message
+     * @throws IllegalArgumentException if a request is malformed
      */
     public static <T, B> B decode(
             byte[] bytes,

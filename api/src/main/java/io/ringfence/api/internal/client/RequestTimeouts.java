@@ -30,9 +30,6 @@ final class RequestTimeouts {
     private int purgeAt = PURGED_FROM;
     private boolean scheduled;
 
-    /**
-     * @param callbacks completes the stages
-     */
     RequestTimeouts(CallMonitor.Timer timer, LongSupplier nanos, Executor callbacks) {
         this.timer = timer;
         this.nanos = nanos;

@@ -19,11 +19,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A group's commands and queries as payloads, and its replies back: what is the same for a client
- * on a node and for one in a service. Safe for use by any thread.
+ * Encodes a group's commands and queries, and decodes its replies. Clients on a node and in a
+ * service share this class. Thread-safe. The returned stages never complete exceptionally.
  */
 public final class Requester<C, R> {
-    // The receiver keeps the deadline. This one counts only when the receiver has ended.
+    // The receiver enforces the deadline. This margin covers a receiver that is busy or stopped.
     private static final Duration GRACE = Duration.ofSeconds(1);
     private static final Duration WITHIN_MAX = Duration.ofDays(1);
     private static final String ENDED = "this node stops";
@@ -42,8 +42,8 @@ public final class Requester<C, R> {
 
     /**
      * @param commandBytesMax the limit for an encoded command or query
-     * @param system of the actor that takes the requests
-     * @param taker gives each request one outcome, unless its actor system ends
+     * @param system the system of the actor that receives the requests
+     * @param taker gives each request one outcome, unless its actor system terminates
      */
     public Requester(
             Callbacks callbacks,
@@ -69,23 +69,17 @@ public final class Requester<C, R> {
         return sessions;
     }
 
-    /**
-     * Never completes exceptionally.
-     *
-     * @param kind a command or a query
-     */
+    /** Sends a command or a query. */
     public CompletionStage<Outcome<R>> request(
             ClientRequest.Kind kind, C request, Duration within) {
         return request(request, p -> new ClientRequest(kind, p, bounded(within), outcome -> {}));
     }
 
-    /** Never completes exceptionally. */
     public CompletionStage<Outcome<R>> request(InSession session, C command, Duration within) {
         return request(
                 command, p -> ClientRequest.inSession(session, p, bounded(within), outcome -> {}));
     }
 
-    /** Never completes exceptionally. */
     public CompletionStage<Outcome<R>> query(C query, Consistency consistency, Duration within) {
         return request(
                 query, p -> ClientRequest.query(p, consistency, bounded(within), outcome -> {}));
@@ -105,21 +99,13 @@ public final class Requester<C, R> {
         return ask(asking.apply(payload)).thenApply(this::decoded);
     }
 
-    /** Never completes exceptionally. */
     public CompletionStage<Outcome<OpenedSession>> openSession(Duration within) {
-        return ask(new ClientRequest(
-                        ClientRequest.Kind.OPEN_SESSION,
-                        Payload.EMPTY,
-                        bounded(within),
-                        outcome -> {}))
+        return order(ClientRequest.Kind.OPEN_SESSION, Payload.EMPTY, within)
                 .thenApply(o -> mapped(o, Requester::opened));
     }
 
-    /** Never completes exceptionally. */
     public CompletionStage<Outcome<EntryId>> closeSession(EntryId session, Duration within) {
-        Payload which = SessionFormat.encode(session);
-        return ask(new ClientRequest(
-                        ClientRequest.Kind.CLOSE_SESSION, which, bounded(within), outcome -> {}))
+        return order(ClientRequest.Kind.CLOSE_SESSION, SessionFormat.encode(session), within)
                 .thenApply(Requester::entry);
     }
 
@@ -127,29 +113,23 @@ public final class Requester<C, R> {
         return SessionFormat.opened(done.result(), done.at());
     }
 
-    /**
-     * Asks for what an operator wants; an entry is the result. Never completes exceptionally.
-     *
-     * @param kind neither a command nor a query
-     */
+    /** Sends an administrative request whose result is an entry id. */
     public CompletionStage<Outcome<EntryId>> order(ClientRequest.Kind kind, Duration within) {
-        return ask(new ClientRequest(kind, Payload.EMPTY, bounded(within), outcome -> {}))
-                .thenApply(Requester::entry);
+        return order(kind, Payload.EMPTY, within).thenApply(Requester::entry);
     }
 
-    /** The same with a payload, and with one as the result. Never completes exceptionally. */
+    /** Sends a request whose payload and result do not pass through the codec. */
     public CompletionStage<Outcome<Payload>> order(
             ClientRequest.Kind kind, Payload payload, Duration within) {
         return ask(new ClientRequest(kind, payload, bounded(within), outcome -> {}));
     }
 
-    /** Asks a node for news. {@link WatchFormat} encodes the payload. */
+    /** Long-polls a node. {@link WatchFormat} encodes the payload. */
     CompletionStage<Outcome<Payload>> watch(Payload watch, Duration within) {
-        return ask(
-                new ClientRequest(ClientRequest.Kind.WATCH, watch, bounded(within), outcome -> {}));
+        return order(ClientRequest.Kind.WATCH, watch, within);
     }
 
-    /** Nothing is taken any more. */
+    /** Whether the actor system has terminated. */
     boolean hasEnded() {
         return end.isDone();
     }
@@ -159,7 +139,7 @@ public final class Requester<C, R> {
     }
 
     /**
-     * @param wanted with a timeout that clocks can measure, and without a receiver
+     * @param wanted has a {@link #bounded} timeout. Its outcome consumer is replaced
      */
     private CompletableFuture<Outcome<Payload>> ask(ClientRequest wanted) {
         if (end.isDone()) return CompletableFuture.completedFuture(notTaken());
@@ -170,14 +150,12 @@ public final class Requester<C, R> {
         return outcome;
     }
 
-    /** The entry that is the result. */
+    /** Replaces the result with its entry id. */
     public static Outcome<EntryId> entry(Outcome<Payload> outcome) {
         return mapped(outcome, Outcome.Done::at);
     }
 
-    /**
-     * Outcomes without a result stay as they are. A result that cannot be read becomes an error.
-     */
+    /** Decodes the result of {@code Done}. An undecodable result becomes {@code Unknown}. */
     public static <T> Outcome<T> mapped(
             Outcome<Payload> outcome, Function<Outcome.Done<Payload>, T> reading) {
         if (outcome instanceof Outcome.Rejected<Payload> o) {
@@ -198,7 +176,7 @@ public final class Requester<C, R> {
         }
     }
 
-    /** No clock takes a time below zero, or a very long one. */
+    /** Clamps a timeout to between zero and one day, which all timers accept. */
     public static Duration bounded(Duration within) {
         if (within.isNegative()) return Duration.ZERO;
         return within.compareTo(WITHIN_MAX) > 0 ? WITHIN_MAX : within;

@@ -19,12 +19,11 @@ import io.ringfence.protocol.Term;
 import java.time.Duration;
 
 /**
- * Tells one subscriber in a service whether the group serves, until that one stops: what holds now,
- * then each change once and in order, as the node knows it that is asked. Another node may know
- * less: an epoch that is over is not told again.
+ * Notifies one subscriber in a service whether the group is serving, until the subscriber stops. It
+ * sends the current state and then each change, once and in order, as the polled node sees them.
+ * The next node polled may lag behind, so older epochs are skipped.
  */
 public final class ServingWatcher extends AbstractBehavior<ServingWatcher.Command> {
-    /** Messages of this actor. */
     public sealed interface Command {}
 
     private record Heard(Outcome<Payload> outcome) implements Command {}
@@ -43,9 +42,6 @@ public final class ServingWatcher extends AbstractBehavior<ServingWatcher.Comman
     private ServingState told;
     private Term epoch = Term.ZERO;
 
-    /**
-     * @param requester sends the requests
-     */
     public static Behavior<Command> create(
             Requester<?, ?> requester, ActorRef<ServingState> subscriber) {
         return Behaviors.setup(

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Numbers the commands of one session, and acknowledges those whose outcome is told. */
+/** Numbers the commands of one session, and acknowledges those that have an outcome. */
 public final class SessionRequester<C, R> implements GroupSession<C, R> {
     /** Opening continues when its first caller has given up, and the next one uses the session. */
     private static final Duration OPENING = Duration.ofDays(1);
@@ -80,7 +80,7 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
         return limit.minusNanos(System.nanoTime() - startedNanos);
     }
 
-    /** Begun at the first command, and again after it was refused. */
+    /** Starts to open the session at the first command, and again after a failed attempt. */
     private synchronized CompletableFuture<Outcome<OpenedSession>> opening() {
         boolean failed =
                 opening != null
@@ -99,7 +99,7 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
         }
     }
 
-    /** Whether there is a session is unknown, but the command was not sent. */
+    /** A rejection even if the session may have been opened, because the command was not sent. */
     private static <R> Outcome<R> notSent(Outcome<OpenedSession> open) {
         if (open instanceof Outcome.Rejected<OpenedSession> o) {
             return new Outcome.Rejected<>(o.rejection());

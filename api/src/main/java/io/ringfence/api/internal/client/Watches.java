@@ -23,15 +23,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Watches of a group's changes. A node remembers no watch: it is asked for the next changes from an
- * index on, and whoever has taken those asks again, that node or another one. So none is missed or
- * told twice whatever is lost, and who is slow asks later. Safe for use by any thread.
+ * Watches a group's changes by long polling. Nodes keep no watch state: the client requests the
+ * changes from an index on, consumes them, and polls again, at any node. So no change is missed or
+ * repeated after a failure, and a slow consumer only polls later. Thread-safe.
  */
 public final class Watches<C, R> {
-    /** How long a node waits for news. It then forgets the client. */
+    /** The longest time for which a node holds a poll. */
     public static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
-    /** How much longer the answer may take. */
+    /** The additional time that the response may take. */
     public static final Duration GRACE = Duration.ofSeconds(1);
 
     private static final Duration WAIT = Duration.ofSeconds(5);
@@ -41,16 +41,15 @@ public final class Watches<C, R> {
     private final Requester<C, R> requester;
     private final BooleanSupplier stopped;
 
-    /** For a client that can ask any node. */
+    /** For a client that can use any node. */
     public Watches(Requester<C, R> requester) {
         this(requester, () -> false);
     }
 
     /**
-     * For a client that asks one replica only.
+     * For a client that uses one replica only.
      *
-     * @param stopped whether that replica has failed or halted, so that a stream would wait for
-     *     ever
+     * @param stopped whether that replica has failed or halted, so that a stream would wait forever
      */
     public Watches(Requester<C, R> requester, BooleanSupplier stopped) {
         this.requester = requester;
@@ -89,7 +88,7 @@ public final class Watches<C, R> {
         return Source.unfoldAsync(from, next -> goOn(query, next)).mapConcat(changes -> changes);
     }
 
-    /** Empty at the end of this actor system. */
+    /** Empty once the actor system has terminated. */
     private CompletionStage<Optional<Pair<Index, List<Change<R>>>>> goOn(C query, Index from) {
         return changes(query, from, WAIT)
                 .thenCompose(
@@ -108,7 +107,7 @@ public final class Watches<C, R> {
                         });
     }
 
-    /** Whether no node that this client can ask will ever have another answer. */
+    /** Whether the failure is permanent at every node that this client can use. */
     private boolean isOver(Outcome<?> outcome) {
         if (!(outcome instanceof Outcome.Rejected<?> o)) return false;
         if (o.rejection() instanceof Rejection.NotServing) return stopped.getAsBoolean();

@@ -30,7 +30,7 @@ final class CanonicalOrder {
         if (container instanceof Map<?, ?> map) {
             if (map.size() < 2 || Order.isDefined(map)) return map;
             List<Map.Entry<Object, Object>> entries = new ArrayList<>(map.size());
-            // Some maps use one entry again and again.
+            // Some maps reuse one entry object.
             map.forEach((k, v) -> entries.add(new AbstractMap.SimpleImmutableEntry<>(k, v)));
             sort(entries, Map.Entry::getKey, isComparable(entries, Map.Entry::getKey), json);
             return new Entries(entries);

@@ -75,7 +75,7 @@ final class ContainerReader extends DelegatingDeserializer {
                 fits && !type.isJavaLangObject() ? type.getRawClass() : declared);
     }
 
-    /** False for a class of which Jackson finds no constructor. */
+    /** False if Jackson finds no constructor for the class. */
     boolean canCreate() {
         if (!filling || persistentEmpty != null) return true;
         return ((ValueInstantiator.Gettable) _delegatee).getValueInstantiator().canInstantiate();

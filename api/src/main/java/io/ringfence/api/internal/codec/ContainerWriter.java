@@ -20,7 +20,7 @@ import java.util.Map;
 final class ContainerWriter extends ContainerSerializer<Object> implements ContextualSerializer {
     private static final long serialVersionUID = 1L;
 
-    /** Is notified of each container that is written. */
+    /** Notified of each container that is written. */
     interface Observer {
         /** Called before the container is written; the result, unless null, is run afterwards. */
         Runnable writing(Object container, Object inOrder, JsonGenerator out);
@@ -32,7 +32,7 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
     /** The type of a map's keys, or of a collection's elements. */
     private final JavaType keys;
 
-    /** Made at its first use, when the mapper is known. */
+    /** Created on first use, when the mapper is known. */
     private volatile TypedWriter keyWriter;
 
     @SuppressWarnings("unchecked") // it gets only containers of the kind that it was made for
@@ -84,7 +84,7 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
         return keyWriter;
     }
 
-    /** An annotation has the JSON name the container's class, which implies its kind. */
+    /** An annotation makes the JSON name the container's class, which implies its kind. */
     @Override
     public void serializeWithType(
             Object value, JsonGenerator out, SerializerProvider provider, TypeSerializer typed)

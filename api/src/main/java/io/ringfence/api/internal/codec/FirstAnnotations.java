@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 
-/** Says which fields the first data format leaves out. Released bytes depend on every line. */
+/** Defines which fields the first data format omits. Released bytes depend on every line. */
 final class FirstAnnotations extends SealedTypes {
     private static final long serialVersionUID = 1L;
 

@@ -32,7 +32,7 @@ final class Instances extends ValueInstantiator.Delegating {
         this.create = create;
     }
 
-    /** Jackson's own way to create the type, unless it has none. */
+    /** Returns Jackson's own instantiator, except for a singleton or a class without a creator. */
     static ValueInstantiator of(BeanDescription type, ValueInstantiator found, JsonForm form) {
         Field singleton = singleton(type.getBeanClass());
         if (singleton != null) return new Instances(found, () -> singleton.get(null));

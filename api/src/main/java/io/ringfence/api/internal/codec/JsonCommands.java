@@ -7,7 +7,9 @@ import io.ringfence.api.Codec;
  * the codecs of the clients of one group have to be.
  */
 public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply) implements Codec<C, R> {
-    /** A {@code JsonCodec} holds nothing but its classes, and asks for these at each call. */
+    /**
+     * A cache, because a {@code JsonCodec} holds only its classes, and needs these at each call.
+     */
     private static final ClassValue<JsonType<?>> PLAIN =
             new ClassValue<>() {
                 @Override

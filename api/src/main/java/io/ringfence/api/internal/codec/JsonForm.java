@@ -3,13 +3,13 @@ package io.ringfence.api.internal.codec;
 import java.util.Collection;
 import java.util.Map;
 
-/** Says which fields are left out of the JSON, because a missing field is read as that value. */
+/** Which fields the JSON omits, because a missing field is read as the same value. */
 public enum JsonForm {
-    /** None, in groups with replicas that know no version of the state machine. */
+    /** Omits nothing. For groups in which some replicas report no state machine version. */
     WHOLE,
-    /** Fields that are null, 0 or false. */
+    /** Omits fields that are null, 0 or false. */
     WITHOUT_NULLS,
-    /** Empty collections and maps, too. */
+    /** Also omits empty collections and maps. */
     WITHOUT_EMPTY;
 
     /** Whether a missing field of that type is read as an empty collection or map. */

@@ -38,12 +38,12 @@ public final class JsonMappers {
         this.modules = List.copyOf(modules);
     }
 
-    /** Writes and reads exactly as the builds do that know only the first data format. */
+    /** Writes and reads exactly like the builds that support only the first data format. */
     JsonMapper first(JsonForm form) {
         return built.computeIfAbsent(new Key(Purpose.FIRST, form), this::build);
     }
 
-    /** Reads all that the first data format has written, also what those builds cannot read. */
+    /** Reads everything that the first data format wrote, even what those builds cannot read. */
     JsonMapper readingFirst(JsonForm form) {
         return built.computeIfAbsent(new Key(Purpose.READING_FIRST, form), this::build);
     }
@@ -92,7 +92,7 @@ public final class JsonMappers {
                                 .maxStringLength(Integer.MAX_VALUE)
                                 .maxNumberLength(Integer.MAX_VALUE)
                                 .build())
-                // Names are also the keys of maps, which clients choose: no table keeps them.
+                // Names include map keys, which clients choose, so they must not be cached.
                 .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                 .enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER)
                 // Double.toString gives other digits from JDK 19 on.
@@ -111,7 +111,7 @@ public final class JsonMappers {
         return modules.isEmpty();
     }
 
-    /** The names of the modules' classes: each node, and each call, has instances of its own. */
+    /** Modules are compared by class name, because each node and call has its own instances. */
     List<String> moduleNames() {
         return modules.stream().map(module -> module.getClass().getName()).toList();
     }

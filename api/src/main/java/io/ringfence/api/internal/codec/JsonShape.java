@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the names and types of all components of a type, and of the types of these. */
+/** Hashes the names and types of all fields of a type, recursively. */
 final class JsonShape {
     private final SerializationConfig config;
     private final Set<JavaType> seen = new HashSet<>();

@@ -16,16 +16,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A state as one JSON text, cut into records of 1 MiB; in the first data format it is one record.
- * Releases whose states have other fields do not compare their digests.
+ * Encodes a state as one JSON text, split into records of 1 MiB; the first data format uses one
+ * record. Releases whose states have different fields do not compare their digests.
  */
 public final class JsonSnapshots<S> implements SnapshotCodec<S> {
     private final JsonType<S> state;
 
-    /** Of the state that was encoded last, so that verifying does not sort and write it again. */
+    /** The containers of the last encoded state, so that verifying need not write it again. */
     private final AtomicReference<Reference<LargeContainers>> encoded = new AtomicReference<>();
 
-    /** Negative until it is asked for. */
+    /** Computed on first use; negative until then. */
     private volatile int shape = -1;
 
     public JsonSnapshots(JsonType<S> state) {

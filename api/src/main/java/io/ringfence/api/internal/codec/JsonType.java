@@ -38,7 +38,7 @@ public final class JsonType<T> {
     private final JavaType declared;
     private final boolean first;
 
-    // Made at the first use; two threads may both make one.
+    // Created on first use; two threads may each create one.
     private volatile TypedWriter writer;
     private volatile ObjectReader reader;
 
@@ -60,7 +60,7 @@ public final class JsonType<T> {
         return wanted == first ? this : new JsonType<>(mappers, form, declared, wanted);
     }
 
-    /** The same in a group with that version of its state machine; 0 has no later data format. */
+    /** This type for a state machine version. Version 0 implies the first data format. */
     JsonType<T> by(int version) {
         return version == 0 ? new JsonType<>(mappers, JsonForm.WHOLE, declared, true) : this;
     }
@@ -104,7 +104,7 @@ public final class JsonType<T> {
     }
 
     /**
-     * @throws IllegalArgumentException when the value has no JSON; the message says why
+     * @throws IllegalArgumentException if the value cannot be written as JSON
      */
     byte[] write(T value) {
         try {
@@ -125,11 +125,7 @@ public final class JsonType<T> {
         }
     }
 
-    /**
-     * Writes a value, and checks that the bytes are read as the same value.
-     *
-     * @throws IllegalArgumentException when they are not; the message says why
-     */
+    /** Writes a value, and throws {@link ReadBackFailure} unless it is read back the same. */
     byte[] writeChecked(T value) {
         byte[] bytes = write(value);
         if (value != null && isExact(value.getClass())) return bytes;
@@ -144,7 +140,7 @@ public final class JsonType<T> {
     }
 
     /**
-     * @throws IllegalArgumentException when the bytes are no such value; the message says why
+     * @throws IllegalArgumentException if the bytes are not a valid value of this type
      */
     T read(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
@@ -164,7 +160,7 @@ public final class JsonType<T> {
         return declared.hasRawClass(type) && EXACT.contains(type) && mappers.hasNoModules();
     }
 
-    /** Reads, and fails, exactly as the builds do that know only the first data format. */
+    /** Reads, and fails, exactly like the builds that support only the first data format. */
     T readAsFirstBuilds(byte[] bytes) {
         return parsed(() -> mappers.first(form).readerFor(declared).readValue(bytes));
     }
@@ -183,7 +179,7 @@ public final class JsonType<T> {
         }
     }
 
-    /** Sessions remember the texts of the first data format, so these stay as they are. */
+    /** Sessions store the failure texts of the first data format, so these must not change. */
     private IllegalArgumentException failure(IOException e) {
         if (e instanceof CharacterCodingException) {
             return new IllegalArgumentException("the JSON is not valid UTF-8", e);
@@ -205,8 +201,8 @@ public final class JsonType<T> {
     }
 
     /**
-     * A number for the names and types of all fields that values can have. Equal values of two
-     * releases may have other JSON where it differs.
+     * A hash of the names and types of all fields that values can have. If it differs between two
+     * releases, equal values may have different JSON.
      */
     int shape() {
         String format = first ? "" : "format " + DataFormat.CURRENT + mappers.moduleNames();

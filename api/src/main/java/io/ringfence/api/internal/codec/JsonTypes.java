@@ -6,14 +6,14 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.EventCodec;
 import io.ringfence.api.SnapshotCodec;
 
-/** The types that the class of an event-sourced state machine names, and codecs for them. */
+/** The type arguments that an event-sourced state machine declares, and codecs for them. */
 public final class JsonTypes<S, C, E, R> {
     private final JsonMappers mappers;
     private final JavaType[] types;
 
     /**
-     * @param generic the interface whose four type parameters the class names
-     * @throws IllegalArgumentException when the class leaves one open; the message says what to do
+     * @param generic the interface whose four type arguments the class declares
+     * @throws IllegalArgumentException if a type argument is missing
      */
     public JsonTypes(Class<?> machine, Class<?> generic, JsonMappers mappers) {
         this.mappers = mappers;

@@ -52,7 +52,7 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
         if (difference.isPresent()) throw new IllegalArgumentException(difference.get());
     }
 
-    /** Takes the decoded elements of one container; for a collection the keys are null. */
+    /** Receives the decoded elements of one container; for a collection the keys are null. */
     final class Comparison implements BiConsumer<Object, Object> {
         private final Object container;
         private final Iterator<?> expected;

@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.util.regex.Pattern;
 
 /**
- * The key null, which a state gets when a client omits a field, is the name NUL followed by {@code
- * null}. A text that looks like that name, with one NUL or more, gets one more.
+ * Encodes a null map key, which a state gets when a client omits a field, as NUL followed by {@code
+ * null}. A string key of that form, with one or more NULs, is escaped by one more NUL.
  */
 final class NullKeys {
     private static final String NAME = "\0null";
@@ -26,7 +26,7 @@ final class NullKeys {
         return name.endsWith(NAME) && RESERVED.matcher(name).matches();
     }
 
-    /** Writes the key null, and keys that are texts. */
+    /** Writes null keys and string keys. */
     static final class Writer extends JsonSerializer<Object> {
         @Override
         public void serialize(Object key, JsonGenerator out, SerializerProvider provider)

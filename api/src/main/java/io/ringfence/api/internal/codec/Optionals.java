@@ -28,7 +28,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/** An {@code Optional} is its content. An empty one is null, or a field that is missing. */
+/** Writes an {@code Optional} as its content, and an empty one as null or a missing field. */
 final class Optionals {
     private static final List<Object> EMPTY =
             List.of(

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * What is written to a stream, as records that are made when they are asked for. Jackson cannot
- * pause in the middle of a value, so a thread of its own writes, at most two records ahead. That
- * thread ends with the last record, or when the iterator is garbage.
+ * Turns an output stream into records that are produced on demand. Jackson cannot pause in the
+ * middle of a value, so a separate thread writes, at most two records ahead. That thread exits
+ * after the last record, or when the iterator is garbage collected.
  */
 final class RecordPipe implements Iterator<byte[]> {
     static final int RECORD_BYTES = 1024 * 1024;
@@ -25,12 +25,12 @@ final class RecordPipe implements Iterator<byte[]> {
 
     private static final long CHECK_INTERVAL_SECONDS = 1;
 
-    /** A record, a failure, or with neither the end. */
+    /** A record or a failure. An item with neither marks the end. */
     private record Item(byte[] record, Throwable failure) {}
 
     private final BlockingQueue<Item> items = new ArrayBlockingQueue<>(1);
 
-    /** Null once it is started. */
+    /** Null once the thread has started. */
     private Consumer<OutputStream> writing;
 
     private Item next;
@@ -120,7 +120,7 @@ final class RecordPipe implements Iterator<byte[]> {
             }
         }
 
-        /** False when the records have no reader any more. Only the reader decides that. */
+        /** False if the reader is gone. There is no timeout, however slow the reader is. */
         private boolean hand(Item item) {
             while (!reader.refersTo(null)) {
                 try {

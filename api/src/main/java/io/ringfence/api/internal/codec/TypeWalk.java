@@ -39,11 +39,11 @@ public final class TypeWalk {
     private static final Set<Class<?>> TOO_GENERAL =
             Set.of(Object.class, Number.class, Serializable.class);
 
-    /** With one of these, the user has said how a field is written or read. */
+    /** Annotations with which the user defines how a field is written or read. */
     private static final List<Class<? extends Annotation>> CUSTOMIZED =
             List.of(JsonDeserialize.class, JsonTypeInfo.class, JacksonInject.class);
 
-    /** A generic type that contains itself with a larger parameter has no end. */
+    /** Stops the recursion for a generic type that contains itself with a larger argument. */
     private static final int DEPTH_MAX = 50;
 
     private final JsonMapper mapper;

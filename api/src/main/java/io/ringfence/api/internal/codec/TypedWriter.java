@@ -34,9 +34,7 @@ final class TypedWriter {
         return writer.writeValueAsString(root(value));
     }
 
-    /**
-     * @param observer may be null
-     */
+    /** The observer may be null. */
     void write(Object value, OutputStream out, ContainerWriter.Observer observer)
             throws IOException {
         try (CallAttribute<ContainerWriter.Observer> attribute = new CallAttribute<>(observer)) {

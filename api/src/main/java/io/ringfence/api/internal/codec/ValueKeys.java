@@ -54,7 +54,7 @@ final class ValueKeys {
 
         private final JavaType type;
 
-        /** Made at the first key, when the mapper is known. */
+        /** Created for the first key, when the mapper is known. */
         private volatile Tools tools;
 
         Writer(JavaType type) {

@@ -30,7 +30,7 @@ public final class Difference {
 
     private final boolean ordered;
 
-    /** The way from the root to the difference, which is filled in once one is found. */
+    /** The path from the root to the difference, which is filled in once one is found. */
     private final Deque<String> path = new ArrayDeque<>(0);
 
     private String found = "";
@@ -47,14 +47,12 @@ public final class Difference {
         return new Difference(true).describe(written, read);
     }
 
-    /** As {@link #between}, but the order of maps and sets does not count. */
+    /** Like {@link #between}, but ignores the order of maps and sets. */
     public static Optional<String> ignoringOrder(Object written, Object read) {
         return new Difference(false).describe(written, read);
     }
 
-    /**
-     * @throws IllegalArgumentException with the difference, if there is one
-     */
+    /** Throws {@link ReadBackFailure} with the difference, if there is one. */
     public static void require(Object written, Object read) {
         Optional<String> difference = between(written, read);
         if (difference.isPresent()) throw new ReadBackFailure(difference.get(), null);
@@ -108,7 +106,7 @@ public final class Difference {
         return a.getClass().isArray() ? sameArray(a, b) : sameObject(a, b);
     }
 
-    /** A class that says that two of its instances are equal is believed, unless it is a record. */
+    /** Trusts {@code equals} if it returns true, except for records. */
     private boolean sameObject(Object a, Object b) {
         Fields fields = Fields.of(a.getClass());
         boolean byFields = a instanceof Record && fields.accessible();

@@ -8,7 +8,7 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import java.util.List;
 
-/** A message between a service and a node; {@link ClientSerializer} knows each. */
+/** A message between a service and a node, which {@link ClientSerializer} serializes. */
 public sealed interface ClientWire {
     /** Messages to a node's gateway. */
     sealed interface ToNode extends ClientWire {}
@@ -17,11 +17,11 @@ public sealed interface ClientWire {
     sealed interface ToService extends ClientWire {}
 
     /**
-     * Whether the group is hosted there.
+     * A service's handshake. Only a node that hosts the group responds.
      *
-     * @param takesNews whether the node is to remember the service, and to tell it {@link
-     *     Connected} again when the leader serves there, and {@link ProcessEnded}. An older version
-     *     does not take them
+     * @param takesNews whether the node should remember the service, and send it {@link
+     *     ProcessEnded}, and {@link Connected} again when the leader serves on that node. Older
+     *     versions do not accept these notifications
      */
     record Connect(ActorRef<ToService> replyTo, boolean takesNews) implements ToNode {}
 
@@ -29,20 +29,17 @@ public sealed interface ClientWire {
      * The gateway accepts requests.
      *
      * @param takesBundles false for an older version
-     * @param leads whether the leader is there, so that no other node has to be asked. Missing in
-     *     older versions
+     * @param leads whether the leader is on that node, so that requests need no forwarding. Missing
+     *     in older versions
      */
     record Connected(ActorRef<ToNode> gateway, boolean takesBundles, boolean leads)
             implements ToService {}
 
     /**
-     * The process of a node that hosts replicas has ended, as another node found. It may be wrong.
-     *
-     * @param address of the node
+     * Another node reports that the process at this address has exited. The report may be wrong.
      */
     record ProcessEnded(String address) implements ToService {}
 
-    /** A request. */
     sealed interface Request extends ToNode {
         /** The service's number for the request. */
         long id();
@@ -53,11 +50,11 @@ public sealed interface ClientWire {
     }
 
     /**
-     * A command of no session, or a query.
+     * A command outside a session, or a query.
      *
      * @param changes whether it is a command
-     * @param closes it is neither, but closes the session that the payload names; for an older
-     *     version it is a query that shows nothing
+     * @param closes whether it instead closes the session that the payload names. Older versions
+     *     treat it as a query that has no effect
      */
     record PlainRequest(
             long id,
@@ -77,7 +74,6 @@ public sealed interface ClientWire {
             ActorRef<ToService> replyTo)
             implements Request {}
 
-    /** A command of a session. */
     record SessionRequest(
             long id,
             InSession session,
@@ -86,18 +82,17 @@ public sealed interface ClientWire {
             ActorRef<ToService> replyTo)
             implements Request {}
 
-    /** Asks for a session to be opened. */
     record OpenSessionRequest(long id, long withinMillis, ActorRef<ToService> replyTo)
             implements Request {}
 
-    /** Asks for what is new on the node; {@link WatchFormat} knows what is watched. */
+    /** A long poll on the node. {@link WatchFormat} encodes what is watched. */
     record WatchRequest(long id, Payload watch, long withinMillis, ActorRef<ToService> replyTo)
             implements Request {}
 
     /**
      * Requests that were waiting at the same time, in their order.
      *
-     * @param takesAnswers whether the service takes {@link AnsweredAll}; an older version does not
+     * @param takesAnswers whether the service accepts {@link AnsweredAll}; older versions do not
      */
     record Batch(List<Request> requests, boolean takesAnswers) implements ToNode {}
 
@@ -107,7 +102,7 @@ public sealed interface ClientWire {
     /** The outcomes of several requests. */
     record AnsweredAll(List<Answered> answers) implements ToService {}
 
-    /** The path of the actor that accepts the requests of services, the same on every node. */
+    /** The path of a group's gateway, which is the same on every node. */
     static String pathOf(String group) {
         return "/system/ringfence-" + group + "/door";
     }

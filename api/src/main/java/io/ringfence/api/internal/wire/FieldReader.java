@@ -13,7 +13,7 @@ public final class FieldReader {
     private int at;
     private boolean failed;
 
-    /** Payloads share the array, so nobody may change it. */
+    /** Payloads share the array, so it must not be modified. */
     public FieldReader(byte[] bytes) {
         this.bytes = bytes;
     }
@@ -69,7 +69,7 @@ public final class FieldReader {
         return failed ? at : at + (int) size;
     }
 
-    /** The message that ends there has no more fields. */
+    /** Expects that the message that ends at this position has no more fields. */
     public void end(int position) {
         expect(at == position);
     }

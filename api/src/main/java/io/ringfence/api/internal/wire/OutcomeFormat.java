@@ -8,7 +8,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 
-/** Outcomes as bytes, and back. */
+/** The binary format of outcomes. */
 public final class OutcomeFormat {
     private OutcomeFormat() {}
 
@@ -17,7 +17,7 @@ public final class OutcomeFormat {
     }
 
     /**
-     * @throws IllegalArgumentException when the bytes are no outcome; the message says why
+     * @throws IllegalArgumentException if the bytes are malformed
      */
     public static Outcome<Payload> decode(ByteString bytes) {
         try {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes bundles of plain requests, and of outcomes that are done, in one pass (ADR 0055). Each
- * method returns empty for other bundles. The fields are those of {@code client.proto}.
+ * Encodes batches of plain requests, and of {@code Done} outcomes, in one pass (ADR 0055). Each
+ * method returns empty for other batches. The fields are those of {@code client.proto}.
  */
 public final class PlainBundles {
     private static final Payload ASKED = Payload.utf8("C1:Asked");

@@ -6,20 +6,16 @@ import io.ringfence.api.internal.proto.CommonProto;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 
-/** Values that several formats contain, as Protocol Buffers and back. */
+/** Converts the values that several formats share to and from Protocol Buffers. */
 public final class ProtoValues {
     private ProtoValues() {}
 
-    /**
-     * A missing field is an error, never the default.
-     *
-     * @throws IllegalArgumentException when not all are there
-     */
+    /** Throws {@link IllegalArgumentException} for a missing field, instead of using a default. */
     public static void present(boolean all) {
         if (!all) throw new IllegalArgumentException("a field is missing");
     }
 
-    /** Shares the payload's bytes, which nobody changes. */
+    /** Shares the payload's immutable bytes. */
     public static ByteString bytes(Payload payload) {
         return UnsafeByteOperations.unsafeWrap(payload.buffer());
     }

@@ -4,9 +4,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 
 /**
- * Actor references as text, and back. Messages that follow one another mostly name the same few
- * actors, and Akka makes each text, and finds each actor, anew: the last of either is kept. Safe
- * for use by any thread.
+ * Converts actor references to and from text. Consecutive messages mostly name the same actor, and
+ * Akka repeats the work each time, so the last result of each direction is cached. Thread-safe.
  */
 public final class RefText {
     private record Pair(ActorRef<?> ref, String text) {}
@@ -29,9 +28,7 @@ public final class RefText {
         return text;
     }
 
-    /**
-     * An actor on this node that has ended keeps its reference. Messages to it are dead letters.
-     */
+    /** A stopped local actor keeps its cached reference. Messages to it are dead letters. */
     @SuppressWarnings("unchecked")
     public <T> ActorRef<T> ref(String text) {
         Pair last = read;

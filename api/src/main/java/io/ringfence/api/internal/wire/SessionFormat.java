@@ -11,11 +11,11 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SessionLimits;
 import java.time.Duration;
 
-/** The format of session messages between services and nodes. */
+/** The format of session messages. Malformed bytes cause an {@link IllegalArgumentException}. */
 public final class SessionFormat {
     private SessionFormat() {}
 
-    /** The result of opening one. */
+    /** Encodes the result of opening a session. */
     public static Payload encode(SessionLimits limits) {
         return Payload.wrap(
                 ClientProto.SessionOpened.newBuilder()
@@ -25,9 +25,6 @@ public final class SessionFormat {
                         .toByteArray());
     }
 
-    /**
-     * @throws IllegalArgumentException when the bytes are no such result; the message says why
-     */
     public static OpenedSession opened(Payload result, EntryId at) {
         try {
             ClientProto.SessionOpened record =
@@ -40,14 +37,11 @@ public final class SessionFormat {
         }
     }
 
-    /** Which session is to be closed. */
+    /** Encodes the request to close a session. */
     public static Payload encode(EntryId session) {
         return Payload.wrap(ProtoValues.record(session).toByteArray());
     }
 
-    /**
-     * @throws IllegalArgumentException when the bytes name no session; the message says why
-     */
     public static EntryId toClose(Payload session) {
         try {
             return ProtoValues.entryId(CommonProto.EntryId.parseFrom(session.toByteArray()));
@@ -60,9 +54,6 @@ public final class SessionFormat {
         return record(session).toByteString();
     }
 
-    /**
-     * @throws IllegalArgumentException when the bytes are malformed
-     */
     public static InSession inSession(ByteString bytes) {
         try {
             return inSession(ClientProto.InSession.parseFrom(bytes));

@@ -10,40 +10,36 @@ import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import java.util.List;
 
-/** The format of watches between services and nodes. */
+/** The format of watches. Malformed bytes cause an {@link IllegalArgumentException}. */
 public final class WatchFormat {
     /** What is watched. */
     public sealed interface Watch {}
 
     /**
-     * Changes from that index on.
+     * Watches the changes from an index on.
      *
-     * @param hereOnly whether the node should not ask others for missing changes
+     * @param hereOnly whether the node must not fetch missing changes from its peers
      */
     public record OfChanges(Payload query, Index from, boolean hereOnly) implements Watch {
         public OfChanges(Payload query, Index from) {
             this(query, from, false);
         }
 
-        /** The same, for one of the others. */
+        /** This watch as it is forwarded to a peer. */
         public OfChanges relayed() {
             return new OfChanges(query, from, true);
         }
     }
 
     /**
-     * Whether the group serves.
+     * Watches whether the group is serving.
      *
-     * @param teller the node that sent the earlier states; 0 at first
-     * @param seen the number of the last state
+     * @param teller the id of the node that sent the earlier states; 0 at first
+     * @param seen the sequence number of the last state received
      */
     public record OfServing(long teller, long seen) implements Watch {}
 
-    /**
-     * The next states.
-     *
-     * @param last the number of the last one
-     */
+    /** The next serving states. {@code last} is the sequence number of the last one. */
     public record ServingStates(long teller, long last, List<ServingState> states) {
         public ServingStates {
             states = List.copyOf(states);
@@ -79,9 +75,6 @@ public final class WatchFormat {
         return Payload.wrap(record.build().toByteArray());
     }
 
-    /**
-     * @throws IllegalArgumentException when the bytes are malformed
-     */
     public static Watch watch(Payload bytes) {
         ClientProto.Watch record =
                 read("watch", () -> ClientProto.Watch.parseFrom(bytes.toByteArray()));
@@ -114,9 +107,6 @@ public final class WatchFormat {
         return Payload.wrap(record.build().toByteArray());
     }
 
-    /**
-     * @throws IllegalArgumentException when the bytes are malformed
-     */
     public static Changes<Payload> changes(Payload bytes) {
         ClientProto.Changes record =
                 read("changes", () -> ClientProto.Changes.parseFrom(bytes.toByteArray()));
@@ -140,9 +130,6 @@ public final class WatchFormat {
         return Payload.wrap(record.build().toByteArray());
     }
 
-    /**
-     * @throws IllegalArgumentException when the bytes are malformed
-     */
     public static ServingStates servingStates(Payload bytes) {
         ClientProto.ServingStates r =
                 read("states", () -> ClientProto.ServingStates.parseFrom(bytes.toByteArray()));

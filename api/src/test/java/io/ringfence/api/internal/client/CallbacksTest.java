@@ -70,7 +70,7 @@ class CallbacksTest {
     }
 
     @Test
-    void manyBlockedCallbacksHoldUpNoOther() {
+    void manyBlockedCallbacksDoNotDelayOthers() {
         Callbacks callbacks = new Callbacks("test", dispatcher);
         CompletableFuture<Void> gate = new CompletableFuture<>();
         List<CompletableFuture<Void>> all = new ArrayList<>();

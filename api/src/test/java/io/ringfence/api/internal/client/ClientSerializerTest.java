@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What goes between services and nodes arrives as it was. */
+/** The messages between services and nodes survive a round trip. */
 class ClientSerializerTest {
     private static final ActorTestKit KIT = ActorTestKit.create("test");
     private static final SerializerWithStringManifest SERIALIZER =
@@ -103,7 +103,7 @@ class ClientSerializerTest {
     }
 
     @Test
-    void everyKindThatTravelsHasASample() {
+    void everyMessageTypeHasASample() {
         assertThat(samples())
                 .extracting(Object::getClass)
                 .contains(ClientWire.Connect.class, ClientWire.Batch.class)
@@ -119,15 +119,15 @@ class ClientSerializerTest {
     }
 
     @Test
-    void whatTravelsArrivesAsItWas() {
+    void everyMessageRoundTrips() {
         for (ClientWire message : samples()) {
             KIT.serializationTestKit().verifySerialization(message, true);
         }
     }
 
     @Test
-    @DisplayName("F9 what is cut short, or lacks a number, is refused")
-    void whatLacksSomethingIsRefused() {
+    @DisplayName("F9 a truncated message, or one with a missing field, is rejected")
+    void anIncompleteMessageIsRejected() {
         for (ClientWire message : samples()) {
             String manifest = SERIALIZER.manifest(message);
             assertThatThrownBy(() -> SERIALIZER.fromBinary(new byte[0], manifest))
@@ -143,7 +143,7 @@ class ClientSerializerTest {
     }
 
     @Test
-    void aServiceOfAnOlderVersionTakesNoNews() throws NotSerializableException {
+    void anOlderServiceAcceptsNoNotifications() throws NotSerializableException {
         String ears = ActorRefResolver.get(KIT.system()).toSerializationFormat(service.getRef());
         byte[] older = ClientProto.Knock.newBuilder().setReplyTo(ears).build().toByteArray();
         assertThat(SERIALIZER.fromBinary(older, "C1:Knock"))
@@ -151,14 +151,14 @@ class ClientSerializerTest {
     }
 
     @Test
-    void whatIsOfAnotherVersionIsRefused() {
+    void aManifestOfAnotherVersionIsRejected() {
         assertThatThrownBy(() -> SERIALIZER.fromBinary(new byte[0], "C2:Asked"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("C2:Asked");
     }
 
     @Test
-    void theBytesOfAnOutcomeStayWhatTheyWere() {
+    void theEncodingOfAnOutcomeIsStable() {
         List<String> golden =
                 outcomes().stream()
                         .map(outcome -> OutcomeFormat.encode(outcome).toByteArray())
@@ -179,7 +179,7 @@ class ClientSerializerTest {
     }
 
     @Test
-    void plainBundlesHaveTheBytesOfTheGeneratedClasses() throws NotSerializableException {
+    void plainBatchesHaveTheBytesOfTheGeneratedClasses() throws NotSerializableException {
         SplittableRandom chance = new SplittableRandom(1);
         for (int round = 0; round < 200; round++) {
             List<ClientWire.Request> requests = new ArrayList<>();

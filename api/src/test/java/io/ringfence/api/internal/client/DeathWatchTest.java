@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** Watches of actors on nodes that are not {@code Up}, for which Akka's own watch is wrong. */
 class DeathWatchTest {
-    /** Long enough for Akka's own watch to be answered, and for ours to check again. */
+    /** Long enough for Akka's own watch to respond, and for ours to check again. */
     private static final Duration SILENCE = Duration.ofMillis(500);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -156,7 +156,7 @@ class DeathWatchTest {
     }
 
     @Test
-    void aLivingActorOnAJoiningNodeHasNotEnded() {
+    void aLiveActorOnAJoiningNodeIsNotReported() {
         onlyItsStopIsReported(joiningAgain(), DeathWatch.CHECK_INTERVAL);
     }
 
@@ -165,12 +165,12 @@ class DeathWatchTest {
      * counts as the stop, so the interval leaves time for a response on a busy machine.
      */
     @Test
-    void aLivingActorOnANodeThatIsNoMemberHereHasNotEnded() {
+    void aLiveActorOnANodeNotYetKnownAsAMemberIsNotReported() {
         onlyItsStopIsReported(restart(), Duration.ofSeconds(2));
     }
 
     @Test
-    void anActorOfARemovedNodeHasEnded() {
+    void anActorOnARemovedNodeIsReported() {
         String path = removeOne() + "/system/gone#1";
         ActorRef<Object> gone = ActorRefResolver.get(here).resolveActorRef(path);
         TestProbe<Object> ours = TestProbe.create(here);
@@ -192,7 +192,7 @@ class DeathWatchTest {
         assertThat(outcome.join()).isEqualTo(DONE);
     }
 
-    /** Its answer comes after that of Akka's watch. */
+    /** The response arrives after that of Akka's watch. */
     private static Behavior<Void> slowGroup() {
         Behavior<ClientWire.ToNode> gateway =
                 Behaviors.receive(
@@ -223,7 +223,7 @@ class DeathWatchTest {
         ActorRef<Object> remote =
                 ActorRefResolver.get(here)
                         .resolveActorRef(ActorRefResolver.get(node).toSerializationFormat(there));
-        // Nobody watches an actor before there is a connection to its node.
+        // In practice an actor is watched only after there is a connection to its node.
         ActorSelection path = Adapter.toClassic(here).actorSelection(remote.path());
         TestProbe.create(here)
                 .awaitAssert(TIMEOUT, () -> path.resolveOne(SILENCE).toCompletableFuture().join());

@@ -43,7 +43,7 @@ class PendingRequestsTest {
     }
 
     @Test
-    void aCommandIsHandedToOneLeaderOnly() {
+    void aCommandIsSentToOneLeaderOnly() {
         add(true);
         assertThat(pendingRequests.handAllTo("L1")).hasSize(1);
         pendingRequests.takeBack("another was heard of");
@@ -51,7 +51,7 @@ class PendingRequestsTest {
     }
 
     @Test
-    void aCommandThatWasCertainlyNotAppliedIsHandedOn() {
+    void aCommandThatWasCertainlyNotAppliedIsRetried() {
         add(true);
         long id = pendingRequests.handAllTo("L1").get(0).id();
         pendingRequests.settle(id, notServing("stepping down"));
@@ -63,8 +63,8 @@ class PendingRequestsTest {
     }
 
     @Test
-    @DisplayName("C7 a watch goes on at another node when the one that has it is gone, or away")
-    void aWatchIsHandedOn() {
+    @DisplayName("C7 a watch moves to another node when its node is gone or unreachable")
+    void aWatchMovesToAnotherNode() {
         pendingRequests.add(
                 new ClientRequest(ClientRequest.Kind.WATCH, Payload.EMPTY, WITHIN, told::add),
                 1_000);
@@ -77,7 +77,7 @@ class PendingRequestsTest {
     }
 
     @Test
-    void whatALeaderThatIsGoneHadIsUnknown() {
+    void aCommandInFlightToALostLeaderIsUnknown() {
         add(true);
         add(false);
         List<PendingRequests.PendingRequest<String>> handed = pendingRequests.handAllTo("L1");
@@ -91,7 +91,7 @@ class PendingRequestsTest {
     }
 
     @Test
-    void nothingIsHandedToSomebodyWhoEnded() {
+    void nothingIsSentToATerminatedLeader() {
         add(true);
         pendingRequests.ended("L1");
         assertThat(pendingRequests.handAllTo("L1")).isEmpty();
@@ -99,7 +99,7 @@ class PendingRequestsTest {
     }
 
     @Test
-    void whatSomebodyAnsweredBeforeHeEndedCounts() {
+    void aResponseSentBeforeTerminationIsDelivered() {
         add(true);
         long id = pendingRequests.handAllTo("L1").get(0).id();
         pendingRequests.ended("L1");
@@ -108,7 +108,7 @@ class PendingRequestsTest {
     }
 
     @Test
-    void aLateAnswerAfterTheOutcomeIsNobodys() {
+    void aResponseAfterTheOutcomeIsIgnored() {
         add(true);
         long id = pendingRequests.handAllTo("L1").get(0).id();
         pendingRequests.gone("L1", GONE);
@@ -117,7 +117,7 @@ class PendingRequestsTest {
     }
 
     @Test
-    void atItsDeadlineACommandNobodyTookIsRejected() {
+    void atItsDeadlineAnUnsentCommandIsRejected() {
         add(true);
         pendingRequests.expire(1_099);
         assertThat(told).isEmpty();
@@ -127,7 +127,7 @@ class PendingRequestsTest {
     }
 
     @Test
-    void atItsDeadlineACommandThatALeaderHasIsUnknown() {
+    void atItsDeadlineACommandInFlightIsUnknown() {
         add(true);
         pendingRequests.handAllTo("L1");
         pendingRequests.expire(1_100);
@@ -143,7 +143,7 @@ class PendingRequestsTest {
     }
 
     @Test
-    void whenTheNodeEndsEveryRequestHasItsOutcome() {
+    void atShutdownEveryRequestGetsAnOutcome() {
         add(true);
         pendingRequests.handAllTo("L1");
         add(true);
@@ -160,8 +160,8 @@ class PendingRequestsTest {
     }
 
     @Test
-    @DisplayName("C1 a command of a session goes to the next leader when the first is gone")
-    void aCommandOfASessionIsSentAgain() {
+    @DisplayName("C1 a session command goes to the next leader when the first is gone")
+    void aSessionCommandIsResentToTheNextLeader() {
         long id = addInSession();
         pendingRequests.gone("L1", GONE);
         assertThat(told).isEmpty();
@@ -174,8 +174,8 @@ class PendingRequestsTest {
     }
 
     @Test
-    @DisplayName("C1 a command of a session that is unknown is sent again after a pause")
-    void whatIsUnknownIsSentAgain() {
+    @DisplayName("C1 a session command with an unknown outcome is resent after a backoff")
+    void aSessionCommandWithAnUnknownOutcomeIsResent() {
         long id = addInSession();
         pendingRequests.settle(id, new Outcome.Unknown<>("stepped down"));
         assertThat(pendingRequests.handAllTo("L1")).isEmpty();
@@ -186,7 +186,7 @@ class PendingRequestsTest {
     }
 
     @Test
-    void aCommandOfASessionThatNobodyAnswersIsSentAgain() {
+    void aSessionCommandWithoutAResponseIsResent() {
         addInSession();
         pendingRequests.expire(2_999);
         assertThat(pendingRequests.handAllTo("L1")).isEmpty();
@@ -199,7 +199,7 @@ class PendingRequestsTest {
     }
 
     @Test
-    void theAnswerToAnEarlierSendingCounts() {
+    void theResponseToAnEarlierAttemptIsDelivered() {
         long id = addInSession();
         pendingRequests.takeBack("another was heard of");
         pendingRequests.settle(id, notServing("of the first sending"));
@@ -210,8 +210,8 @@ class PendingRequestsTest {
     }
 
     @Test
-    @DisplayName("C1 what may have been applied is never told as rejected")
-    void whatMayHaveBeenAppliedIsNotRejected() {
+    @DisplayName("C1 a command that may have been applied is never reported as rejected")
+    void aCommandThatMayHaveBeenAppliedIsNotRejected() {
         List<Outcome<Payload>> refusals =
                 List.of(
                         notServing("no leader"),
@@ -234,8 +234,8 @@ class PendingRequestsTest {
     }
 
     @Test
-    @DisplayName("C2 a session that expired before the command was sent anywhere is told so")
-    void anExpiredSessionIsToldTo() {
+    @DisplayName("C2 an expired session is reported if no earlier attempt can have been applied")
+    void anExpiredSessionIsReported() {
         Outcome<Payload> expired =
                 new Outcome.Rejected<>(new Rejection.SessionExpired(EntryId.of(1, 1)));
         pendingRequests.settle(addInSession(), expired);
@@ -243,13 +243,13 @@ class PendingRequestsTest {
     }
 
     @Test
-    void aCommandOfASessionThatWasNeverSentIsRejectedAtItsDeadline() {
+    void aSessionCommandThatWasNeverSentIsRejectedAtItsDeadline() {
         pendingRequests.settle(addInSession(), notServing("stepping down"));
         pendingRequests.expire(61_000);
         assertThat(told).containsExactly(notServing("stepping down"));
     }
 
-    /** The session remembers that answer, and gives it to every copy of the command. */
+    /** The session stores that rejection, and returns it for every retry of the command. */
     @Test
     void theStateMachinesRejectionOfAResentCommandIsFinal() {
         Outcome<Payload> failed = new Outcome.Rejected<>(new Rejection.Failed("sold out"));

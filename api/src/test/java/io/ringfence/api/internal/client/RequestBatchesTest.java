@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Requests that wait together travel together, as many as a message may have. */
+/** Waiting requests are batched, up to the limits of one message. */
 class RequestBatchesTest {
     private final PendingRequests<String> pendingRequests =
             new PendingRequests<>(0, "nobody serves yet");
@@ -33,12 +33,12 @@ class RequestBatchesTest {
     }
 
     @Test
-    void nothingIsNoBundle() {
+    void noRequestsMakeNoBatch() {
         assertThat(RequestBatches.of(waiting(), true)).isEmpty();
     }
 
     @Test
-    void allAreThereOnceAndInOrder() {
+    void eachRequestIsBatchedOnceAndInOrder() {
         List<PendingRequest<String>> all = waiting(new int[3 * RequestBatches.REQUESTS_MAX + 1]);
         List<List<PendingRequest<String>>> bundles = RequestBatches.of(all, true);
         int most = RequestBatches.REQUESTS_MAX;
@@ -47,7 +47,7 @@ class RequestBatchesTest {
     }
 
     @Test
-    void whoKnowsNoBundlesGetsEachAlone() {
+    void anOlderReceiverGetsEachRequestAlone() {
         assertThat(sizes(RequestBatches.of(waiting(1, 1, 1), false))).containsExactly(1, 1, 1);
     }
 
@@ -59,7 +59,7 @@ class RequestBatchesTest {
     }
 
     @Test
-    void whatIsLargerThanABundleGoesAlone() {
+    void anOversizedRequestIsSentAlone() {
         int large = RequestBatches.BYTES_MAX + 1;
         assertThat(sizes(RequestBatches.of(waiting(1, large, large, 0, 1), true)))
                 .containsExactly(1, 1, 1, 2);

@@ -60,7 +60,7 @@ class FirstFormatTest {
     }
 
     @Test
-    void aCommandInTheLogIsReadAndFailsAsItDid() {
+    void aCommandInTheLogIsReadOrFailsAsInEarlierBuilds() {
         Codec<Held, Long> codec =
                 MachineFormats.in(DataFormat.FIRST, JsonCodec.of(Held.class, Long.class));
         assertThat(codec.decodeCommand(bytes("{'names':['zoe','al']}")).names())
@@ -82,7 +82,7 @@ class FirstFormatTest {
     }
 
     @Test
-    void whatEarlierBuildsWroteAndCouldNotReadIsRead() {
+    void dataThatEarlierBuildsWroteButCouldNotReadIsRead() {
         assertThat(read(new TypeReference<Map<String, Long>>() {}, "{'tea\\uD83C':1}"))
                 .containsOnlyKeys("tea🍵".substring(0, 4));
         assertThat(read(new TypeReference<PSet<Long>>() {}, "[1]")).containsExactly(1L);
@@ -97,7 +97,7 @@ class FirstFormatTest {
     }
 
     @Test
-    void aPrintedKeyWithTwoMeaningsIsNotGuessed() {
+    void anAmbiguousPrintedKeyIsNotGuessed() {
         String json = "{'Pair[first=a, second=b, second=c]':1}";
         assertThatThrownBy(
                         () -> read(new TypeReference<Map<Pair<String, String>, Long>>() {}, json))

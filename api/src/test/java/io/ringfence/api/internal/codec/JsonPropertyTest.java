@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each value of each type that a seed draws comes back equal, in equal order and with equal bytes.
+ * Random values of random types are read back equal, in the same order and with the same bytes.
  * Only a value of a type that the manual excludes may be rejected instead. {@code -Dseed=7} runs
  * one seed, {@code -Dseeds=100000} more of them.
  */
@@ -30,7 +30,7 @@ class JsonPropertyTest {
     private static final int VALUES_OF_A_TYPE = 4;
 
     @Test
-    void aValueComesBackAsItWasOrIsRejectedWhenItIsEncoded() {
+    void aValueRoundTripsOrIsRejectedWhenItIsEncoded() {
         Long only = Long.getLong("seed");
         long last = only == null ? Long.getLong("seeds", 100) : only;
         int rejected = 0;
@@ -78,7 +78,7 @@ class JsonPropertyTest {
         assertSame(value, current.read(first.write(value)));
     }
 
-    /** Does without {@link Difference} and {@link Order}, which are under test as well. */
+    /** Avoids {@link Difference} and {@link Order}, which are under test as well. */
     private static void assertSame(Object written, Object read) {
         if (written instanceof Pair<?, ?> pair) {
             assertSame(pair.first(), ((Pair<?, ?>) read).first());

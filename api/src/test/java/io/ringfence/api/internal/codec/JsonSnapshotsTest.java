@@ -70,7 +70,7 @@ class JsonSnapshotsTest {
     }
 
     @Test
-    void recordsAreCutInsideCharactersAndEscapes() {
+    void recordsMayBeSplitInsideCharactersAndEscapes() {
         var codec = new JsonSnapshots<>(json(new TypeReference<Set<String>>() {}));
         Set<String> state = Set.copyOf(texts(60_000));
         List<byte[]> records = records(codec, state);
@@ -129,7 +129,7 @@ class JsonSnapshotsTest {
 
     /** Such a codec sorts the keys, so that equal states have equal records. */
     @Test
-    void aCodecOfTheUsersOwnMayLoseTheOrderButNoValue() {
+    void aCustomCodecMayLoseTheOrderButNoValue() {
         SnapshotCodec<Set<String>> sorting =
                 new SnapshotCodec<>() {
                     @Override
@@ -152,7 +152,7 @@ class JsonSnapshotsTest {
     }
 
     @Test
-    void whatTheRecordsThrowGoesThrough() {
+    void anExceptionFromTheRecordsPropagates() {
         var codec = new JsonSnapshots<>(json(new TypeReference<Box<List<String>>>() {}));
         RuntimeException damage = new IllegalStateException("a chunk is damaged");
         Iterator<byte[]> records =
@@ -167,7 +167,7 @@ class JsonSnapshotsTest {
     }
 
     @Test
-    void aStateWithoutJsonFailsItsRecordsWithThePath() {
+    void anUnserializableStateFailsWithThePath() {
         var codec = new JsonSnapshots<>(json(new TypeReference<Box<Clock>>() {}));
         Box<Clock> state = new Box<>(Clock.systemUTC());
         assertThatThrownBy(() -> records(codec, state))

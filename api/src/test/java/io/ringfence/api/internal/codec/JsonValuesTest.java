@@ -116,7 +116,7 @@ public class JsonValuesTest {
     }
 
     @Test
-    void numbersOfAnyLengthComeBackWithTheirScale() {
+    void numbersOfAnyLengthRoundTripWithTheirScale() {
         BigDecimal sum = BigDecimal.ONE.add(new BigDecimal("1E+2000"));
         comesBack(new TypeReference<>() {}, sum);
         comesBack(new TypeReference<>() {}, new BigDecimal("1.500"));
@@ -131,7 +131,7 @@ public class JsonValuesTest {
     }
 
     @Test
-    void persistentCollectionsComeBack() {
+    void persistentCollectionsRoundTrip() {
         comesBack(new TypeReference<Box<PSet<String>>>() {}, HashTreePSet.from(List.of("a", "b")));
         comesBack(new TypeReference<Box<PBag<String>>>() {}, HashTreePBag.from(List.of("a", "a")));
         comesBack(new TypeReference<Box<TreePMap<String, Long>>>() {}, TreePMap.singleton("a", 1L));
@@ -175,13 +175,13 @@ public class JsonValuesTest {
     }
 
     @Test
-    void nullAndEmptyStayApart() {
+    void nullAndEmptyStayDistinct() {
         comesBack(new TypeReference<Box<List<String>>>() {}, null);
         comesBack(new TypeReference<Box<List<String>>>() {}, List.of());
     }
 
     @Test
-    void anEnumWithBodiesComesBackAndReadsWhatWasWrittenWithoutThem() {
+    void anEnumWithBodiesRoundTripsAndReadsWhatWasWrittenWithoutThem() {
         comesBack(new TypeReference<>() {}, Operator.MINUS);
         comesBack(
                 new TypeReference<Box<Map<Operator, Operator>>>() {},
@@ -191,7 +191,7 @@ public class JsonValuesTest {
     }
 
     @Test
-    void theClassesOfKotlinComeBack() {
+    void kotlinClassesRoundTrip() {
         comesBack(new TypeReference<>() {}, new Guest("ann", 2, List.of("tea")));
         comesBack(new TypeReference<>() {}, new Guest(null, 0, List.of()));
         assertThat(back(new TypeReference<Box<Shape>>() {}, Closed.INSTANCE))
@@ -211,7 +211,7 @@ public class JsonValuesTest {
     }
 
     @Test
-    void aSealedClassComesBackWithItsInheritedFields() {
+    void aSealedClassRoundTripsWithItsInheritedFields() {
         EventCodec<Payment> events = JsonCodec.events(Payment.class);
         assertThat(events.decode(events.encode(new Cash(5))))
                 .isInstanceOfSatisfying(Cash.class, cash -> assertThat(cash.cents).isEqualTo(5))
@@ -232,7 +232,7 @@ public class JsonValuesTest {
     }
 
     @Test
-    void valuesAreKeys() {
+    void valuesCanBeMapKeys() {
         var guests = json(new TypeReference<Map<GuestId, Integer>>() {});
         assertThat(text(guests.writeChecked(Map.of(new GuestId("ann"), 1)))).isEqualTo("{'ann':1}");
         comesBack(
@@ -244,7 +244,7 @@ public class JsonValuesTest {
     }
 
     @Test
-    void timesAndOptionalsComeBack() {
+    void timesAndOptionalsRoundTrip() {
         var type = json(new TypeReference<Pair<Instant, Optional<Duration>>>() {});
         Instant instant = Instant.ofEpochSecond(0, 1);
         assertThat(text(type.writeChecked(new Pair<>(instant, Optional.of(Duration.ofDays(1))))))
@@ -334,7 +334,7 @@ public class JsonValuesTest {
             implements Annotated {}
 
     @Test
-    void theAnnotationsOfJacksonApply() {
+    void jacksonAnnotationsApply() {
         var type = json(new TypeReference<List<Annotated>>() {});
         assertThat(text(type.writeChecked(List.of(new Renamed(Set.of("b", "a"), 0)))))
                 .isEqualTo("[{'type':'renamed','count':0,'n':['a','b']}]");

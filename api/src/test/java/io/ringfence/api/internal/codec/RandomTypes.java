@@ -83,7 +83,7 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 import org.pcollections.TreePVector;
 
-/** Draws types of any nesting, and extreme values of them. */
+/** Generates arbitrarily nested types, and extreme values of them. */
 final class RandomTypes {
     private static final TypeFactory TYPES = TypeFactory.defaultInstance();
 

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What is watched, and what is told of it, stays readable for nodes and services of any age. */
+/** Watch requests and responses stay readable for nodes and services of every version. */
 class WatchFormatTest {
     private static final OfChanges OF_CHANGES = new OfChanges(Payload.utf8("x"), Index.of(7));
     private static final OfServing OF_SERVING = new OfServing(5, 2);
@@ -42,7 +42,7 @@ class WatchFormatTest {
     }
 
     @Test
-    void theBytesStayWhatTheyWere() {
+    void theEncodingIsStable() {
         assertThat(hex(WatchFormat.encode(OF_CHANGES))).isEqualTo("0a0c0a0178110700000000000000");
         assertThat(hex(WatchFormat.encode(OF_CHANGES.relayed())))
                 .isEqualTo("0a0e0a01781107000000000000001801");
@@ -57,7 +57,7 @@ class WatchFormatTest {
     }
 
     @Test
-    void whatIsWrittenIsRead() {
+    void watchesAndResponsesRoundTrip() {
         assertThat(WatchFormat.watch(WatchFormat.encode(OF_CHANGES))).isEqualTo(OF_CHANGES);
         OfChanges relayed = OF_CHANGES.relayed();
         assertThat(WatchFormat.watch(WatchFormat.encode(relayed))).isEqualTo(relayed);
@@ -67,8 +67,8 @@ class WatchFormatTest {
     }
 
     @Test
-    @DisplayName("F9 what lacks a number, or is of no known kind, is refused")
-    void whatLacksSomethingIsRefused() {
+    @DisplayName("F9 a message with a missing field, or of an unknown kind, is rejected")
+    void anIncompleteMessageIsRejected() {
         for (String hex : List.of("", "0a030a0178", "0a0a0a0178", "1200", "ff")) {
             assertThatThrownBy(() -> WatchFormat.watch(bytes(hex)))
                     .as(hex)
