@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** The settings that our {@code reference.conf} files have, with their defaults, a line each. */
 final class SettingNames {
     private static final List<Path> MODULES =
-            Stream.of("api", "protocol", "persistence", "node", "http", "app")
+            Stream.of("api", "persistence", "node", "http", "app")
                     .map(module -> Path.of("..", module, "src", "main"))
                     .toList();
 

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
@@ -27,6 +28,10 @@ import javax.tools.ToolProvider;
  * Finds the bodies of conditions and loops that have no braces, and are not on their head's line.
  */
 final class UnbracedBodies extends TreeScanner<Void, Void> {
+    /** Parsing is slow, and a file without such a line has nothing to find. */
+    private static final Pattern UNFINISHED_HEAD =
+            Pattern.compile("^\\s*(} )?(if|else|for|while)\\b(.*[^{;])?$");
+
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
     private static final JavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
 
@@ -43,6 +48,7 @@ final class UnbracedBodies extends TreeScanner<Void, Void> {
 
     /** The numbers of the lines on which such bodies start. */
     static Stream<Long> in(List<String> lines) {
+        if (lines.stream().noneMatch(UNFINISHED_HEAD.asPredicate())) return Stream.empty();
         String source = String.join("\n", lines);
         JavaFileObject file =
                 new SimpleJavaFileObject(
