@@ -12,10 +12,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The beginning of a backup: which state of which group it has. The chunks of that snapshot follow,
- * in order and nothing else; their digest is in the snapshot's name. Format: the word {@code
- * ringfence backup 1} and a line feed, then each with its length before it: the name of the group,
- * and the manifests and bytes of two events as they stand in a journal.
+ * The header of a backup file, which identifies the group and the snapshot. Only the snapshot's
+ * chunks follow, in order; the snapshot id contains their digest. Format: the line {@code ringfence
+ * backup 1}, then these length-prefixed fields: the group name, and the manifest and bytes of two
+ * events, encoded as in the journal.
  */
 public record BackupHeader(String group, Founding founding, Snapshot snapshot) {
     private static final String WORD = "ringfence backup 1\n";
@@ -43,9 +43,9 @@ public record BackupHeader(String group, Founding founding, Snapshot snapshot) {
     }
 
     /**
-     * Reads as far as the first chunk.
+     * Reads the header, and leaves the stream at the first chunk.
      *
-     * @throws StartupException when it is no backup, or damaged, or of a later version
+     * @throws StartupException if the input is not a backup, is damaged, or has a newer format
      */
     public static BackupHeader read(DataInputStream in) throws IOException {
         byte[] word = in.readNBytes(WORD.length());
@@ -75,7 +75,7 @@ public record BackupHeader(String group, Founding founding, Snapshot snapshot) {
         return EVENTS.fromBinary(bytes, manifest);
     }
 
-    /** Name, size and digest of what follows. */
+    /** The id, size and digest of the chunks that follow. */
     public ChunkedSnapshot chunks() {
         return ChunkNames.of(snapshot.id());
     }

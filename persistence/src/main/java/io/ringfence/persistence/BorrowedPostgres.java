@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.util.Optional;
 
 /**
- * The server of a data directory that no node uses, for tools. {@link #close} leaves the files to
- * whom they belonged before, so that the node can start again.
+ * The PostgreSQL server of an unused data directory, started by a tool. {@link #close} restores the
+ * previous owner of the files, so that the node can start again.
  */
 public final class BorrowedPostgres implements AutoCloseable {
     private final DataDirectory directory;
@@ -23,7 +23,7 @@ public final class BorrowedPostgres implements AutoCloseable {
         this.server = server;
     }
 
-    /** As {@link EmbeddedPostgres#start(DataDirectory, Config)}. */
+    /** Starts the server like {@link EmbeddedPostgres#start(DataDirectory, Config)}. */
     public static BorrowedPostgres start(DataDirectory directory, Config config)
             throws InterruptedException {
         Optional<FileOwner> owner = owner(directory);
@@ -54,7 +54,7 @@ public final class BorrowedPostgres implements AutoCloseable {
         return server.database();
     }
 
-    /** A server that a killed node left behind keeps running, for that node's next start. */
+    /** Stops the server, unless a killed node left it running: that node will adopt it again. */
     @Override
     public void close() {
         if (server.adopted()) return;

@@ -2,7 +2,7 @@ package io.ringfence.persistence;
 
 import java.sql.SQLException;
 
-/** An error of a chunk store, with a sentence for people. */
+/** An error of a chunk store, with a human-readable message. */
 public abstract sealed class ChunkFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -11,14 +11,14 @@ public abstract sealed class ChunkFailure extends RuntimeException {
     }
 
     /**
-     * The stored bytes are not those that were written. Remove them, and ask for them again. When
-     * every chunk has its checksum but the whole does not have its digest, all chunks have to go.
-     * Every operation can fail with this, when PostgreSQL finds a damaged page.
+     * The stored bytes differ from those that were written. Remove them and fetch them again. If
+     * every chunk checksum matches but the snapshot digest does not, remove all chunks. Any
+     * operation can fail with this error when PostgreSQL finds a damaged page.
      */
     public static final class Corrupt extends ChunkFailure {
         private static final long serialVersionUID = 1L;
 
-        /** The number of the chunk; -1 when it is the whole that is wrong. */
+        /** The chunk number; -1 if the damage cannot be traced to one chunk. */
         private final int number;
 
         public Corrupt(ChunkedSnapshot snapshot, int number, String wrong) {
@@ -31,7 +31,7 @@ public abstract sealed class ChunkFailure extends RuntimeException {
             this.number = -1;
         }
 
-        /** A damaged page, in PostgreSQL's words. */
+        /** A damaged page that PostgreSQL reported. */
         public Corrupt(String sentence, SQLException cause) {
             super(sentence, cause);
             this.number = -1;
@@ -41,7 +41,7 @@ public abstract sealed class ChunkFailure extends RuntimeException {
             return number;
         }
 
-        /** True when no one chunk can be named. */
+        /** Whether the damage cannot be traced to one chunk. */
         public boolean ofTheWhole() {
             return number < 0;
         }
@@ -64,9 +64,8 @@ public abstract sealed class ChunkFailure extends RuntimeException {
     }
 
     /**
-     * All is there and as it was written, and still nothing could be made of it: there was too
-     * little memory, say, or another version wrote it. The cause says which. No damage, so nothing
-     * is to be removed.
+     * The snapshot is complete and intact, but could not be decoded, for example because memory ran
+     * out or another version wrote it. The cause gives the reason. Do not remove the chunks.
      */
     public static final class Unreadable extends ChunkFailure {
         private static final long serialVersionUID = 1L;
@@ -77,8 +76,8 @@ public abstract sealed class ChunkFailure extends RuntimeException {
     }
 
     /**
-     * Another process has claimed the replica's chunks since: nothing was written or removed, and
-     * nothing ever will be by this store. Trying again does not help.
+     * Another process has claimed the replica's chunks. The operation changed nothing, and this
+     * store can never write or remove again, so do not retry.
      */
     public static final class Fenced extends ChunkFailure {
         private static final long serialVersionUID = 1L;
@@ -92,8 +91,8 @@ public abstract sealed class ChunkFailure extends RuntimeException {
     }
 
     /**
-     * The database did not answer in time. The operation may have been done. All of them can be
-     * repeated.
+     * The database did not respond in time. The operation may have been applied, and is safe to
+     * retry.
      */
     public static final class Unavailable extends ChunkFailure {
         private static final long serialVersionUID = 1L;

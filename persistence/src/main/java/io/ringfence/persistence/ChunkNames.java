@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * Converts the names of snapshots between the rules and the chunk store. The rules treat the name
- * of a content as opaque; it is the SHA-256 of all bytes, their number, and the size of a chunk.
+ * Converts between the snapshot ids of the protocol and those of the chunk store. The protocol
+ * treats the content id as opaque; it consists of the SHA-256, the total size and the chunk size.
  */
 public final class ChunkNames {
     private static final int SHA_256_BYTES = 32;
@@ -28,9 +28,7 @@ public final class ChunkNames {
                         .array());
     }
 
-    /**
-     * @throws IllegalArgumentException when no store can have a snapshot of that name
-     */
+    /** Throws {@link IllegalArgumentException} if the content id is malformed. */
     public static ChunkedSnapshot of(SnapshotId id) {
         byte[] content = id.content().toByteArray();
         if (content.length != CONTENT_BYTES) {

@@ -9,29 +9,29 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The chunks of one replica's snapshots, beside its journal. What is in it means nothing by itself:
- * a snapshot is real when an event names it, and what no event names is rubbish.
+ * Stores the snapshot chunks of one replica, next to its journal. A snapshot is valid only once a
+ * journal event refers to it; all other chunks are garbage.
  *
- * <p>May be called on any thread, an actor's too, and never waits. Stages complete on a thread of
- * the store, which what follows must not hold up. They fail with a {@link ChunkFailure}: every one
- * with {@link ChunkFailure.Unavailable}, those that write or remove with {@link
- * ChunkFailure.Fenced} too. What is done is durable when its stage completes. A chunk that is there
- * is never changed, only removed. Where PostgreSQL finds its files damaged, what is to be removed
- * may stay as rubbish; any other stage may fail with {@link ChunkFailure.Corrupt}. A number that a
- * snapshot does not have is refused at once, with {@link IllegalArgumentException}.
+ * <p>Methods may be called on any thread, including an actor's, and never block. Stages complete on
+ * a thread of the store, which callbacks must not block. They fail with a {@link ChunkFailure}: any
+ * stage with {@link ChunkFailure.Unavailable}, and writes and removals also with {@link
+ * ChunkFailure.Fenced}. A change is durable when its stage completes. A stored chunk is never
+ * modified, only removed. If PostgreSQL finds its files damaged, a removal may leave garbage
+ * behind, and any other stage may fail with {@link ChunkFailure.Corrupt}. A chunk number that is
+ * out of range throws {@link IllegalArgumentException} immediately.
  */
 public interface ChunkStore extends AutoCloseable {
-    /** The size of the chunks that are written here first, in bytes. */
+    /** The chunk size of snapshots that this replica creates, in bytes. */
     int chunkBytes();
 
-    /** The highest speed at which a {@link SnapshotWriter} writes here now. */
+    /** The current rate limit for a {@link SnapshotWriter}. */
     long writtenBytesPerSecond();
 
     /**
-     * Writes a chunk of a snapshot that is known by name: received from another replica. One of
-     * that number that is there stays if it is equal, and else gives way: which of the two is wrong
-     * is found with the whole. A size that is not the chunk's is refused like a number. What is in
-     * the chunk is checked with the whole, by {@link SnapshotReader}.
+     * Writes a chunk received from another replica. An existing chunk with that number is kept if
+     * it is equal, and replaced otherwise. The content is not checked here: {@link SnapshotReader}
+     * verifies the digest of the complete snapshot. A wrong size throws {@link
+     * IllegalArgumentException}.
      */
     CompletionStage<Void> write(ChunkedSnapshot snapshot, int number, Payload chunk);
 
@@ -41,51 +41,47 @@ public interface ChunkStore extends AutoCloseable {
      */
     CompletionStage<Payload> read(ChunkedSnapshot snapshot, int number);
 
-    /** Which chunks of a snapshot the store has, so that a transfer can continue. */
+    /** The stored chunks of a snapshot, so that a transfer can resume. */
     CompletionStage<PresentChunks> present(ChunkedSnapshot snapshot);
 
-    /** Every snapshot of which there is a chunk, by entry id; drafts are not among them. */
+    /** All snapshots with at least one chunk, ordered by entry id. Excludes drafts. */
     CompletionStage<List<Held>> list();
 
     /**
-     * Removes a corrupt chunk, if it is there, so that it can be written again. Never called for a
-     * snapshot that an event names and that no other replica has.
+     * Removes a corrupt chunk, if present, so that it can be written again. Never called for a
+     * snapshot that an event refers to and that no other replica has.
      */
     CompletionStage<Void> remove(ChunkedSnapshot snapshot, int number);
 
     /**
-     * Removes all chunks of a snapshot, in pieces between which others have their turn. When it
-     * fails in the middle the rest is still there.
+     * Removes all chunks of a snapshot in batches, so that other operations can run in between.
+     * After a failure, some chunks may remain.
      */
     CompletionStage<Void> remove(ChunkedSnapshot snapshot);
 
     /**
-     * Removes every snapshot and every draft but {@code kept}: rubbish, at start and after a newer
-     * snapshot was named. A draft of this store and what is written while it runs stay; a transfer
-     * that is to be resumed has to be among {@code kept}. Gives back how many chunks are gone.
+     * Removes every snapshot and draft except {@code kept}, and returns the number of chunks
+     * removed. Called at startup and after a newer snapshot was recorded. Keeps this store's open
+     * drafts and chunks written during the removal. To resume a transfer later, include it in
+     * {@code kept}.
      */
     CompletionStage<Long> removeAllBut(Collection<ChunkedSnapshot> kept);
 
-    /** Begins a snapshot whose digest is known only after its last chunk. */
+    /** Starts a snapshot whose digest is known only after its last chunk. */
     Draft draft(EntryId entryId);
 
     /**
-     * Ends what is being done, within the time limits of the database, and refuses the rest with
-     * {@link ChunkFailure.Unavailable}. Called when the replica's actor has ended; waits.
+     * Waits for running operations, within the database timeouts, and fails later ones with {@link
+     * ChunkFailure.Unavailable}. Called after the replica's actor has stopped.
      */
     @Override
     void close();
 
-    /**
-     * A snapshot of which a chunk is there.
-     *
-     * @param chunks how many of them are there
-     * @param bytes of those chunks
-     */
+    /** A snapshot with at least one stored chunk, and the count and total size of those chunks. */
     record Held(ChunkedSnapshot snapshot, int chunks, long bytes) {}
 
     /**
-     * A snapshot that is being written. Nobody else sees its chunks. Drafts that a crash left are
+     * A snapshot that is being written. Readers cannot see its chunks. Drafts left by a crash are
      * removed later.
      */
     interface Draft {
@@ -93,13 +89,13 @@ public interface ChunkStore extends AutoCloseable {
         CompletionStage<Void> write(int number, Payload chunk);
 
         /**
-         * Gives the chunks, all of them written, the name of their contents. When the stage
-         * completes, the snapshot is whole under that name: of chunks that were there already under
-         * it those that are equal stay, and all others give way to the draft's.
+         * Publishes the chunks, which must all be written, as that snapshot. When the stage
+         * completes, the snapshot is complete. Existing chunks of the snapshot are kept if they are
+         * equal, and replaced by the draft's otherwise.
          */
         CompletionStage<Void> seal(ChunkedSnapshot snapshot);
 
-        /** Removes the chunks; the draft is not written to any more. */
+        /** Removes the chunks. Do not write to the draft afterwards. */
         CompletionStage<Void> discard();
     }
 }

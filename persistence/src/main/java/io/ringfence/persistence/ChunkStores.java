@@ -8,8 +8,8 @@ import java.lang.reflect.InvocationTargetException;
 /** Opens the chunk stores of snapshots. {@code ringfence.chunk-store.provider} names the class. */
 public interface ChunkStores {
     /**
-     * Like {@link DatabaseChunkStore#open}: blocks for some seconds at most, and claims the
-     * replica's chunks.
+     * Opens a store and claims the replica's chunks, like {@link DatabaseChunkStore#open}. Blocks
+     * for a few seconds at most.
      *
      * @throws ChunkFailure.Unavailable when it cannot be opened now
      */

@@ -5,18 +5,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names the contents of a snapshot for ever: what it stands for, what is in it, and how that is cut
- * into chunks. Equal names have equal bytes in every chunk, whoever wrote them; so the chunks of
- * one name may come from several sources, and those of two names never mix.
+ * Identifies a snapshot by its log position, its content and its chunk size. Equal ids have
+ * identical chunks on every replica, so one snapshot can be fetched from several sources, and the
+ * chunks of different snapshots never mix.
  *
- * @param entryId the last entry that the state has applied
- * @param digest the SHA-256 of the bytes of all chunks together, in lower-case hexadecimal; says
- *     nothing of where they were cut, so equal states have equal digests however they are chunked
- * @param bytes of all chunks together
- * @param chunkBytes of each chunk but the last, which has what is left
+ * @param entryId the last entry applied to the state
+ * @param digest the SHA-256 of the concatenated chunks, in lower-case hexadecimal. Equal states
+ *     have equal digests, whatever the chunk size
+ * @param bytes the total size
+ * @param chunkBytes the size of every chunk except the last, which holds the remainder
  */
 public record ChunkedSnapshot(EntryId entryId, String digest, long bytes, int chunkBytes) {
-    /** So that a message with a chunk and what surrounds it passes between nodes. */
+    /** Ensures that a chunk and its envelope fit in one message between nodes. */
     public static final int CHUNK_BYTES_MAX = 1 << 20;
 
     private static final Pattern KEY = Pattern.compile("sha256:([0-9a-f]{64}):(\\d+):(\\d+)");
@@ -43,12 +43,12 @@ public record ChunkedSnapshot(EntryId entryId, String digest, long bytes, int ch
         return (int) Math.min(chunkBytes, bytes - (long) number * chunkBytes);
     }
 
-    /** Digest, size and chunk size, as one word of at most 160 characters. */
+    /** The digest, size and chunk size, as one string of at most 160 characters. */
     public String contentKey() {
         return "sha256:" + digest + ":" + bytes + ":" + chunkBytes;
     }
 
-    /** Throws {@link IllegalArgumentException} for what is no {@link #contentKey()}. */
+    /** Parses a {@link #contentKey()}, or throws {@link IllegalArgumentException}. */
     public static ChunkedSnapshot of(EntryId entryId, String contentKey) {
         Matcher key = KEY.matcher(contentKey);
         if (!key.matches()) {

@@ -1,9 +1,8 @@
 package io.ringfence.persistence;
 
 /**
- * Bytes that are no record of this format: damaged, malformed, or written by a version that this
- * one cannot read. Nothing is guessed in their place: a replica refuses to start on such a row of
- * its journal, and a message of that kind is not delivered.
+ * A record cannot be decoded: it is damaged, malformed, or has an unsupported version. Decoding
+ * never guesses: a replica with such a journal row does not start, and such a message is dropped.
  */
 public final class CorruptRecord extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -26,7 +25,7 @@ public final class CorruptRecord extends RuntimeException {
         return manifest;
     }
 
-    /** What is wrong with it, as a sentence for people. */
+    /** A human-readable description of the problem. */
     public String wrong() {
         return wrong;
     }

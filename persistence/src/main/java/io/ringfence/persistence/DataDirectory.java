@@ -25,7 +25,7 @@ import java.util.Properties;
  * <ul>
  *   <li>{@code lock}, see {@link DirectoryLock};
  *   <li>{@code replica.properties}, the identity of the replica, written once;
- *   <li>{@code store.properties}, where the journal is, see {@link StoreRecord};
+ *   <li>{@code store.properties}, the location of the journal, see {@link StoreRecord};
  *   <li>{@code postgres}, the embedded database, if there is one.
  * </ul>
  */
@@ -40,12 +40,12 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens the directory for a replica, making it at the first start. When it returns, the lock is
-     * held and the identity is on disk. Called once per process and directory, on any thread; does
-     * not wait.
+     * Opens the directory for a replica, and creates it at the first start. On return, the lock is
+     * held and the identity is on disk. Call it once per process and directory, on any thread. It
+     * does not wait for the lock.
      *
-     * @throws StartupException when another process has it, when it belongs to another replica or
-     *     group, or when it cannot be read or written; nothing is changed then
+     * @throws StartupException if another process holds the lock, the directory belongs to another
+     *     replica or group, or it cannot be read or written. Nothing is changed in that case
      */
     public static DataDirectory open(Path directory, String group, ReplicaId replica) {
         return open(directory, List.of(group), replica);
@@ -89,10 +89,10 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Like {@link #open}, for a replica that was started there before, perhaps beside that of
-     * another group. For tools. Creates nothing.
+     * Opens the existing directory of a replica, which it may share with a replica of another
+     * group. For tools. Creates nothing.
      *
-     * @param embedded whether its database is there as well
+     * @param embedded whether the directory must contain an embedded database
      */
     public static DataDirectory reopen(
             Path directory, String group, ReplicaId replica, boolean embedded) {

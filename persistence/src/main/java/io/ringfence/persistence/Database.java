@@ -17,19 +17,16 @@ import java.util.Properties;
  * The address and the login of a replica's database. {@link #toString} and {@link #address} contain
  * no secret.
  *
- * @param jdbcUrl of PostgreSQL, {@code jdbc:postgresql://HOST:PORT/DATABASE}, with parameters of
- *     the driver if need be
- * @param files a folder in the data directory of an embedded server, where this process may write
+ * @param jdbcUrl {@code jdbc:postgresql://HOST:PORT/DATABASE}, optionally with driver parameters
+ * @param files a folder in the data directory of an embedded server, writable by this process
  */
 public record Database(String jdbcUrl, String user, String password, Optional<Path> files) {
-    /** A database whose files are not ours. */
+    /** An external database, whose files this process cannot access. */
     public Database(String jdbcUrl, String user, String password) {
         this(jdbcUrl, user, password, Optional.empty());
     }
 
-    /**
-     * @throws StartupException when the URL is invalid; its message has no secret
-     */
+    /** Throws {@link StartupException}, without revealing secrets, if the URL is invalid. */
     public Database {
         JdbcUrl.check(jdbcUrl);
     }
@@ -44,10 +41,7 @@ public record Database(String jdbcUrl, String user, String password, Optional<Pa
         return user + " at " + address();
     }
 
-    /**
-     * A connection of its own, outside any pool; every wait for the server in it ends after the
-     * limit.
-     */
+    /** Opens an unpooled connection with that connect, login and socket timeout. */
     public Connection connect(Duration limit) throws SQLException {
         String seconds = Long.toString(Math.max(1, limit.toSeconds()));
         Properties properties = login("ringfence");
@@ -58,10 +52,10 @@ public record Database(String jdbcUrl, String user, String password, Optional<Pa
     }
 
     /**
-     * A connection of its own, outside any pool.
+     * Opens an unpooled connection.
      *
-     * @param more properties of the driver
-     * @param name as the server shows it
+     * @param more additional driver properties
+     * @param name the application name that the server shows
      */
     public Connection connect(Config more, String name) throws SQLException {
         Properties properties = login(name);

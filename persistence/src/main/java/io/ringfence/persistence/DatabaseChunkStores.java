@@ -6,8 +6,8 @@ import io.ringfence.persistence.snapshot.SharedChunkConnections;
 import io.ringfence.protocol.ReplicaId;
 
 /**
- * Chunk stores in the database that {@link Journal#configure} put into the configuration. Those of
- * one node share the connections. Thread-safe.
+ * Opens chunk stores in the database that {@link Journal#configure} put into the configuration. The
+ * stores of one node share a connection pool. Thread-safe.
  */
 public final class DatabaseChunkStores implements ChunkStores {
     private final Config config;

@@ -24,12 +24,12 @@ public final class DatabaseReadiness {
     private DatabaseReadiness() {}
 
     /**
-     * Returns when the database answers, accepts writes, and keeps what it acknowledges. Logs one
-     * line per attempt, with growing pauses. Called before the actor system opens its journal, on a
-     * thread that may block. An interrupt ends it.
+     * Returns when the database is reachable, writable and durable. Retries with backoff, and logs
+     * one line per attempt. Call it before the actor system opens its journal, on a thread that may
+     * block. Interruptible.
      *
-     * @throws StartupException when the limit is over, or at once when waiting does not help: a
-     *     wrong password, a missing database, or a server that may lose what it acknowledged
+     * @throws StartupException after the timeout, or immediately on a permanent error: a wrong
+     *     password, a missing database, or a server that may lose acknowledged writes
      */
     public static void await(Database database, Duration limit) throws InterruptedException {
         Deadline deadline = Deadline.after(limit);
@@ -52,7 +52,7 @@ public final class DatabaseReadiness {
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    /** What is still missing, if anything. */
+    /** Why the database is not ready; empty if it is. */
     private static Optional<String> hindrance(Database database) throws InterruptedException {
         try (Connection connection = database.connect(ANSWER_LIMIT);
                 Statement statement = connection.createStatement();
@@ -94,10 +94,7 @@ public final class DatabaseReadiness {
         throw new StartupException(what, e);
     }
 
-    /**
-     * Class 08 is the connection, 53 a lack of resources, 57P an operator's or a crash's doing; the
-     * rest stays wrong.
-     */
+    /** SQLSTATE 08: connection error; 53: insufficient resources; 57P: shutdown or crash. */
     private static boolean waitingHelps(String sqlState) {
         return sqlState.isEmpty()
                 || sqlState.startsWith("08")

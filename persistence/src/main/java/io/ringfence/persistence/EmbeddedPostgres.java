@@ -33,7 +33,7 @@ public final class EmbeddedPostgres {
     private final boolean adopted;
     private final Duration stopLimit;
 
-    // The server's first process, as it was found last: to look at one is no search among all.
+    // The last known postmaster pid. Checking one process avoids scanning all of them.
     private volatile OptionalLong postmaster = OptionalLong.empty();
 
     public EmbeddedPostgres(
@@ -51,11 +51,11 @@ public final class EmbeddedPostgres {
 
     /**
      * Starts the server in {@code DIR/postgres}, or takes over the one that a killed process left
-     * running there, and ends its sessions, so that the earlier process writes nothing more. The
-     * first start creates the database; later ones never clear it. When this returns, the server
-     * accepts connections, and commits are on disk.
+     * running there and terminates its sessions, so that the earlier process cannot write any more.
+     * The first start creates the database; later ones never clear it. When this returns, the
+     * server accepts connections, and commits are on disk.
      *
-     * <p>Called before a journal is opened, and again when the server has ended, on a thread that
+     * <p>Called before a journal is opened, and again if the server has exited, on a thread that
      * may block. Usually takes 1 s, and longer while PostgreSQL recovers. After an interrupt or an
      * error a server may keep running; the next start finds it.
      *
@@ -76,7 +76,7 @@ public final class EmbeddedPostgres {
         }
     }
 
-    /** Where to connect. */
+    /** The address and login of the server's database. */
     public Database database() {
         return database;
     }
@@ -105,8 +105,8 @@ public final class EmbeddedPostgres {
     }
 
     /**
-     * Stops a server that a killed process left running, and returns how long that took; empty
-     * without one.
+     * Stops a server that a killed process left running, and returns how long that took; empty if
+     * no server is running.
      *
      * @param directory the node's data directory, as for {@link DataDirectory#open}
      * @throws StartupException if a running process holds the directory's lock

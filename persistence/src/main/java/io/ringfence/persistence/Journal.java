@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The names and settings under which replicas use Akka Persistence. Those of one node share a
- * journal plugin, {@link ReplicaJournal}. A replica can also have one of its own, for example of
- * another kind.
+ * The ids and settings with which replicas use Akka Persistence. The replicas of one node share a
+ * journal plugin, {@link ReplicaJournal}. A replica can also have a dedicated plugin, for example
+ * of another type.
  */
 public final class Journal {
-    /** The snapshot store of all replicas: it writes snapshots one by one, so they can share it. */
+    /** The snapshot store of all replicas, which can share it because it does not batch writes. */
     public static final String SNAPSHOT_PLUGIN_ID = "ringfence.snapshot-store";
 
     private static final String SHARED = "ringfence.journal";
@@ -33,26 +33,23 @@ public final class Journal {
 
     private Journal() {}
 
-    /**
-     * The persistence id of a replica's events and snapshots. It is the key of all its rows, and
-     * never changes.
-     */
+    /** The persistence id of a replica's events and snapshots. It never changes. */
     public static String persistenceId(String group, ReplicaId replica) {
         return "ringfence|" + group + "|" + replica;
     }
 
     /**
-     * The journal plugin of a replica's own, for {@code EventSourcedBehavior.journalPluginId()}.
-     * The actor system's configuration must have it: see {@link #configure(Config, Database,
-     * String, ReplicaId)}. The rows do not know it.
+     * The id of a replica's dedicated journal plugin, for {@code
+     * EventSourcedBehavior.journalPluginId()}. The actor system's configuration must define it: see
+     * {@link #configure(Config, Database, String, ReplicaId)}. The id is not stored in the rows.
      */
     public static String pluginId(String group, ReplicaId replica) {
         return PLUGINS + "." + group + "." + replica;
     }
 
     /**
-     * The journal plugin that a replica uses on an actor system with that configuration: its own if
-     * it has one, and else the one of all replicas there. Empty when there is none.
+     * The journal plugin that a replica uses with that configuration: its dedicated plugin if there
+     * is one, otherwise the shared plugin. Empty if neither is configured.
      */
     public static Optional<String> pluginIn(Config config, String group, ReplicaId replica) {
         String own = pluginId(group, replica);
@@ -61,11 +58,11 @@ public final class Journal {
     }
 
     /**
-     * The given configuration, with a journal plugin in it that this replica has for itself. Akka
-     * 2.8 takes a typed actor's plugin from the system's configuration only, so this is called
-     * before the system is made. Connects to nothing.
+     * Adds a dedicated journal plugin for this replica to the configuration. Akka 2.8 reads a typed
+     * actor's plugin only from the system's configuration, so call this before creating the system.
+     * Does not connect.
      *
-     * @param base with the reference configuration, as from {@code ConfigFactory.load()}
+     * @param base must include the reference configuration, as {@code ConfigFactory.load()} does
      */
     public static Config configure(
             Config base, Database database, String group, ReplicaId replica) {
@@ -73,10 +70,10 @@ public final class Journal {
     }
 
     /**
-     * The configuration of an actor system that hosts replicas, of whatever groups, in that
-     * database. Called before the system is made. Connects to nothing.
+     * Configures an actor system to host replicas of any group in that database. Call this before
+     * creating the system. Does not connect.
      *
-     * @param base with the reference configuration, as from {@code ConfigFactory.load()}
+     * @param base must include the reference configuration, as {@code ConfigFactory.load()} does
      */
     public static Config configure(Config base, Database database) {
         Config login =
@@ -93,7 +90,7 @@ public final class Journal {
                 .withValue(POOL, login.withFallback(withSession(base.getConfig(POOL))).root());
     }
 
-    /** The pool's own first statement runs before ours. A second call changes nothing. */
+    /** Appends the session settings to the pool's own init SQL. Idempotent. */
     private static Config withSession(Config pool) {
         String before = pool.hasPath(INIT_SQL) ? pool.getString(INIT_SQL) : "";
         SessionSettings session = SessionSettings.of(pool.getConfig(PROPERTIES));
@@ -104,7 +101,7 @@ public final class Journal {
                         INIT_SQL, ConfigValueFactory.fromAnyRef(statements + session.statement()));
     }
 
-    /** The connection over which events are written; otherwise as the others. */
+    /** The shared pool's settings, reduced to the one connection that writes events. */
     static Config writerPool(Config config) {
         return WRITER.withFallback(config.getConfig(POOL));
     }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** What one actor asked the journal to write, and the answers to that. */
+/** One actor's write request to the journal. Sends the responses to that actor. */
 record JournalWrite(WriteMessages asked, List<JournalInsert.Row> rows) {
     long bytes() {
         return rows.stream().mapToLong(row -> row.payload().length).sum();
@@ -26,7 +26,7 @@ record JournalWrite(WriteMessages asked, List<JournalInsert.Row> rows) {
         forEach(event -> writer.tell(new WriteMessageSuccess(event, id()), event.sender()));
     }
 
-    /** Nothing was written, or that is not known. */
+    /** The write failed, or its outcome is unknown. */
     void failed(Exception why, ActorRef journal) {
         ActorRef writer = asked.persistentActor();
         writer.tell(new WriteMessagesFailed(why, asked.messages().size()), journal);

@@ -4,13 +4,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells whether this process is still the only one that runs the replica. A replica asks before
- * each message that leaves it. So a process that was paused and replaced meanwhile says nothing.
+ * Confirms that this process is still the only one that runs the replica. A replica checks this
+ * before it sends each message, so a process that was paused and replaced sends nothing.
  */
 public interface Ownership {
     /**
-     * For a process that holds the lock on the replica's data directory. Nobody else can use its
-     * database while the process lives, so there is nothing to ask.
+     * For a process that holds the lock on the replica's data directory. No other process can use
+     * the database while this one is alive, so no check is needed.
      */
     Ownership BY_DIRECTORY =
             new Ownership() {
@@ -26,14 +26,15 @@ public interface Ownership {
             };
 
     /**
-     * Runs {@code then} once this process was the replica at a time after this call: what was
-     * durable at the call is what the next process will find. Never runs it when that cannot be
-     * shown. In the order of the calls; on any thread, also the caller's. Does not wait itself.
+     * Runs {@code then} once ownership is confirmed at some time after this call. The next owner
+     * will therefore find everything that was durable at the call. Never runs it if ownership
+     * cannot be confirmed. Callbacks run in call order, on any thread, including the caller's. Does
+     * not block.
      *
-     * @param then short; may not throw
+     * @param then must be short, and must not throw
      */
     void prove(Runnable then);
 
-    /** Completes with a sentence when the ownership is lost for good; maybe never. */
+    /** Completes with the reason if ownership is lost permanently. May never complete. */
     CompletionStage<String> lost();
 }

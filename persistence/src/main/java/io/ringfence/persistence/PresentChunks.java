@@ -24,7 +24,7 @@ public final class PresentChunks {
         return held.cardinality();
     }
 
-    /** Where a transfer continues; the number of chunks when none is missing. */
+    /** The chunk at which a transfer resumes; the chunk count if none is missing. */
     public int firstMissing() {
         return held.nextClearBit(0);
     }

@@ -32,21 +32,20 @@ import scala.util.Try;
 import slick.jdbc.JdbcDataSource;
 
 /**
- * The plugin's journal, but that it writes the events of replicas itself: in one round trip to the
- * database, over a connection that does nothing else, and answers at once ({@code docs/adr/0032}).
- * What several replicas have to write at a time is written together. It also deletes events with a
- * statement of its own. It leaves all other requests, and events with tags or metadata, to the
- * plugin.
+ * Extends the JDBC plugin's journal with a faster write path: it writes replica events in one round
+ * trip over a dedicated connection, and responds immediately ({@code docs/adr/0032}). Concurrent
+ * writes of several replicas are batched. It also deletes events with its own statement. All other
+ * requests, and events with tags or metadata, go to the plugin.
  *
- * <p>Its thread waits for the database, so it needs one of its own.
+ * <p>It blocks on the database, so it needs a dedicated thread.
  */
 public final class ReplicaJournal extends JdbcAsyncWriteJournal {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaJournal.class);
 
-    /** More at once would keep the first of them waiting. */
+    /** A larger batch would delay its first write. */
     private static final long TOGETHER_BYTES_MAX = 1 << 20;
 
-    /** Another session holds the row for too long. */
+    /** SQLSTATE {@code lock_not_available}: another session held the row for too long. */
     private static final String LOCKED = "55P03";
 
     private final KeptConnection connection;
@@ -55,14 +54,12 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
     private final Serialization serialization;
     private final Deque<JournalWrite> waiting = new ArrayDeque<>();
 
-    /** All that was sent to this journal before it has been taken: write it. */
+    /** Sent to self, so that all writes already in the mailbox join the batch. */
     private enum Flush {
         INSTANCE
     }
 
-    /**
-     * @param config the section of the plugin
-     */
+    /** Called by Akka with the plugin's configuration section. */
     public ReplicaJournal(Config config) {
         super(config);
         Config pool = Journal.writerPool(system().settings().config());
@@ -84,7 +81,7 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
         super.postStop();
     }
 
-    /** All that this actor is sent comes through here first. */
+    /** Intercepts every message before the plugin sees it. */
     @Override
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
         if (message == Flush.INSTANCE) {
@@ -99,7 +96,7 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
                 return;
             }
         }
-        // Who reads or deletes finds what was written before.
+        // Reads and deletions must see all earlier writes.
         flush();
         super.aroundReceive(receive, message);
     }
@@ -117,7 +114,7 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
                 db().ioExecutionContext());
     }
 
-    /** Empty when the plugin has to write them, or to refuse them. */
+    /** Empty if the plugin must write or reject the events. */
     private Optional<List<JournalInsert.Row>> rows(WriteMessages write) {
         long now = System.currentTimeMillis();
         List<JournalInsert.Row> rows = new ArrayList<>();
@@ -170,7 +167,7 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
             insert.write(connection, together.stream().flatMap(w -> w.rows().stream()).toList());
         } catch (SQLException | RuntimeException e) {
             letGo(e);
-            // Nothing was written, and only one of them is to blame.
+            // The batch was rolled back. Retry separately, so that only the faulty write fails.
             boolean refused = e instanceof SQLException s && isRefusal(s);
             if (refused && together.size() > 1) together.forEach(one -> write(List.of(one)));
             else together.forEach(one -> one.failed(e, self()));
@@ -179,13 +176,13 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
         together.forEach(one -> one.succeeded(self()));
     }
 
-    /** Class 22 is a value that no row can have, 23 a number that is taken. */
+    /** SQLSTATE class 22 is an invalid value, and 23 a duplicate sequence number. */
     private static boolean isRefusal(SQLException e) {
         String state = String.valueOf(e.getSQLState());
         return state.startsWith("22") || state.startsWith("23") || state.equals(LOCKED);
     }
 
-    /** The next write finds out whether the database is back. */
+    /** Returns the connection to the pool. The next write borrows one again. */
     private void letGo(Exception why) {
         try {
             connection.giveBack();

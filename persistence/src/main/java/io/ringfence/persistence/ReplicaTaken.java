@@ -1,6 +1,6 @@
 package io.ringfence.persistence;
 
-/** Another process is the replica: trying again does not help until somebody ends that one. */
+/** Another process runs this replica. Retrying does not help until that process is stopped. */
 public final class ReplicaTaken extends StartupException {
     private static final long serialVersionUID = 1L;
 

@@ -13,18 +13,18 @@ import io.ringfence.protocol.replica.ReplicaState;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when the state of a replica's actor is stored, and what is deleted from the journal then
- * (ADRs 0012 and 0054). One for each actor, which calls its methods.
+ * Decides when the state of a replica's actor is stored, and which journal rows are then deleted
+ * (ADRs 0012 and 0054). Each actor has its own instance, and is its only caller.
  *
- * <p>The usual way is a {@link Checkpoint}, which another actor stores. The replica answers nobody
- * while Akka stores a snapshot of it, so Akka's own retention by count is off.
+ * <p>The state is usually stored as a {@link Checkpoint}, by another actor. The replica is
+ * unresponsive while Akka stores a snapshot of it, so Akka's count-based retention is off.
  */
 public final class Retention {
     private static final String DELETIONS = "deletions";
 
     /**
-     * A snapshot needs so many times its log in free heap. The serializer and the driver each make
-     * a copy in one piece, and the heap has filled further since it was measured.
+     * The free heap that a snapshot needs, as a multiple of the log size. The serializer and the
+     * driver each make a contiguous copy, and the heap may have filled since it was measured.
      */
     private static final long HEAP_FACTOR = 4;
 
@@ -37,10 +37,10 @@ public final class Retention {
     private long sizeNow;
     private final Checkpoints checkpoints = new Checkpoints();
 
-    /** The number of the newest event; 0 while it is not known. */
+    /** The sequence number of the newest event; 0 while unknown. */
     private long newest;
 
-    /** Akka stores the state after the events that are being written. */
+    /** Whether Akka will store a snapshot after the events that are being written. */
     private boolean storing;
 
     private Retention(
@@ -51,9 +51,7 @@ public final class Retention {
         this.freeHeapBytes = freeHeapBytes;
     }
 
-    /**
-     * @param config of the actor system, for the section {@code ringfence.retention}
-     */
+    /** Reads {@code ringfence.retention} from the actor system's configuration. */
     public static Retention of(
             Config config, String persistenceId, String journalPluginId, String snapshotPluginId) {
         Config retention = config.getConfig("ringfence.retention");
@@ -66,22 +64,19 @@ public final class Retention {
     }
 
     /**
-     * A new retention that leaves out a snapshot for which the heap has no room. The rows stay
-     * until the next one.
+     * Returns a new retention that skips a snapshot if the free heap is too small. The rows then
+     * stay until the next snapshot.
      */
     public Retention within(LongSupplier freeHeapBytes) {
         return new Retention(target, everyEvents, bytesMax, freeHeapBytes);
     }
 
-    /** Call it for each folded event, also during recovery. */
+    /** Call it for each event that is applied, also during recovery. */
     public void onFolded(ReplicaState before) {
         onFolded(everWritten(before.log()));
     }
 
-    /**
-     * @param written bytes before the event, from the log's first entry on. Less when the log
-     *     started again
-     */
+    /** Takes the total bytes ever appended before the event, which drops if the log is reset. */
     void onFolded(long written) {
         boolean first = events++ == 0;
         sizeNow = written;
@@ -94,15 +89,15 @@ public final class Retention {
 
     /**
      * For {@code EventSourcedBehavior.shouldSnapshot}. True after an event that shortens the log,
-     * if no more of the log is left than was written since the last snapshot, so that a long tail
-     * is not stored over and over. Also true when there are many rows without entries.
+     * if the remaining log is no larger than what was written since the last snapshot, so that a
+     * long tail is not stored repeatedly. Also true if many rows hold no retained entry.
      *
-     * @param before the event, which Akka is about to write: of several that it writes at once,
-     *     before that one
+     * @param before the state just before {@code event}, even if Akka persists several events at
+     *     once
      */
     public boolean isDue(ReplicaState before, Event event, long number) {
         storing = isDueAfter(before, event, number);
-        // Akka does not ask about the events that it writes together with this one.
+        // Akka skips this check for the remaining events of the same write.
         newest = storing ? 0 : number;
         return storing;
     }
@@ -132,32 +127,30 @@ public final class Retention {
     }
 
     /**
-     * Each entry held takes a row at most: the rows beyond these are of terms that came and went,
-     * or of entries that were let go of.
+     * Each retained entry needs at most one row. The other rows record past terms or discarded
+     * entries.
      */
     boolean isDue(boolean shortened, long entries, long bytes, long number) {
         if (!fits(bytes)) return false;
         return shortened || (number % everyEvents == 0 && events + 1 >= everyEvents + entries);
     }
 
-    /**
-     * After Akka stored a snapshot: deletes everything that it replaces, while the actor continues.
-     */
+    /** Call it after Akka stored a snapshot. Deletes the obsolete rows in the background. */
     public void onStored(ActorContext<?> context, long number) {
         deletions(context).tell(new Deletions.Stored(number, eventBytes()));
         events = 0;
     }
 
-    /** After the actor has read its journal. */
+    /** Call it after the actor has replayed its journal. */
     public void onRecovered() {
         newest = 0;
         checkpoints.clear();
     }
 
     /**
-     * A snapshot of the state machine starts at that entry.
+     * Call it when a snapshot of the state machine starts at that entry.
      *
-     * @param state after all events so far, which are durable
+     * @param state the state after all events so far, which must be durable
      */
     public void onSnapshotStarted(EntryId at, ReplicaState state) {
         if (newest > 0) checkpoints.onStarted(at, newest, state);
@@ -179,7 +172,7 @@ public final class Retention {
         return (sizeNow - sizeAtSnapshot) / Math.max(1, events);
     }
 
-    /** A child of that name is gone when the actor was restarted. */
+    /** Spawns the child on demand, because a restart of the actor stops it. */
     private ActorRef<Deletions.Command> deletions(ActorContext<?> context) {
         return context.getChild(DELETIONS)
                 .<ActorRef<Deletions.Command>>map(ActorRef::unsafeUpcast)

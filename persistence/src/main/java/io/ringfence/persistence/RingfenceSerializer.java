@@ -10,16 +10,15 @@ import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
 
 /**
- * Akka's way to the codecs: events for the journal, states for snapshots, messages for the wire.
+ * The Akka serializer for journal events, replica states and messages between nodes.
  *
- * <p>A manifest is a format and a kind, {@code E1:EntriesAppended}. Formats: {@link
- * EventCodec#FORMAT}, {@link StateCodec#FORMAT}, {@link MessageCodec#FORMAT}, version 2 of each for
- * what names the members of a group, version 3 for what names a version of the rules, and version 4
- * for what names a data format. A {@link Checkpoint} is a state of version 5, and is read as a
- * state.
+ * <p>A manifest consists of a format and a kind, such as {@code E1:EntriesAppended}. The base
+ * formats are {@link EventCodec#FORMAT}, {@link StateCodec#FORMAT} and {@link MessageCodec#FORMAT}.
+ * A record has version 2 if it contains members, 3 if it contains a state machine version, and 4 if
+ * it contains a data format. A {@link Checkpoint} has version 5, and is read as a state.
  */
 public final class RingfenceSerializer extends SerializerWithStringManifest {
-    /** Stands in every row of a journal, so it never changes: "RF_" and 1. */
+    /** "RF_" followed by 1. Stored in every journal row, so it must never change. */
     public static final int IDENTIFIER = 0x52465F01;
 
     @Override
@@ -45,7 +44,7 @@ public final class RingfenceSerializer extends SerializerWithStringManifest {
         throw unknown(value);
     }
 
-    /** Throws {@link CorruptRecord}: a recovery fails with it, a message is logged and dropped. */
+    /** Throws {@link CorruptRecord}, which fails a recovery, or makes Akka drop the message. */
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
         return switch (format(manifest)) {

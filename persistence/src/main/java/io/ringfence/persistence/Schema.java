@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The tables of the journal: made where there are none, and checked where there are. */
+/** Creates, upgrades and validates the journal's tables. */
 public final class Schema {
     private static final int VERSION = 3;
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
@@ -24,13 +24,10 @@ public final class Schema {
     /** How long another node may take to create the tables. */
     private static final Duration LOCK_LIMIT = Duration.ofSeconds(30);
 
-    /**
-     * "ringfence" as a number; in PostgreSQL a lock of this kind is a number that all who take it
-     * agree upon.
-     */
+    /** The advisory lock for schema changes: the first eight bytes of "ringfence". */
     private static final long LOCK = 0x72696e6766656e63L;
 
-    /** The columns that the plugin and Ringfence use. Others do no harm. */
+    /** The columns that the plugin and Ringfence use. Additional columns are allowed. */
     private static final Map<String, List<String>> COLUMNS =
             new TreeMap<>(
                     Map.of(
@@ -149,7 +146,7 @@ public final class Schema {
         }
     }
 
-    /** The version of the tables; 0 without any. */
+    /** The schema version; 0 if the tables do not exist. */
     public static int version(Statement statement) throws SQLException {
         if (columns(statement).get("ringfence_schema") == null) return 0;
         try (ResultSet row = statement.executeQuery("SELECT max(version) FROM ringfence_schema")) {
@@ -161,14 +158,12 @@ public final class Schema {
     private static void checkColumns(Statement statement, Database database) throws SQLException {
         Map<String, List<String>> found = columns(statement);
         List<String> missing = new ArrayList<>();
-        COLUMNS.forEach(
-                (table, columns) ->
-                        columns.stream()
-                                .filter(
-                                        column ->
-                                                !found.getOrDefault(table, List.of())
-                                                        .contains(column))
-                                .forEach(column -> missing.add(table + "." + column)));
+        for (String table : COLUMNS.keySet()) {
+            List<String> present = found.getOrDefault(table, List.of());
+            for (String column : COLUMNS.get(table)) {
+                if (!present.contains(column)) missing.add(table + "." + column);
+            }
+        }
         if (missing.isEmpty()) return;
         throw new StartupException(
                 "the tables in "

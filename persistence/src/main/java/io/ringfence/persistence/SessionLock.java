@@ -50,7 +50,7 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
      * holds it. Call it after {@link DatabaseReadiness#await} and before the replica's data is
      * read, on a thread that may block.
      *
-     * @param config with the reference configuration
+     * @param config must include the reference configuration
      * @throws ReplicaTaken if another process holds the lock; the message names that process
      * @throws StartupException when the database is unavailable
      */
@@ -111,7 +111,7 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
         thread.start();
     }
 
-    /** Empty when the lock is ours now. */
+    /** Tries to take all locks. Returns the other holder, or empty on success. */
     private Optional<Holder> attempt() throws SQLException {
         while (!session.hasAll()) {
             Optional<Holder> holder = session.holder();
@@ -133,7 +133,7 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
                         + "), then start again");
     }
 
-    /** One question to the session is an answer to all that wait when it is asked. */
+    /** One round trip confirms the lock for all callbacks that were queued before it. */
     private void serve() {
         List<Runnable> asked = new ArrayList<>();
         try {
@@ -168,7 +168,7 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
         waiting.clear();
     }
 
-    /** False once it is known to be lost, or given up. */
+    /** False once the lock is released or known to be lost. */
     public boolean isHeld() {
         return !givenUp && !lost.isDone();
     }
@@ -186,7 +186,7 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
     /**
      * Runs the work in the session that holds the lock, and waits for it.
      *
-     * @throws ChunkFailure.Unavailable when it was not done, or that is not known
+     * @throws ChunkFailure.Unavailable if the work failed, or its outcome is unknown
      */
     @Override
     public <T> T run(String doing, ChunkConnections.Work<T> work) {

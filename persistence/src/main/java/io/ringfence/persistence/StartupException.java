@@ -1,6 +1,6 @@
 package io.ringfence.persistence;
 
-/** A node cannot start; the message is a sentence for its operator. */
+/** A node cannot start. The message is written for its operator. */
 public class StartupException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -7,13 +7,13 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.Set;
 
-/** What the persistence may import: the protocol's values, but none of its rules; no cluster. */
+/** Persistence may import the protocol's values, but not its rules or Akka Cluster. */
 final class ImportLaws {
     private static final Set<String> RULES = Set.of("ReplicaRules", "LeaderRules", "Decision");
 
     private ImportLaws() {}
 
-    /** It turns values into bytes and back, and decides nothing. */
+    /** Persistence encodes and decodes values, and makes no protocol decisions. */
     static ArchRule knowsNoRule(String persistence, String protocol) {
         return noClasses()
                 .that()
@@ -29,7 +29,7 @@ final class ImportLaws {
                 .allowEmptyShould(true);
     }
 
-    /** Where its database is, is all it knows of the world; who else is there, it never asks. */
+    /** Persistence knows only its database, and nothing about other nodes. */
     static ArchRule knowsNoCluster(String persistence, String cluster) {
         return noClasses()
                 .that()
@@ -40,7 +40,7 @@ final class ImportLaws {
                 .allowEmptyShould(true);
     }
 
-    /** A rule is a class with a function to a decision, and what such a function is named for. */
+    /** A rule is one of the known classes, or any class with a method that returns a decision. */
     private static boolean isRule(JavaClass type) {
         return RULES.contains(type.getSimpleName())
                 || type.getMethods().stream()

@@ -31,24 +31,24 @@ class ImportLawsTest {
                     "io.ringfence.architecture.violations.cluster");
 
     @Test
-    void persistenceKnowsNoRule() {
+    void persistenceDoesNotDependOnProtocolRules() {
         ImportLaws.knowsNoRule("io.ringfence.persistence", "io.ringfence.protocol").check(MODULE);
     }
 
     @Test
-    void persistenceKnowsNoCluster() {
+    void persistenceDoesNotDependOnTheCluster() {
         ImportLaws.knowsNoCluster("io.ringfence.persistence", "akka.cluster").check(MODULE);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ReplicaRules", "VoteRules", "LeaderRules", "Decision"})
-    void aRuleInThePersistenceIsFound(String rule) {
+    void aDependencyOnARuleIsDetected(String rule) {
         assertThat(violations(NO_RULE, KnowsTheRules.class))
                 .contains("<io.ringfence.architecture.violations.protocol." + rule);
     }
 
     @Test
-    void theClusterInThePersistenceIsFound() {
+    void aDependencyOnTheClusterIsDetected() {
         assertThat(violations(NO_CLUSTER, KnowsTheCluster.class))
                 .contains("<io.ringfence.architecture.violations.cluster.Cluster>");
     }

@@ -10,28 +10,28 @@ import io.ringfence.protocol.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Entries that do not follow one another stop at the gate, before a rule could trust them. */
+/** The codec rejects entries that are not consecutive, before the protocol sees them. */
 class BatchTest {
     @Test
-    void aBatchWithAGapIsRefused() {
+    void aBatchWithAGapIsRejected() {
         refused(entry(4, 43, 5));
         refused(entry(4, 42, 5), entry(4, 44, 5));
     }
 
     @Test
-    void aBatchThatStandsStillIsRefused() {
+    void aBatchThatRepeatsAnIndexIsRejected() {
         refused(entry(4, 41, 5));
         refused(entry(4, 42, 5), entry(4, 42, 5));
     }
 
     @Test
-    void aBatchWhoseEpochsFallIsRefused() {
+    void aBatchWithDecreasingEpochsIsRejected() {
         refused(entry(3, 42, 5));
         refused(entry(6, 42, 5), entry(5, 43, 5));
     }
 
     @Test
-    void aBatchWhoseStampsFallIsRefused() {
+    void aBatchWithDecreasingTimestampsIsRejected() {
         refused(entry(4, 42, 5), entry(4, 43, 4));
     }
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A {@link ChildNode} in its process. */
+/** The process of a {@link ChildNode}. */
 final class ChildJvm implements AutoCloseable {
     private final Process process;
     private final BufferedReader output;
@@ -31,7 +31,7 @@ final class ChildJvm implements AutoCloseable {
         return new ChildJvm(new ProcessBuilder(words).redirectErrorStream(true).start());
     }
 
-    /** Waits until the child has what it was to have. Returns what it says of it. */
+    /** Waits until the child reaches its target stage, and returns the details that it prints. */
     String reached() throws IOException {
         StringBuilder said = new StringBuilder();
         for (String line = output.readLine(); line != null; line = output.readLine()) {
@@ -45,7 +45,7 @@ final class ChildJvm implements AutoCloseable {
         return process.pid();
     }
 
-    /** SIGKILL; returns when it is dead. */
+    /** Sends SIGKILL, and waits for the process to exit. */
     void kill() {
         process.destroyForcibly().onExit().join();
     }

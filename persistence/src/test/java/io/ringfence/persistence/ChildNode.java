@@ -11,13 +11,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Stream;
 
-/** What the tests run in a JVM of its own: a node as far as its database, until it is killed. */
+/** Runs a node's startup up to the database in a separate JVM, until it is killed. */
 final class ChildNode {
     private ChildNode() {}
 
     /**
-     * Arguments: data directory, replica, and how far to go: {@code lock}, {@code postgres}, or
-     * {@code chunks}, which writes one snapshot and then is in the middle of another.
+     * Arguments: the data directory, the replica, and the target stage: {@code lock}, {@code
+     * postgres}, or {@code chunks}, which writes one snapshot and part of another.
      */
     public static void main(String[] arguments) throws InterruptedException {
         ReplicaId replica = ReplicaId.of(arguments[1]);

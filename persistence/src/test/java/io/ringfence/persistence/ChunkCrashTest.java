@@ -20,8 +20,9 @@ class ChunkCrashTest {
     @TempDir Path temporary;
 
     @Test
-    @DisplayName("N14 a JVM killed while it writes: the snapshot before is whole, rubbish goes")
-    void aJvmKilledWhileItWrites() throws Exception {
+    @DisplayName(
+            "N14 after a kill in mid-write, the previous snapshot is intact and garbage is removed")
+    void aKillDuringAWriteLeavesThePreviousSnapshotIntact() throws Exception {
         ChunkedSnapshot named;
         try (ChildJvm child = ChildJvm.start(temporary, "r1", "chunks")) {
             named = ChunkedSnapshot.of(OLD, child.reached());

@@ -25,9 +25,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What snapshots cost, run by hand only ({@code docs/internals/testing.md}): writes, reads and
- * removes a state of so many megabytes, so many times, while a journal beside it is written to;
- * prints figures.
+ * A manual benchmark ({@code docs/internals/testing.md}). Repeatedly writes, reads and removes a
+ * snapshot of the configured size during journal writes, and prints the timings.
  */
 @EnabledIfSystemProperty(named = "chunks.megabytes", matches = "\\d+")
 class ChunkMeasurementTest {
@@ -50,7 +49,7 @@ class ChunkMeasurementTest {
     private long sequenceNumber;
 
     @Test
-    void whatSnapshotsCost() throws Exception {
+    void measureSnapshotCost() throws Exception {
         ChunkScene scene = ChunkScene.in(SERVER);
         database = scene.database;
         try (ChunkStore opened = scene.open(ConfigFactory.load())) {
@@ -102,7 +101,7 @@ class ChunkMeasurementTest {
                 .iterator();
     }
 
-    /** Writes rows, one after the other, until the work is done; prints how long they took. */
+    /** Writes rows sequentially until the work is done, and prints their latency. */
     private void beside(String what, CompletableFuture<?> work) throws Exception {
         Deadline begun = Deadline.after(Duration.ofHours(1));
         List<Long> micros = new ArrayList<>();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** How much snapshots take: of the heap, of the database's time, of the disk. */
+/** The heap, database time and disk space that snapshots use. */
 class ChunkRoomTest {
     @RegisterExtension static final SharedServer SERVER = new SharedServer();
 
@@ -41,8 +41,8 @@ class ChunkRoomTest {
     }
 
     @Test
-    @DisplayName("N13 a slow database holds the writer back: a few chunks are in memory at most")
-    void aSlowDatabaseHoldsTheWriterBack() throws Exception {
+    @DisplayName("N13 a slow database backpressures the writer, which buffers only a few chunks")
+    void aSlowDatabaseBackpressuresTheWriter() throws Exception {
         AtomicInteger made = new AtomicInteger();
         Stream<byte[]> records =
                 Stream.generate(() -> new byte[ChunkScene.CHUNK_BYTES])
@@ -72,8 +72,8 @@ class ChunkRoomTest {
     }
 
     @Test
-    @DisplayName("N13 a snapshot is written no faster than is set")
-    void aSnapshotIsWrittenNoFasterThanIsSet() {
+    @DisplayName("N13 writing a snapshot obeys the rate limit")
+    void writingASnapshotObeysTheRateLimit() {
         Config slow =
                 ConfigFactory.parseString(
                                 "ringfence.chunk-store { chunk-bytes = 1000,"
@@ -89,7 +89,7 @@ class ChunkRoomTest {
     }
 
     @Test
-    void othersHaveTheirTurnWhileASnapshotIsRemoved() {
+    void otherOperationsRunWhileASnapshotIsRemoved() {
         Config one =
                 ConfigFactory.parseString(
                                 "ringfence.chunk-store { chunk-bytes = 1000, piece-chunks = 4,"
@@ -113,8 +113,8 @@ class ChunkRoomTest {
     }
 
     @Test
-    @DisplayName("N10 what is removed makes room: the table stays as large as it is")
-    void whatIsRemovedMakesRoom() throws Exception {
+    @DisplayName("N10 the space of removed chunks is reused, so the table does not grow")
+    void theSpaceOfRemovedChunksIsReused() throws Exception {
         byte[] megabyte = new byte[1 << 20];
         long early = 0;
         try (ChunkStore store = scene.open(ConfigFactory.load())) {
@@ -132,7 +132,7 @@ class ChunkRoomTest {
     }
 
     @Test
-    void namingADraftWritesNoPayloadAgain() throws Exception {
+    void sealingADraftDoesNotRewritePayloads() throws Exception {
         byte[] megabyte = new byte[1 << 20];
         try (ChunkStore store = scene.open(ConfigFactory.load())) {
             long before = written();

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Stores of r1 in a database of its own, and what is written to them. */
+/** A fixture with chunk stores for r1 in a dedicated database, and test data. */
 public final class ChunkScene {
     static final String GROUP = "g";
     static final ReplicaId R1 = ReplicaId.of("r1");
@@ -49,7 +49,7 @@ public final class ChunkScene {
         return new ChunkScene(database);
     }
 
-    /** The same, whose chunks are in files, as those of an embedded server are. */
+    /** A fixture that stores chunks in files, as an embedded server does. */
     public static ChunkScene inFiles(SharedServer server) throws Exception {
         Database database = in(server).database;
 
@@ -70,7 +70,7 @@ public final class ChunkScene {
         return DatabaseChunkStore.open(database, Timeouts.GENEROUS.withFallback(config), GROUP, R1);
     }
 
-    /** A store that soon stops waiting for a connection. On a busy machine opening is repeated. */
+    /** A store with a short connection timeout. Retries opening, in case the machine is busy. */
     DatabaseChunkStore openImpatient() throws Exception {
         Config config =
                 ConfigFactory.parseString("ringfence.chunk-store.connection-timeout = 500 ms")
@@ -124,14 +124,14 @@ public final class ChunkScene {
         return chunks;
     }
 
-    /** The name that a state has at an entry id. */
+    /** The snapshot id of a state at an entry. */
     static ChunkedSnapshot named(EntryId id, List<byte[]> records) {
         RecordCutter cutter = new RecordCutter(of(records.iterator()), CHUNK_BYTES);
         while (cutter.next().size() > 0) {}
         return cutter.described(id);
     }
 
-    /** The result; a failure is thrown as it is. */
+    /** Waits for the result, and throws a failure unwrapped. */
     public static <T> T done(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().join();

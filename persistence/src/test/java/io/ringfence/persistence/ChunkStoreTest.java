@@ -42,7 +42,7 @@ public class ChunkStoreTest {
     }
 
     @Test
-    void whatWasWrittenIsReadAsOftenAsItIsWritten() {
+    void writingAChunkIsIdempotent() {
         try (ChunkStore store = scene.open()) {
             done(store.write(SNAPSHOT, 1, CHUNKS.get(1)));
             done(store.write(SNAPSHOT, 1, CHUNKS.get(1)));
@@ -54,8 +54,8 @@ public class ChunkStoreTest {
     }
 
     @Test
-    @DisplayName("N6 a transfer goes on, in another process, where it was left")
-    void aTransferGoesOnWhereItWasLeft() {
+    @DisplayName("N6 another process resumes an interrupted transfer")
+    void anotherProcessResumesAnInterruptedTransfer() {
         try (ChunkStore store = scene.open()) {
             for (int i = 0; i < 3; i++) done(store.write(SNAPSHOT, i, CHUNKS.get(i)));
         }
@@ -74,7 +74,7 @@ public class ChunkStoreTest {
     }
 
     @Test
-    void whatIsNoChunkOfTheSnapshotIsRefusedAtOnce() {
+    void anInvalidChunkIsRejectedImmediately() {
         try (ChunkStore store = scene.open()) {
             assertThatThrownBy(() -> store.write(SNAPSHOT, CHUNKS.size(), CHUNKS.get(0)))
                     .isInstanceOf(IllegalArgumentException.class);
@@ -111,7 +111,7 @@ public class ChunkStoreTest {
     }
 
     @Test
-    void snapshotsAreListedWithWhatIsThereOfThem() {
+    void snapshotsAreListedWithTheirStoredChunks() {
         try (ChunkStore store = scene.open()) {
             ChunkedSnapshot whole = ChunkScene.write(store, NEW, OTHER_STATE);
             done(store.write(SNAPSHOT, 0, CHUNKS.get(0)));
@@ -123,8 +123,8 @@ public class ChunkStoreTest {
     }
 
     @Test
-    @DisplayName("N9 a corrupt chunk is refused with the reason, removed, and written anew")
-    void aCorruptChunkIsRefusedAndCanBeWrittenAnew() throws Exception {
+    @DisplayName("N9 a corrupt chunk is rejected with the reason, removed, and rewritten")
+    void aCorruptChunkIsRejectedAndCanBeRewritten() throws Exception {
         try (ChunkStore store = scene.open()) {
             done(store.write(SNAPSHOT, 2, CHUNKS.get(2)));
             flip(2, 500);
@@ -145,8 +145,8 @@ public class ChunkStoreTest {
     }
 
     @Test
-    @DisplayName("N9 a piece that came wrong gives way to the chunk that the replica makes itself")
-    void aPieceThatCameWrongGivesWayToOurOwn() {
+    @DisplayName("N9 a bad received chunk is replaced by the one that the replica creates")
+    void aBadReceivedChunkIsReplacedByALocalOne() {
         try (ChunkStore store = scene.open()) {
             done(store.write(SNAPSHOT, 0, CHUNKS.get(0)));
             done(store.write(SNAPSHOT, 1, withATurnedBit(CHUNKS.get(1))));
@@ -156,8 +156,8 @@ public class ChunkStoreTest {
     }
 
     @Test
-    @DisplayName("N9 a piece that came wrong gives way to the one that comes after")
-    void aPieceThatCameWrongGivesWayToTheNext() {
+    @DisplayName("N9 a bad received chunk is replaced by the next one received")
+    void aBadReceivedChunkIsReplacedByTheNext() {
         try (ChunkStore store = scene.open()) {
             done(store.write(SNAPSHOT, 1, withATurnedBit(CHUNKS.get(1))));
             done(store.write(SNAPSHOT, 1, CHUNKS.get(1)));
@@ -166,7 +166,7 @@ public class ChunkStoreTest {
     }
 
     @Test
-    void removingAChunkThatIsNotThereRemovesNoOther() {
+    void removingAMissingChunkRemovesNoOther() {
         try (ChunkStore store = scene.open()) {
             for (int number : List.of(1, 3)) {
                 done(store.write(SNAPSHOT, number, CHUNKS.get(number)));
@@ -181,7 +181,7 @@ public class ChunkStoreTest {
     }
 
     @Test
-    void aSnapshotIsRemovedAndNothingElse() throws Exception {
+    void removingASnapshotRemovesNoOther() throws Exception {
         try (ChunkStore store = scene.open()) {
             ChunkedSnapshot old = ChunkScene.write(store, OLD, STATE);
             ChunkedSnapshot kept = ChunkScene.write(store, NEW, OTHER_STATE);
@@ -192,8 +192,8 @@ public class ChunkStoreTest {
     }
 
     @Test
-    @DisplayName("N14 rubbish is gone after the next start, and the named snapshot is whole")
-    void rubbishIsGoneAfterTheNextStart() throws Exception {
+    @DisplayName("N14 the next start removes garbage, and keeps the recorded snapshot")
+    void garbageIsRemovedAtTheNextStart() throws Exception {
         ChunkedSnapshot named;
         try (ChunkStore store = scene.open()) {
             named = ChunkScene.write(store, OLD, STATE);
@@ -209,7 +209,7 @@ public class ChunkStoreTest {
     }
 
     @Test
-    void aSnapshotThatIsBeingWrittenIsNoRubbish() {
+    void garbageCollectionKeepsAnOpenDraft() {
         try (ChunkStore store = scene.open()) {
             ChunkStore.Draft draft = store.draft(OLD);
             for (int i = 0; i < CHUNKS.size(); i++) done(draft.write(i, CHUNKS.get(i)));
@@ -220,7 +220,7 @@ public class ChunkStoreTest {
     }
 
     @Test
-    void whatIsWrittenWhileRubbishIsRemovedStays() {
+    void garbageCollectionKeepsConcurrentWrites() {
         try (ChunkStore store = scene.open()) {
             done(store.write(SNAPSHOT, 0, CHUNKS.get(0)));
             CompletionStage<Long> removing = store.removeAllBut(List.of());
@@ -231,8 +231,8 @@ public class ChunkStoreTest {
     }
 
     @Test
-    @DisplayName("F18 an earlier process neither writes nor removes after a later one has opened")
-    void anEarlierProcessNeitherWritesNorRemoves() throws Exception {
+    @DisplayName("F18 an earlier process is fenced once a later one has opened the store")
+    void anEarlierProcessIsFenced() throws Exception {
         try (ChunkStore stale = scene.open()) {
             ChunkStore.Draft draft = stale.draft(OLD);
             for (int i = 0; i < CHUNKS.size(); i++) done(draft.write(i, CHUNKS.get(i)));
@@ -258,8 +258,8 @@ public class ChunkStoreTest {
     }
 
     @Test
-    @DisplayName("F18 a later process waits for what an earlier one has begun")
-    void aLaterProcessWaitsForWhatAnEarlierOneHasBegun() throws Exception {
+    @DisplayName("F18 a later process waits for an earlier one's running statements")
+    void aLaterProcessWaitsForRunningStatements() throws Exception {
         try (ChunkStore stale = scene.open();
                 Connection writing = scene.database.connect(Duration.ofSeconds(10))) {
             assertThat(stale.chunkBytes()).isEqualTo(ChunkScene.CHUNK_BYTES);
@@ -281,7 +281,7 @@ public class ChunkStoreTest {
     }
 
     @Test
-    void aDatabaseThatIsAwayIsSaidAndUsedAgain() throws Exception {
+    void aDatabaseOutageIsReportedAndTheStoreRecovers() throws Exception {
         try (ChunkStore store = scene.openImpatient()) {
             SERVER.stop();
             try {
@@ -299,7 +299,7 @@ public class ChunkStoreTest {
     }
 
     @Test
-    void aClosedStoreRefuses() {
+    void aClosedStoreRejectsOperations() {
         ChunkStore store = scene.open();
         store.close();
         assertThatThrownBy(() -> done(store.list()))
@@ -316,7 +316,7 @@ public class ChunkStoreTest {
         }
     }
 
-    /** Turns a bit of the only chunk of that number. */
+    /** Flips a bit in the only chunk with that number. */
     public void flip(int number, int at) throws Exception {
         SharedServer.run(
                 scene.database,

@@ -18,7 +18,7 @@ class ChunkedSnapshotTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1000, 1, 1", "999, 1000, 1, 999", "1000, 1000, 1, 1000", "1001, 1000, 2, 1"})
-    void theLastChunkHasWhatIsLeft(long bytes, int chunkBytes, int chunks, int last) {
+    void theLastChunkHoldsTheRemainder(long bytes, int chunkBytes, int chunks, int last) {
         ChunkedSnapshot snapshot = new ChunkedSnapshot(ID, DIGEST, bytes, chunkBytes);
         assertThat(snapshot.chunks()).isEqualTo(chunks);
         assertThat(snapshot.sizeOf(chunks - 1)).isEqualTo(last);
@@ -26,7 +26,7 @@ class ChunkedSnapshotTest {
     }
 
     @Test
-    void aSnapshotOfManyGigabytesHasAName() {
+    void aSnapshotOfManyGigabytesHasAnId() {
         ChunkedSnapshot snapshot = new ChunkedSnapshot(ID, DIGEST, 1L << 40, 1 << 18);
         assertThat(snapshot.chunks()).isEqualTo(1 << 22);
         assertThat(snapshot.sizeOf((1 << 22) - 1)).isEqualTo(1 << 18);
@@ -34,21 +34,21 @@ class ChunkedSnapshotTest {
     }
 
     @Test
-    void theContentKeySaysAllButTheEntryId() {
+    void theContentKeyEncodesAllButTheEntryId() {
         ChunkedSnapshot snapshot = new ChunkedSnapshot(ID, DIGEST, 1234, 100);
         assertThat(ChunkedSnapshot.of(ID, snapshot.contentKey())).isEqualTo(snapshot);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "draft:x", "sha256:00:1:1", "sha256:DIGEST:0:1", "sha256:DIGEST:1"})
-    void whatIsNoContentKeyIsRefused(String key) {
+    void aMalformedContentKeyIsRejected(String key) {
         assertThatThrownBy(() -> ChunkedSnapshot.of(ID, key.replace("DIGEST", DIGEST)))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @ParameterizedTest
     @CsvSource({"chunk-bytes, 0", "chunk-bytes, 1025 KiB", "written-bytes-per-second, 0"})
-    void aSettingThatCannotBeIsNamed(String name, String value) {
+    void anInvalidSettingIsRejectedByName(String name, String value) {
         Config config =
                 ConfigFactory.parseString("ringfence.chunk-store." + name + " = " + value)
                         .withFallback(ConfigFactory.load());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever is done to bytes, what comes of them is a value or a corrupt record. */
+/** Decoding damaged bytes gives a value or a corrupt record, and never another exception. */
 class DamageTest {
     private static final long SEED = 17;
     private static final int TRIES = 300;
@@ -38,21 +38,21 @@ class DamageTest {
 
     @ParameterizedTest
     @MethodSource("events")
-    @DisplayName("V7 a corrupt row of the journal is refused, whichever bit flips")
-    void everyDamagedEventIsRefused(String name) {
+    @DisplayName("V7 a corrupt journal row is rejected, whichever bit flips")
+    void everyDamagedEventIsRejected(String name) {
         everyDamageIsRefused(EventCodec.encode(Samples.events().get(name)), EventCodec::decode);
     }
 
     @ParameterizedTest
     @MethodSource("states")
-    @DisplayName("V7 a corrupt snapshot is refused, whichever bit flips")
-    void everyDamagedStateIsRefused(String name) {
+    @DisplayName("V7 a corrupt snapshot is rejected, whichever bit flips")
+    void everyDamagedStateIsRejected(String name) {
         everyDamageIsRefused(StateCodec.encode(Samples.states().get(name)), StateCodec::decode);
     }
 
     @ParameterizedTest
     @MethodSource("messages")
-    void aDamagedMessageIsRefusedOrAnotherMessage(String name) {
+    void aDamagedMessageIsRejectedOrDecodesToAValidMessage(String name) {
         byte[] whole = MessageCodec.encode(Samples.messages().get(name));
         for (int size = 0; size < whole.length; size++) valueOrCorrupt(Arrays.copyOf(whole, size));
         for (int bit = 0; bit < whole.length * 8; bit++) valueOrCorrupt(flipped(whole, bit));
@@ -61,7 +61,7 @@ class DamageTest {
     }
 
     @Test
-    void randomBytesAreRefusedOrAMessage() {
+    void randomBytesAreRejectedOrDecodeToAValidMessage() {
         Random random = new Random(SEED);
         for (int i = 0; i < TRIES; i++) {
             byte[] bytes = new byte[random.nextInt(64)];
@@ -73,8 +73,8 @@ class DamageTest {
     }
 
     @Test
-    @DisplayName("V7 the reason says which record, and what is wrong with it")
-    void theReasonIsASentence() {
+    @DisplayName("V7 the error names the record and the problem")
+    void theErrorNamesTheRecordAndTheProblem() {
         byte[] row = EventCodec.encode(Samples.events().get("VoteGranted"));
         assertThatThrownBy(() -> EventCodec.decode("E1:VoteGranted", flipped(row, 100)))
                 .isInstanceOf(CorruptRecord.class)
@@ -101,7 +101,7 @@ class DamageTest {
         }
     }
 
-    /** Throws if anything but a corrupt record, or a message that comes back as it is. */
+    /** Throws unless the result is a corrupt record, or a message that survives a round trip. */
     private static void valueOrCorrupt(byte[] bytes) {
         Optional<CorruptRecord> corrupt = corrupt(bytes.clone(), MessageCodec::decode);
         if (corrupt.isPresent()) {
@@ -126,7 +126,7 @@ class DamageTest {
         return bytes;
     }
 
-    /** Some bytes changed, and often a piece cut out. */
+    /** Changes some bytes, and often cuts out a range. */
     private static byte[] mauled(byte[] whole, Random random) {
         byte[] bytes = whole.clone();
         for (int i = random.nextInt(4); i >= 0; i--) {

@@ -17,7 +17,7 @@ class DataDirectoryTest {
     @TempDir Path temporary;
 
     @Test
-    void theDirectoryIsMadeAtTheFirstStartAndKnownAtTheNext() throws Exception {
+    void theDirectoryIsCreatedAtTheFirstStartAndRecognizedAtTheNext() throws Exception {
         Path directory = temporary.resolve("not/there");
         DataDirectory.open(directory, "registry", R1).close();
         String identity = Files.readString(directory.resolve("replica.properties"));
@@ -28,7 +28,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aDirectoryOfAnotherReplicaIsRefusedWithBothNamed() {
+    void anotherReplicasDirectoryIsRejectedWithBothNames() {
         DataDirectory.open(temporary, "registry", R1).close();
         assertThatThrownBy(() -> DataDirectory.open(temporary, "registry", ReplicaId.of("r2")))
                 .isInstanceOf(StartupException.class)
@@ -39,7 +39,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aDirectoryOfAnotherGroupIsRefusedWithBothNamed() {
+    void anotherGroupsDirectoryIsRejectedWithBothNames() {
         DataDirectory.open(temporary, "registry", R1).close();
         assertThatThrownBy(() -> DataDirectory.open(temporary, "clock", R1))
                 .isInstanceOf(StartupException.class)
@@ -47,7 +47,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aNameOfTwoLinesIsRefused() {
+    void aPathWithALineBreakIsRejected() {
         Path path = temporary.resolve("two\nlines");
         assertThatThrownBy(() -> DataDirectory.open(path, "g", ReplicaId.of("r1")))
                 .isInstanceOf(StartupException.class)
@@ -56,7 +56,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void toReopenADirectoryMakesNothing() {
+    void reopeningADirectoryCreatesNothing() {
         Path nowhere = temporary.resolve("nowhere");
         assertThatThrownBy(() -> DataDirectory.reopen(nowhere, "registry", R1, false))
                 .isInstanceOf(StartupException.class)
@@ -75,7 +75,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aRefusedDirectoryIsLeftFree() {
+    void aRejectedDirectoryIsUnlocked() {
         DataDirectory.open(temporary, "registry", R1).close();
         assertThatThrownBy(() -> DataDirectory.open(temporary, "clock", R1))
                 .isInstanceOf(StartupException.class);
@@ -83,7 +83,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aDatabaseOfNobodyKnownIsRefused() throws Exception {
+    void aDatabaseWithoutAnIdentityFileIsRejected() throws Exception {
         Files.createDirectory(temporary.resolve("postgres"));
         assertThatThrownBy(() -> DataDirectory.open(temporary, "registry", R1))
                 .isInstanceOf(StartupException.class)
@@ -91,7 +91,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void anIdentityOfANewerFormatIsRefused() throws Exception {
+    void anIdentityOfANewerFormatIsRejected() throws Exception {
         Files.write(
                 temporary.resolve("replica.properties"),
                 List.of("format=2", "group=registry", "replica=r1"));
@@ -101,7 +101,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void anotherPartOfTheSameProcessIsKeptOut() {
+    void theSameProcessCannotOpenTheDirectoryTwice() {
         try (DataDirectory held = DataDirectory.open(temporary, "registry", R1)) {
             assertThatThrownBy(() -> DataDirectory.open(held.path(), "registry", R1))
                     .isInstanceOf(StartupException.class)
@@ -109,12 +109,9 @@ class DataDirectoryTest {
         }
     }
 
-    /**
-     * A refusal that closed the file would give the system's lock up: the lock belongs to the
-     * process.
-     */
+    /** Closing any descriptor of the file would release the lock, which belongs to the process. */
     @Test
-    void aRefusalInTheSameProcessDoesNotLetOthersIn() throws Exception {
+    void aRejectedSecondOpenDoesNotReleaseTheLock() throws Exception {
         try (DataDirectory held = DataDirectory.open(temporary, "g", R1)) {
             assertThatThrownBy(() -> DataDirectory.open(held.path(), "g", R1))
                     .isInstanceOf(StartupException.class);
@@ -128,7 +125,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aStoppedProcessKeepsItsDirectoryAndAKilledOneDoesNot() throws Exception {
+    void aPausedProcessKeepsTheLockAndAKilledOneDoesNot() throws Exception {
         try (ChildJvm child = ChildJvm.start(temporary, "r1", "lock")) {
             child.reached();
             OsProcess.signal("STOP", List.of(child.pid()));

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The part of {@link Samples} that names a data format. */
+/** The {@link Samples} that contain a data format. */
 final class DataFormatSamples {
     static final Snapshot SNAPSHOT =
             new Snapshot(

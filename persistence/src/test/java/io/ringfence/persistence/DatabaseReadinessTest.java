@@ -37,13 +37,13 @@ class DatabaseReadinessTest {
     }
 
     @Test
-    void aDatabaseThatAnswersIsPassedInSilence() throws Exception {
+    void aReadyDatabaseLogsNothing() throws Exception {
         DatabaseReadiness.await(SERVER.main(), LIMIT);
         assertThat(lines.list).isEmpty();
     }
 
     @Test
-    void aDatabaseThatIsAwayIsWaitedForWithALineForEachTry() throws Exception {
+    void anUnavailableDatabaseIsRetriedWithALogLinePerAttempt() throws Exception {
         Database database = SERVER.main();
         SERVER.stop();
         CompletableFuture<Void> passed = CompletableFuture.runAsync(() -> await(database));
@@ -64,7 +64,7 @@ class DatabaseReadinessTest {
     }
 
     @Test
-    void theWaitEndsAtTheLimitWithAddressAndReason() throws Exception {
+    void theTimeoutReportsTheAddressAndTheReason() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Database database =
                     new Database(
@@ -87,7 +87,7 @@ class DatabaseReadinessTest {
     }
 
     @Test
-    void aWrongPasswordIsSaidAtOnce() {
+    void aWrongPasswordFailsImmediately() {
         Database database = new Database(SERVER.main().jdbcUrl(), "ringfence", "guess");
         assertThatThrownBy(() -> DatabaseReadiness.await(database, LIMIT))
                 .isInstanceOf(StartupException.class)
@@ -98,7 +98,7 @@ class DatabaseReadinessTest {
     }
 
     @Test
-    void aDatabaseThatDoesNotExistIsSaidAtOnce() {
+    void aMissingDatabaseFailsImmediately() {
         Database main = SERVER.main();
         Database database = new Database(main.jdbcUrl() + "2", main.user(), main.password());
         assertThatThrownBy(() -> DatabaseReadiness.await(database, LIMIT))
@@ -107,7 +107,7 @@ class DatabaseReadinessTest {
     }
 
     @Test
-    void aDatabaseThatMayLoseWhatItAcknowledgedIsRefused() throws Exception {
+    void aDatabaseThatMayLoseAcknowledgedWritesIsRejected() throws Exception {
         try {
             SERVER.reload("fsync", "off");
             assertThatThrownBy(() -> DatabaseReadiness.await(SERVER.main(), LIMIT))

@@ -52,7 +52,7 @@ class DatabaseTest {
                 "jdbc:postgresql://[::1]:5432,b.example:5433,c/d?targetServerType=primary",
                 "jdbc:postgresql://h/d?user=app@server&password=Zq7/x@y?password=%25&ssl"
             })
-    void whatTheDriverAcceptsIsAccepted(String url) {
+    void urlsThatTheDriverAcceptsAreAccepted(String url) {
         assertThat(Driver.parseURL(url, null)).isNotNull();
         assertThat(new Database(url, "u", "Zq7").toString())
                 .startsWith("u at jdbc:postgresql:")

@@ -22,14 +22,14 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A bit that turns in the files of the server, which finds it by its own checksums. */
+/** A bit flips in the server's files, and PostgreSQL's page checksums detect it. */
 class DiskRotTest {
     @RegisterExtension static final SharedServer SERVER = new SharedServer();
 
     private static final int PAGE_BYTES = 8192;
     private static final int CHUNK_BYTES = 20_000;
 
-    /** Chunks as large as that do not lie in their rows, as those of a node do not. */
+    /** Chunks of this size are stored out of line (TOAST), as they are on a real node. */
     private static final Config LARGE =
             ConfigFactory.parseString(
                             "ringfence.chunk-store { chunk-bytes = 20000, piece-chunks = 4 }")
@@ -51,7 +51,7 @@ class DiskRotTest {
         }
     }
 
-    /** Turns a bit in a page on which payloads of the newer snapshot lie, and no others. */
+    /** Flips a bit in a page that holds only payloads of the newer snapshot. */
     private void rot() throws Exception {
         String[] payloads =
                 rows("SELECT reltoastrelid::regclass, pg_relation_filepath(reltoastrelid)"
@@ -89,8 +89,8 @@ class DiskRotTest {
     }
 
     @Test
-    @DisplayName("N9 a page of the database that rotted is damage, and not a database that is away")
-    void aPageThatRottedIsDamage() throws Exception {
+    @DisplayName("N9 a damaged page is reported as corruption, not as an unavailable database")
+    void aDamagedPageIsReportedAsCorruption() throws Exception {
         rot();
         try (ChunkStore store = scene.open(LARGE)) {
             assertThatThrownBy(() -> SnapshotReader.verify(store, newer))
@@ -101,8 +101,8 @@ class DiskRotTest {
     }
 
     @Test
-    @DisplayName("N9 what lies on a rotten page is removed, and the same snapshot written again")
-    void whatLiesOnARottenPageIsWrittenAgain() throws Exception {
+    @DisplayName("N9 a snapshot on a damaged page can be removed and rewritten")
+    void aSnapshotOnADamagedPageCanBeRewritten() throws Exception {
         rot();
         try (ChunkStore store = scene.open(LARGE)) {
             done(store.remove(newer));
@@ -120,8 +120,8 @@ class DiskRotTest {
     }
 
     @Test
-    @DisplayName("N9 who looks at a stopped replica is told of a rotten page, and of all the rest")
-    void aLookTellsOfARottenPage() throws Exception {
+    @DisplayName("N9 inspecting a stopped replica reports a damaged page, and continues")
+    void anInspectionReportsADamagedPage() throws Exception {
         rot();
         List<ChunksFinding> found = new ArrayList<>();
         try (JournalInspection inspection = JournalInspection.of(scene.database)) {
@@ -134,8 +134,8 @@ class DiskRotTest {
     }
 
     @Test
-    @DisplayName("N9 a chunk on a rotten page gives way to one that is received")
-    void aChunkOnARottenPageGivesWay() throws Exception {
+    @DisplayName("N9 a chunk on a damaged page is replaced by a received one")
+    void aChunkOnADamagedPageIsReplaced() throws Exception {
         rot();
         try (ChunkStore store = scene.open(LARGE)) {
             RecordCutter cutter = new RecordCutter(ChunkScene.of(STATE.iterator()), CHUNK_BYTES);

@@ -49,7 +49,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void whatWasWrittenIsThereAfterTheNextStart() throws Exception {
+    void dataSurvivesARestart() throws Exception {
         EmbeddedPostgres first = EmbeddedPostgres.start(directory);
         write(first.database(), 7);
         assertThat(first.alive()).isTrue();
@@ -62,7 +62,7 @@ class EmbeddedPostgresTest {
         assertThat(written(second.database())).containsExactly(7);
     }
 
-    /** {@code initdb} and {@code pg_ctl} start the server by a shell. */
+    /** {@code initdb} and {@code pg_ctl} start the server through a shell. */
     @Test
     void theDirectoryMayHaveAnyName() throws Exception {
         Charset paths = Charset.forName(System.getProperty("sun.jnu.encoding"));
@@ -107,7 +107,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void itIsDurableWhateverIsSetAndThisMachineOnlyCanConnect() throws Exception {
+    void theServerIsDurableAndLocalOnlyWhateverTheSettings() throws Exception {
         Database database = EmbeddedPostgres.start(directory, settings("fsync", "off")).database();
         assertThat(List.of("fsync", "synchronous_commit", "full_page_writes", "data_checksums"))
                 .allSatisfy(setting -> assertThat(setting(database, setting)).isEqualTo("on"));
@@ -119,7 +119,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void itLeavesThePortsOfNodes() throws Exception {
+    void theServerAvoidsThePortsOfNodes() throws Exception {
         EmbeddedPostgres first = EmbeddedPostgres.start(directory);
         int port = port(first);
         first.stop();
@@ -170,7 +170,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void aLeftoverWithOtherSettingsIsStartedAnew() throws Exception {
+    void aLeftoverWithOtherSettingsIsRestarted() throws Exception {
         EmbeddedPostgres first = EmbeddedPostgres.start(directory);
         write(first.database(), 7);
 
@@ -202,7 +202,7 @@ class EmbeddedPostgresTest {
     @Tag("ci")
     void aJvmKilledWhileItsServerStartsLeavesOneServerAtMost() throws Exception {
         directory.close();
-        // Among them may be one that pg_ctl has just forked, which is soon another program.
+        // This may include a process that pg_ctl has just forked, and that is about to exec.
         List<Long> stopped;
         try (ChildJvm child = ChildJvm.start(temporary, "r1", "postgres")) {
             Eventually.until("a server has begun to start", () -> !cluster().processes().none());
@@ -247,7 +247,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void aPidFileThatNamesSomebodyElseIsNoObstacle() throws Exception {
+    void aPidFileOfAnUnrelatedProcessDoesNotPreventAStart() throws Exception {
         EmbeddedPostgres first = EmbeddedPostgres.start(directory);
         write(first.database(), 7);
         List<String> file = Files.readAllLines(cluster().directory().resolve("postmaster.pid"));
@@ -262,7 +262,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void aDatabaseHalfMadeIsMadeAgain() throws Exception {
+    void aHalfCreatedDatabaseIsRecreated() throws Exception {
 
         Files.createDirectories(temporary.resolve("postgres.unfinished/base"));
         Files.writeString(temporary.resolve("postgres.secret"), "old");
@@ -273,7 +273,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void dataOfAnotherVersionIsRefused() throws Exception {
+    void dataOfAnotherVersionIsRejected() throws Exception {
         Files.createDirectory(cluster().directory());
         Files.writeString(cluster().directory().resolve("PG_VERSION"), "9\n");
         assertThatThrownBy(() -> EmbeddedPostgres.start(directory))
@@ -283,7 +283,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void aServerThatCannotStartSaysWhy() {
+    void aFailedStartReportsTheReason() {
         assertThatThrownBy(
                         () ->
                                 EmbeddedPostgres.start(
@@ -318,7 +318,7 @@ class EmbeddedPostgresTest {
 
     @Test
     @Tag("ci")
-    void nodesThatStartAtOnceUnpackTheProgramsOnce() throws Exception {
+    void nodesThatStartConcurrentlyUnpackTheBinariesOnce() throws Exception {
         String place =
                 "-Dringfence.embedded-postgres.binaries-directory=" + temporary.resolve("programs");
         Path one = temporary.resolve("one");

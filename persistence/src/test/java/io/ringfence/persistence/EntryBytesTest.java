@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** An entry's bytes are made once, and are the same wherever they are. */
+/** An entry is encoded once, and has the same bytes everywhere. */
 class EntryBytesTest {
     private static final Optional<InSession> NONE = Optional.empty();
 
@@ -70,7 +70,7 @@ class EntryBytesTest {
     }
 
     @Test
-    void whatARecoveredReplicaHandsOutAreTheLeadersBytes() throws Exception {
+    void aRecoveredReplicaSendsTheLeadersBytes() throws Exception {
         byte[] leaders = ofNewerVersion();
         byte[] row = EventCodec.encode(event(List.of(EntryCodec.decode(leaders))));
         List<Entry> recovered = ((Event.EntriesAppended) EventCodec.decode(row)).entries();
@@ -173,7 +173,7 @@ class EntryBytesTest {
         return Records.event(EventCodec.encode(event)).getEntriesAppended().getEntriesList();
     }
 
-    /** The bytes that the entry keeps; there must be some. */
+    /** The entry's cached encoding, which must exist. */
     private static byte[] memo(Entry entry) {
         return entry.encoded(
                 new EntryFormat() {

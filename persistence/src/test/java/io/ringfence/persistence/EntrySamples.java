@@ -12,7 +12,7 @@ import java.util.Optional;
 final class EntrySamples {
     private EntrySamples() {}
 
-    /** Made anew each time: an entry remembers that it was encoded. */
+    /** Creates new entries on each call, because an entry caches its encoding. */
     static List<Entry> entries() {
         return List.of(
                 Entry.of(EntryId.of(4, 42), 1_700_000_000_000L, command("x")),
@@ -25,7 +25,7 @@ final class EntrySamples {
                 Entry.of(EntryId.of(7, 46), 1_700_000_000_002L, new Content.SnapshotMarker()));
     }
 
-    /** As {@link #entries}, of sessions. */
+    /** Session entries. */
     static List<Entry> sessionEntries() {
         Content command =
                 new Content.Command(
@@ -38,7 +38,7 @@ final class EntrySamples {
                 Entry.of(EntryId.of(7, 43), 1_700_000_000_001L, command));
     }
 
-    /** As {@link #entries}, of sessions that end before their time. */
+    /** Entries that close or evict sessions before they expire. */
     static List<Entry> endOfSessionEntries() {
         return List.of(
                 Entry.of(
@@ -51,7 +51,7 @@ final class EntrySamples {
                         new Content.CloseSession(EntryId.of(7, 41))));
     }
 
-    /** As {@link #entries}, of a group whose members change. */
+    /** Membership change entries. */
     static List<Entry> changingEntries() {
         return List.of(
                 Entry.of(
@@ -60,7 +60,7 @@ final class EntrySamples {
                         new Content.MembersChanged(Samples.MEMBERS)));
     }
 
-    /** As {@link #entries}, on which a leader decided. */
+    /** Entries of commands that the leader handled. */
     static List<Entry> decidedEntries() {
         Optional<InSession> session = Optional.of(new InSession(EntryId.of(7, 41), 12, 9));
         Content.Decided made =

@@ -4,7 +4,7 @@ import io.ringfence.persistence.jdbc.Deadline;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-/** Waits for what has to come true in the end, at most so long. */
+/** Polls a condition until it holds or a timeout expires. */
 final class Eventually {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

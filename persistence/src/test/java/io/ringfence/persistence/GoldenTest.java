@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The bytes of each kind, checked in: what was written once is read by every later version. With
- * {@code -Drewrite} they are recorded anew, which is right only for a kind that no release wrote.
+ * Golden files for each kind of record: every later version must read what was once written. {@code
+ * -Drewrite} regenerates them, which is allowed only for kinds that no release wrote.
  */
 class GoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden");
@@ -49,19 +49,19 @@ class GoldenTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void whatIsWrittenIsWhatWasWrittenAlways(String name) throws IOException {
+    void encodingMatchesTheGoldenFile(String name) throws IOException {
         assertThat(text(samples().get(name))).isEqualTo(Files.readString(file(name)));
     }
 
     @ParameterizedTest
     @MethodSource("names")
-    void whatWasWrittenIsReadAsItWasMeant(String name) throws IOException {
+    void theGoldenFileDecodesToItsSample(String name) throws IOException {
         Object value = samples().get(name);
         assertThat(SERIALIZER.fromBinary(bytes(name), SERIALIZER.manifest(value))).isEqualTo(value);
     }
 
     @Test
-    void everyFileThatWasWrittenIsStillRead() throws IOException {
+    void everyGoldenFileIsStillTested() throws IOException {
         try (Stream<Path> files = Files.list(GOLDEN)) {
             Set<String> found =
                     files.map(f -> f.getFileName().toString())

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a write of a replica's event costs, one after the other; run by hand only. */
+/** A manual benchmark of sequential event writes. */
 @EnabledIfSystemProperty(named = "journal.writes", matches = "\\d+")
 class JournalMeasurementTest {
     @RegisterExtension static final SharedServer SERVER = SharedServer.withDefaults();
@@ -50,7 +50,7 @@ class JournalMeasurementTest {
                     .split(";");
 
     @Test
-    void whatAWriteCosts() throws Exception {
+    void measureWriteCost() throws Exception {
         List<Scene> scenes = new ArrayList<>();
         for (String variant : VARIANTS) scenes.add(new Scene(variant));
         for (int i = 0; i <= ROUNDS; i++) {

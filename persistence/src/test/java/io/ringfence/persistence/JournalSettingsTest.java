@@ -19,7 +19,7 @@ class JournalSettingsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"registry", "-", "1", "1e5", "0x1", "true", "null", "include", "a--b__C"})
-    void everyNameMakesAPluginId(String name) {
+    void everyNameGivesAValidPluginId(String name) {
         String id = Journal.pluginId(name, ReplicaId.of(name));
         Config plugin =
                 Journal.configure(ConfigFactory.load(), DATABASE, name, ReplicaId.of(name))
@@ -37,7 +37,7 @@ class JournalSettingsTest {
     }
 
     @Test
-    void thePoolLogsInWhereTheNodeWasTold() {
+    void thePoolUsesTheConfiguredLogin() {
         Config settings =
                 Journal.configure(ConfigFactory.load(), DATABASE, "g", R1)
                         .getConfig("akka-persistence-jdbc.shared-databases.ringfence.db");
@@ -47,9 +47,9 @@ class JournalSettingsTest {
         assertThat(settings.getString("poolName")).isEqualTo("ringfence");
     }
 
-    /** Each of these is 30 s or more where Akka, Slick or the driver is left alone. */
+    /** Each of these defaults to 30 s or more in Akka, Slick or the driver. */
     @Test
-    void nothingWaitsLong() {
+    void allTimeoutsAreShort() {
         Config config = Journal.configure(ConfigFactory.load(), DATABASE, "g", R1);
         Config plugin = config.getConfig(Journal.pluginId("g", R1));
         Duration tooLong = Duration.ofSeconds(20);
@@ -64,7 +64,7 @@ class JournalSettingsTest {
     }
 
     @Test
-    void thePersistenceIdIsTheOneOfTheDesign() {
+    void thePersistenceIdHasTheDocumentedFormat() {
         assertThat(Journal.persistenceId("registry", R1)).isEqualTo("ringfence|registry|r1");
     }
 }

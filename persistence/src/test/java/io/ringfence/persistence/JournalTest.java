@@ -42,7 +42,7 @@ class JournalTest {
     }
 
     @Test
-    void whatOneSystemWroteTheNextRecovers() throws Exception {
+    void theNextActorSystemRecoversTheEvents() throws Exception {
         try (NoteSystem first = new NoteSystem(database)) {
             assertThat(first.start(R1).tell("x")).isEqualTo("x");
         }
@@ -61,7 +61,7 @@ class JournalTest {
     }
 
     @Test
-    void aSnapshotStandsForTheEventsThatItsRetentionRemoved() throws Exception {
+    void aSnapshotCoversTheDeletedEvents() throws Exception {
         try (NoteSystem first = new NoteSystem(database)) {
             NoteSystem.Replica replica = first.start(R1);
             for (int i = 0; i < 12; i++) replica.tell(Integer.toString(i % 10));
@@ -96,9 +96,9 @@ class JournalTest {
         }
     }
 
-    /** The control of the test above: what it shows is not so of itself. */
+    /** The control for the test above: without separate plugins, the isolation is lost. */
     @Test
-    void underOnePluginIdADuplicateKeyOfOneHoldsUpTheOther() throws Exception {
+    void withASharedPluginADuplicateKeyBlocksTheOtherReplica() throws Exception {
         try (NoteSystem system = new NoteSystem(database)) {
             NoteSystem.Replica r1 = system.start(R1);
             NoteSystem.Replica r2 = system.start(R2, Journal.pluginId(GROUP, R1));
@@ -131,7 +131,7 @@ class JournalTest {
 
     @Test
     @Tag("ci")
-    void aDatabaseThatWasAwayIsUsedAgain() throws Exception {
+    void theJournalRecoversFromADatabaseOutage() throws Exception {
         try (NoteSystem system = new NoteSystem(database, SHORT_TIMEOUTS)) {
             NoteSystem.Replica replica = system.start(R1);
             assertThat(replica.tell("x")).isEqualTo("x");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** That no kind was forgotten: a new one fails here until it has a codec and a golden sample. */
+/** A new kind of record fails these tests until it has a codec and a golden sample. */
 class KindsTest {
     @Test
     void everyEventHasASample() {
@@ -34,7 +34,7 @@ class KindsTest {
     }
 
     @Test
-    void everyMessageThatTravelsHasASample() {
+    void everyRemoteMessageHasASample() {
         assertThat(kindsOf(Samples.messages().values()))
                 .containsExactlyInAnyOrderElementsOf(
                         kinds(Message.class).filter(k -> !isLocal(k)).toList());
@@ -78,13 +78,13 @@ class KindsTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyBoundaryComesBack(Boundary boundary) {
+    void everyBoundarySurvivesARoundTrip(Boundary boundary) {
         assertThat(ValueCodec.boundary(true, ValueCodec.proto(boundary))).isEqualTo(boundary);
     }
 
     @ParameterizedTest
     @EnumSource
-    void everyKindOfStandingComesBack(Standing.Kind kind) {
+    void everyStandingKindSurvivesARoundTrip(Standing.Kind kind) {
         Standing standing = new Standing(Samples.R1, Samples.FIRST, kind);
         assertThat(ValueCodec.standing(true, ValueCodec.proto(standing))).isEqualTo(standing);
     }

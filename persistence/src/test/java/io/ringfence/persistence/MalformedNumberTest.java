@@ -28,13 +28,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every number of every sample, spoilt one at a time, is an error and never the default. */
+/** Corrupts each number of each sample in turn. Decoding must fail, and never use a default. */
 class MalformedNumberTest {
     private static final Set<String> ANY_VALUE = Set.of("nonce", "entries_max", "bytes_max");
 
     private static final Map<String, Message> RECORDS = new TreeMap<>();
 
-    /** A copy of a record with one of its numbers spoilt. */
+    /** A copy of a record with one corrupted number. */
     private record Spoilt(String path, FieldDescriptor number, Message record) {}
 
     static Set<String> names() {
@@ -43,8 +43,8 @@ class MalformedNumberTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    @DisplayName("F9 a missing term, and any number missing, is never read as the default")
-    void aMissingNumberIsRefused(String name) throws InvalidProtocolBufferException {
+    @DisplayName("F9 a missing term or other number is never read as the default")
+    void aMissingNumberIsRejected(String name) throws InvalidProtocolBufferException {
         List<Spoilt> all = spoil(name, (record, number) -> record.toBuilder().clearField(number));
         for (Spoilt s : all) {
             assertThatThrownBy(() -> decode(s.record()))
@@ -56,17 +56,16 @@ class MalformedNumberTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    @DisplayName(
-            "F9 a negative term is refused; so is one from beyond 63 bits, which looks the same")
-    void aNegativeNumberIsRefused(String name) throws InvalidProtocolBufferException {
+    @DisplayName("F9 a negative term is rejected, and so is one that overflows 63 bits")
+    void aNegativeNumberIsRejected(String name) throws InvalidProtocolBufferException {
         for (Spoilt s : spoil(name, set(-1))) refused(s);
         for (Spoilt s : spoil(name, set(Long.MIN_VALUE))) refused(s);
     }
 
     @ParameterizedTest
     @MethodSource("names")
-    @DisplayName("F9 a term that no other can follow is refused, before it overflows")
-    void theLargestNumberIsRefused(String name) throws InvalidProtocolBufferException {
+    @DisplayName("F9 the largest term is rejected, because its successor would overflow")
+    void theLargestNumberIsRejected(String name) throws InvalidProtocolBufferException {
         for (Spoilt s : spoil(name, set(Long.MAX_VALUE))) {
             boolean mayBeLargest = s.path().endsWith("stamp_millis") || isInt(s.number());
             if (!mayBeLargest) refused(s);
@@ -75,8 +74,8 @@ class MalformedNumberTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    @DisplayName("F9 a term in another spelling, one too long for 64 bits say, is refused")
-    void aNumberInAnotherSpellingIsRefused(String name) throws InvalidProtocolBufferException {
+    @DisplayName("F9 a term in another encoding, such as an overlong varint, is rejected")
+    void aNumberInAnotherEncodingIsRejected(String name) throws InvalidProtocolBufferException {
         UnknownFieldSet.Field seven = UnknownFieldSet.Field.newBuilder().addVarint(7).build();
         List<Spoilt> all =
                 spoil(
@@ -94,8 +93,8 @@ class MalformedNumberTest {
     }
 
     @Test
-    @DisplayName("F9 the reason says which number")
-    void theReasonNamesTheNumber() {
+    @DisplayName("F9 the error names the field")
+    void theErrorNamesTheField() {
         Proto.EventRecord missing =
                 Proto.EventRecord.newBuilder()
                         .setTermAdvanced(Proto.TermAdvanced.getDefaultInstance())
@@ -113,13 +112,13 @@ class MalformedNumberTest {
     }
 
     @Test
-    void theSecondLargestTermIsReadAsItIs() {
+    void theSecondLargestTermIsAccepted() {
         Event event = new Event.TermAdvanced(Term.of(Long.MAX_VALUE - 1));
         assertThat(EventCodec.decode(EventCodec.encode(event))).isEqualTo(event);
     }
 
     @Test
-    void noSampleIsWithoutANumber() throws InvalidProtocolBufferException {
+    void everySampleContainsANumber() throws InvalidProtocolBufferException {
         for (String name : names()) {
             assertThat(spoil(name, set(-1)).size()).as(name).isPositive();
         }
@@ -173,7 +172,7 @@ class MalformedNumberTest {
         return all;
     }
 
-    /** Hands on the record once for each number in it, at whatever depth, with that one spoilt. */
+    /** Emits one copy of the record for each number at any depth, with that number corrupted. */
     private static void spoil(
             String path,
             Message record,
@@ -210,7 +209,7 @@ class MalformedNumberTest {
                 || field.getType() == FieldDescriptor.Type.SFIXED32;
     }
 
-    /** A record within a record; an entry is one too, in bytes. */
+    /** A nested record. Entries count too, although they are embedded as bytes. */
     private static Message inner(Message record, FieldDescriptor field, int part)
             throws InvalidProtocolBufferException {
         if (field.getName().equals("entries")) {

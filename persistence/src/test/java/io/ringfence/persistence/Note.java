@@ -17,20 +17,15 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 
-/** The smallest event-sourced actor: what it was told last, one after the other. */
+/** A minimal event-sourced actor whose state is the concatenation of the latest texts. */
 final class Note extends EventSourcedBehavior<Note.Tell, Note.Told, Note.Told> {
-    /**
-     * To be added to what is told, and answered with all that was told; an empty text is not added.
-     */
+    /** Appends the text, unless it is empty, and replies with the state. */
     record Tell(String text, ActorRef<String> replyTo) {}
 
     /** Event and state. */
     record Told(String text) {}
 
-    /**
-     * A supervisor around the actor would not do: without this one it stops when a write or a
-     * recovery fails.
-     */
+    /** Without this strategy, a failed write or recovery stops the actor despite any supervisor. */
     private static final BackoffSupervisorStrategy AGAIN =
             SupervisorStrategy.restartWithBackoff(
                     Duration.ofMillis(100), Duration.ofMillis(500), 0);
@@ -93,7 +88,7 @@ final class Note extends EventSourcedBehavior<Note.Tell, Note.Told, Note.Told> {
         };
     }
 
-    /** The last thousand characters: a state that stays small. */
+    /** Keeps the last thousand characters, so that the state stays small. */
     private static String remembered(String text) {
         return text.substring(Math.max(0, text.length() - 1000));
     }

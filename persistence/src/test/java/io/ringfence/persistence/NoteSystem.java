@@ -23,7 +23,7 @@ final class NoteSystem implements AutoCloseable {
     static final ReplicaId R1 = ReplicaId.of("r1");
     static final ReplicaId R2 = ReplicaId.of("r2");
 
-    /** What takes so long never comes: a busy machine may need 10 s for the first answer. */
+    /** Generous, because a busy machine may need 10 s for the first response. */
     static final Duration LIMIT = Duration.ofSeconds(60);
 
     private static final String SERIALIZER =
@@ -72,7 +72,7 @@ final class NoteSystem implements AutoCloseable {
         return new Replica(actor, recoveries);
     }
 
-    /** Asks the journal, beside the actor, to delete a replica's events up to a number. */
+    /** Deletes a replica's events up to a sequence number, bypassing the actor. */
     void delete(ReplicaId replica, long upTo) {
         Persistence.get(system)
                 .journalFor(Journal.pluginId(GROUP, replica), ConfigFactory.empty())
@@ -103,7 +103,7 @@ final class NoteSystem implements AutoCloseable {
             this.recoveries = recoveries;
         }
 
-        /** Everything told so far, the text included; a failure when there is no answer in time. */
+        /** Appends the text and returns the state. Fails on timeout. */
         CompletableFuture<String> tell(String text, Duration limit) {
             return AskPattern.<Note.Tell, String>ask(
                             actor,
@@ -117,7 +117,7 @@ final class NoteSystem implements AutoCloseable {
             return tell(text, LIMIT).join();
         }
 
-        /** How its next recovery ended. */
+        /** The outcome of the actor's next recovery. */
         String recovery() throws InterruptedException {
             return String.valueOf(recoveries.poll(LIMIT.toSeconds(), TimeUnit.SECONDS));
         }

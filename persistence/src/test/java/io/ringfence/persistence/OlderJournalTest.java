@@ -42,9 +42,8 @@ class OlderJournalTest {
     }
 
     @Test
-    @DisplayName(
-            "V7 what is read from it is written again as it was, unknown fields of entries too")
-    void theEntriesOfAnotherVersionStayAsTheyWere() throws IOException {
+    @DisplayName("V7 entries are rewritten unchanged, including unknown fields")
+    void entriesOfAnotherVersionKeepTheirUnknownFields() throws IOException {
         Event.EntriesAppended last = (Event.EntriesAppended) journal().get(3);
         ByteString again =
                 Records.event(EventCodec.encode(last)).getEntriesAppended().getEntries(0);
@@ -52,7 +51,7 @@ class OlderJournalTest {
     }
 
     @Test
-    void aKindOfEventThatIsNotKnownIsRefusedAndNotSkipped() {
+    void anUnknownEventKindIsRejectedNotSkipped() {
         Proto.EventRecord later =
                 Proto.EventRecord.newBuilder().setUnknownFields(Records.UNKNOWN).build();
         assertThatThrownBy(() -> EventCodec.decode("E1:Merged", Checksummed.seal(later)))
@@ -61,7 +60,7 @@ class OlderJournalTest {
     }
 
     @Test
-    void aKindOfContentThatIsNotKnownIsRefusedAndNotSkipped() {
+    void anUnknownContentKindIsRejectedNotSkipped() {
         byte[] later =
                 Proto.Entry.newBuilder()
                         .setEpoch(1)
@@ -76,7 +75,7 @@ class OlderJournalTest {
     }
 
     @Test
-    void aRecordOfALaterFormatIsRefusedByItsManifest() {
+    void aRecordOfALaterFormatIsRejectedByItsManifest() {
         byte[] row = EventCodec.encode(new Event.TermAdvanced(Samples.TERM));
         assertThatThrownBy(() -> new RingfenceSerializer().fromBinary(row, "E2:TermAdvanced"))
                 .isInstanceOf(CorruptRecord.class)
@@ -84,7 +83,7 @@ class OlderJournalTest {
     }
 
     @Test
-    void aRecordThatIsNotOfTheKindThatItsManifestSaysIsRefused() {
+    void aRecordThatDoesNotMatchItsManifestIsRejected() {
         byte[] row = EventCodec.encode(new Event.TermAdvanced(Samples.TERM));
         assertThatThrownBy(() -> new RingfenceSerializer().fromBinary(row, "E1:VoteGranted"))
                 .isInstanceOf(CorruptRecord.class)

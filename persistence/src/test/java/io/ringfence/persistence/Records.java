@@ -7,7 +7,7 @@ import io.ringfence.persistence.codec.Checksummed;
 import io.ringfence.persistence.proto.Proto;
 import java.util.Arrays;
 
-/** Records taken apart, to be changed behind the codecs' back. */
+/** Parses records, so that tests can modify them without the codecs. */
 final class Records {
     /** Fields of a later version: a number and a text. */
     static final UnknownFieldSet UNKNOWN =

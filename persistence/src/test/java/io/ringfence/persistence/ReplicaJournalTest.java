@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Beside the plugin's own journal, on one database: who wrote a row cannot be told. */
+/** Compares the journal with the plugin's on one database: their rows must be identical. */
 class ReplicaJournalTest {
     @RegisterExtension static final SharedServer SERVER = new SharedServer();
 
@@ -66,7 +66,7 @@ class ReplicaJournalTest {
             "SELECT pid FROM pg_stat_activity WHERE datname = current_database()"
                     + " AND wait_event_type = 'Lock'";
 
-    /** Ours alone: the plugin trusts its idle connections for a while, and the next test has it. */
+    /** Spares the plugin's sessions: its pool would hand a dead connection to the next test. */
     private static final String END_OUR_SESSION =
             "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname ="
                     + " current_database() AND query LIKE 'INSERT INTO \"event_journal\"%'";
@@ -132,7 +132,7 @@ class ReplicaJournalTest {
     }
 
     @Test
-    void whatNoReplicaWritesIsLeftToThePlugin() throws Exception {
+    void otherEventsAreLeftToThePlugin() throws Exception {
         assertSameRows(
                 List.of(
                         List.of(event(1, new Tagged("tagged", Set.of("b", "a"))), event(2, "not")),
@@ -168,7 +168,7 @@ class ReplicaJournalTest {
     }
 
     @Test
-    void whatCannotBeWrittenAsBytesIsRejected() throws Exception {
+    void anUnserializableEventIsRejected() throws Exception {
         Object noSerializer = new Object();
         assertThat(write(PLUGIN, List.of(event(1, noSerializer))))
                 .hasOnlyElementsOfType(WriteMessageRejected.class);
@@ -178,7 +178,7 @@ class ReplicaJournalTest {
     }
 
     @Test
-    void ofOnePersistAllRowsAreThereOrNone() throws Exception {
+    void aPersistIsAtomic() throws Exception {
         written(events(3, 3));
         List<Object> answers = write(OURS, events(1, 4));
         assertThat(answers).hasSize(4).hasOnlyElementsOfType(WriteMessageFailure.class);
@@ -202,13 +202,13 @@ class ReplicaJournalTest {
     }
 
     @Test
-    void whatReplicasWriteAtATimeIsOneTransaction() throws Exception {
+    void concurrentWritesOfReplicasShareOneTransaction() throws Exception {
         assertThat(writtenTogether(R1, R2, R3)).containsOnly(WriteMessageSuccess.class);
         assertThat(SharedServer.rows(database, TRANSACTIONS)).containsExactly("1", "3");
     }
 
     @Test
-    void aRefusedRowHarmsItsOwnReplicaOnly() throws Exception {
+    void aRejectedRowFailsOnlyItsOwnReplica() throws Exception {
         written(events(2, 2));
         assertThat(writtenTogether(R2, R1, R3))
                 .containsExactly(
@@ -219,7 +219,7 @@ class ReplicaJournalTest {
     }
 
     @Test
-    void aLockedRowHarmsItsOwnReplicaOnly() throws Exception {
+    void aLockedRowFailsOnlyItsOwnReplica() throws Exception {
         ActorSystem withDefaultTimeouts =
                 ActorSystem.create("locks", Journal.configure(DEFAULT_LOCK_TIMEOUT, database));
         try (Connection holder = database.connect(Duration.ofSeconds(60));
@@ -262,7 +262,7 @@ class ReplicaJournalTest {
         }
     }
 
-    /** What became of the second event of each, which wait for the journal at the same time. */
+    /** The outcome of each replica's second event, when those events are queued together. */
     private static List<Class<?>> writtenTogether(ReplicaId... replicas) throws Exception {
         String shared = Journal.pluginIn(system.settings().config(), "another", R1).orElseThrow();
         List<TestProbe> writers = new ArrayList<>();
@@ -328,7 +328,7 @@ class ReplicaJournalTest {
         assertThat(write(OURS, events)).hasOnlyElementsOfType(WriteMessageSuccess.class);
     }
 
-    /** What the journal says of each event, as to the actor that persisted them. */
+    /** The journal's response for each event, as the persisting actor would receive it. */
     private static List<Object> write(String journal, List<PersistentRepr> events) {
         TestProbe writer = new TestProbe(system);
         write(journal, events, writer);
@@ -352,7 +352,7 @@ class ReplicaJournalTest {
     }
 
     private static List<Object> answers(TestProbe writer, int events) {
-        // The first is of the whole write.
+        // The first response covers the whole write.
         writer.receiveOne(LIMIT);
         List<Object> answers = new ArrayList<>();
         for (int i = 0; i < events; i++) answers.add(writer.receiveOne(LIMIT));

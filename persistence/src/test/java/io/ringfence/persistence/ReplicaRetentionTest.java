@@ -56,13 +56,13 @@ class ReplicaRetentionTest {
     private static final Config DEFAULTS = ConfigFactory.load();
 
     /**
-     * An event to write; answered when it is written.
+     * An event to persist. The replica responds once it is written.
      *
      * @param startsSnapshot whether a snapshot starts at the last entry then
      */
     private record Write(Event event, boolean startsSnapshot, ActorRef<ReplicaState> replyTo) {}
 
-    /** A replica that writes what it is told to. */
+    /** A replica that persists the events it is sent. */
     private static final class Scribe extends EventSourcedBehavior<Write, Event, ReplicaState> {
         private final ActorContext<Write> context;
         private final Retention retention;
@@ -209,7 +209,7 @@ class ReplicaRetentionTest {
         }
     }
 
-    /** Where the storing of a checkpoint is cut short: by a failure of that statement. */
+    /** The step at which storing a checkpoint is interrupted, by failing that statement. */
     enum Crash {
         BEFORE_THE_CHECKPOINT("INSERT ON snapshot"),
         BEFORE_ROWS_ARE_DELETED("UPDATE ON event_journal"),
@@ -351,12 +351,12 @@ class ReplicaRetentionTest {
         return Long.parseLong(SharedServer.rows(database, query).get(0));
     }
 
-    /** A replica of one voter with so many entries. */
+    /** A single-voter replica with that many entries. */
     private static ReplicaState holding(int entries) {
         return holding(entries, retention(DEFAULTS));
     }
 
-    /** The same, whose retention was told of all its events. */
+    /** Also passes every event to the retention. */
     private static ReplicaState holding(int entries, Retention retention) {
         ReplicaState state = ReplicaState.blank(R1);
         state = fold(retention, state, new Event.Started(FIRST));
@@ -372,7 +372,7 @@ class ReplicaRetentionTest {
     }
 
     @Test
-    void itIsTakenWhenALogBecomesShort() {
+    void aSnapshotIsDueWhenTheLogIsCompacted() {
         Retention retention = retention(DEFAULTS);
         ReplicaState state = holding(20, retention);
         assertThat(retention.isDue(state, taken(state), 24)).isTrue();
@@ -382,10 +382,10 @@ class ReplicaRetentionTest {
     }
 
     @Test
-    @DisplayName("N13 a log's tail is not stored again before as much was written")
-    void aTailIsNotStoredOverAndOver() {
+    @DisplayName("N13 a log's tail is not stored again until as many bytes were written")
+    void aTailIsNotStoredRepeatedly() {
         ReplicaState state = holding(2 * TAIL);
-        // As if Akka had stored one here: what it is told of begins anew.
+        // A new retention counts from here, as if Akka had just stored a snapshot.
         Retention retention = retention(DEFAULTS);
         for (int written = 1; written <= 2 * TAIL; written++) {
             state = fold(retention, state, append(state));
@@ -396,7 +396,7 @@ class ReplicaRetentionTest {
     }
 
     @Test
-    void aLogThatWasBegunAnewCountsFromItsBeginning() {
+    void aResetLogIsMeasuredFromItsNewStart() {
         Retention retention = retention(DEFAULTS);
         ReplicaState state = holding(5 * TAIL);
         state = fold(retention, state, append(state));
@@ -407,7 +407,7 @@ class ReplicaRetentionTest {
     }
 
     @Test
-    void itIsNotTakenWhileWhatIsLeftIsLong() {
+    void noSnapshotIsDueWhileTheRemainingLogIsTooLarge() {
         Config small =
                 ConfigFactory.parseString("ringfence.retention.akka-snapshot-size = 1000000")
                         .withFallback(DEFAULTS);
@@ -417,7 +417,7 @@ class ReplicaRetentionTest {
     }
 
     @Test
-    void itWaitsUntilTheHeapHasRoomForItsCopies() {
+    void noSnapshotIsDueUntilEnoughHeapIsFree() {
         AtomicLong free = new AtomicLong(3L * TAIL * VALUE_BYTES);
         Retention retention = retention(DEFAULTS).within(free::get);
         ReplicaState state = holding(20, retention);
@@ -427,7 +427,7 @@ class ReplicaRetentionTest {
     }
 
     @Test
-    void termsThatComeAndGoAreForgottenToo() {
+    void aSnapshotIsDueAfterManyEventsWithoutEntries() {
         Retention retention = retention(DEFAULTS);
         ReplicaState state = holding(20);
         for (int i = 0; i < 519; i++) retention.onFolded(state);
@@ -438,7 +438,7 @@ class ReplicaRetentionTest {
     }
 
     @Test
-    void itIsOffWhenItsSizeIsNone() {
+    void aSizeLimitOfZeroDisablesSnapshots() {
         Config none =
                 ConfigFactory.parseString("ringfence.retention.akka-snapshot-size = 0")
                         .withFallback(DEFAULTS);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Retention at every 5 events. */
+/** Retention with a snapshot every 5 events. */
 class RetentionTest {
     @RegisterExtension static final SharedServer SERVER = new SharedServer();
 
@@ -26,8 +26,8 @@ class RetentionTest {
     }
 
     @Test
-    @DisplayName("N10 rows that the snapshot before the newest stands for are really gone")
-    void rowsThatASnapshotStandsForAreReallyGone() throws Exception {
+    @DisplayName("N10 rows that the previous snapshot covers are physically deleted")
+    void rowsThatASnapshotCoversAreDeleted() throws Exception {
         try (NoteSystem system = new NoteSystem(database)) {
             NoteSystem.Replica replica = system.start(R1);
             for (int i = 1; i <= 22; i++) replica.tell("x");
@@ -48,8 +48,8 @@ class RetentionTest {
     }
 
     @Test
-    @DisplayName("N10 rows are gone also when their snapshot is stored while others are deleted")
-    void rowsAreGoneThoughNothingIsWrittenAfterwards() throws Exception {
+    @DisplayName("N10 rows are deleted even if their snapshot is stored during another deletion")
+    void rowsAreDeletedWithoutFurtherWrites() throws Exception {
         try (NoteSystem system = new NoteSystem(database)) {
             NoteSystem.Replica replica = system.start(R1);
             for (int i = 1; i <= 20; i++) replica.tell("x");
@@ -85,8 +85,8 @@ class RetentionTest {
     }
 
     @Test
-    @DisplayName("N10 numbers go on after a restart when all rows are deleted")
-    void numbersGoOnWhenAllRowsAreDeleted() throws Exception {
+    @DisplayName("N10 sequence numbers continue after a restart when all rows are deleted")
+    void sequenceNumbersContinueWhenAllRowsAreDeleted() throws Exception {
         try (NoteSystem system = new NoteSystem(database)) {
             NoteSystem.Replica replica = system.start(R1);
             for (int i = 1; i <= 5; i++) replica.tell("x");
@@ -100,8 +100,8 @@ class RetentionTest {
     }
 
     @Test
-    @DisplayName("N10 numbers go on after a restart even when the snapshot is gone too")
-    void numbersGoOnEvenWhenTheSnapshotIsGone() throws Exception {
+    @DisplayName("N10 sequence numbers continue after a restart even without the snapshot")
+    void sequenceNumbersContinueWithoutTheSnapshot() throws Exception {
         try (NoteSystem system = new NoteSystem(database)) {
             NoteSystem.Replica replica = system.start(R1);
             for (int i = 1; i <= 4; i++) replica.tell("x");
@@ -117,8 +117,8 @@ class RetentionTest {
     }
 
     @Test
-    @DisplayName("N10 what is deleted makes room: of six rounds the tables never hold four")
-    void whatIsDeletedMakesRoom() throws Exception {
+    @DisplayName("N10 space is reused: over six rounds, the tables stay smaller than four")
+    void theSpaceOfDeletedRowsIsReused() throws Exception {
         String text = "x".repeat(50_000);
         long round = 20L * text.length();
         try (NoteSystem system = new NoteSystem(database)) {
@@ -126,7 +126,7 @@ class RetentionTest {
             for (int done = 1; done <= 6; done++) {
                 for (int i = 0; i < 20; i++) replica.tell(text);
                 Eventually.until("the rows are gone", () -> onlyWhatIsNeeded());
-                // It may give room at the end of a table back, or keep all of it for what comes.
+                // VACUUM may truncate the table, or keep all free space for reuse.
                 SharedServer.run(database, "VACUUM event_journal", "VACUUM snapshot");
                 assertThat(bytes()).as("bytes after round %d", done).isLessThan(4 * round);
             }

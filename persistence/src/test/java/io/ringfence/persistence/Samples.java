@@ -72,7 +72,7 @@ public final class Samples {
                     new TreeMap<>(Map.of(R1, FIRST, R2, THIRD)),
                     EntryId.of(7, 45));
 
-    /** As a version says it that does not know changes of the members. */
+    /** As sent by a version that does not support membership changes. */
     static final Standing VOTER = new Standing(R1, FIRST, Standing.Kind.VOTER, false);
 
     static final Standing PATIENT = new Standing(R2, THIRD, Standing.Kind.RECOVERING, false);
@@ -106,7 +106,7 @@ public final class Samples {
                     3,
                     786_433);
 
-    /** Of a group whose members changed. */
+    /** From a group whose membership changed. */
     static final Snapshot CHANGED =
             new Snapshot(
                     new LogPosition(
@@ -121,7 +121,7 @@ public final class Samples {
                     3,
                     786_433);
 
-    /** Of a group that was founded anew with it. */
+    /** From a group that was recovered from existing data. */
     static final Snapshot BEGUN =
             new Snapshot(
                     SNAPSHOT.position().movedTo(EntryId.of(9, 99), 1_700_000_000_002L),
@@ -131,7 +131,7 @@ public final class Samples {
                     3,
                     786_433);
 
-    /** Of a group that goes by a version of its state machine's rules. */
+    /** From a group with an active state machine version. */
     static final Snapshot VERSIONED =
             new Snapshot(
                     new LogPosition(
@@ -151,7 +151,7 @@ public final class Samples {
 
     private Samples() {}
 
-    /** One that remembers each kind of answer, and one that remembers none. */
+    /** One session with each kind of cached result, and one with none. */
     static Sessions sessions() {
         List<Session.Answer> answers =
                 List.of(
@@ -441,8 +441,7 @@ public final class Samples {
         return states;
     }
 
-    /** What the shell tells the rules of its own node. */
-    /** What the actors of one node tell its rules. */
+    /** Messages that never leave their node. */
     static List<Message> locals() {
         return List.of(
                 new Local.Start("9f2c"),
@@ -475,7 +474,7 @@ public final class Samples {
                 new MachineMessage.Halted(EntryId.of(7, 42), "it needs a later release"));
     }
 
-    /** By what stands in its manifest, whatever its class is called. */
+    /** Uses the kind in the manifest, which may differ from the class name. */
     @SafeVarargs
     private static <T> Map<String, T> byName(T... values) {
         Map<String, T> all = new TreeMap<>();

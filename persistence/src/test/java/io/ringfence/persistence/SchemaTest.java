@@ -23,7 +23,7 @@ class SchemaTest {
                     + " 'ringfence%' ORDER BY 1";
 
     @Test
-    void theTablesAreThePluginsOwn() throws Exception {
+    void theTablesMatchThePluginsSchema() throws Exception {
         Database ours = SERVER.fresh();
         Schema.prepare(ours);
         Database theirs = SERVER.fresh();
@@ -68,7 +68,7 @@ class SchemaTest {
     }
 
     @Test
-    void nodesThatStartAtOnceOnOneServerMakeTheTablesOnce() throws Exception {
+    void nodesThatStartConcurrentlyCreateTheTablesOnce() throws Exception {
         Database database = SERVER.fresh();
         CompletableFuture.allOf(
                         Stream.generate(
@@ -83,7 +83,7 @@ class SchemaTest {
     }
 
     @Test
-    void tablesOfVersion1AreBroughtUpAndKeepWhatIsInThem() throws Exception {
+    void tablesOfVersion1AreUpgradedWithTheirData() throws Exception {
         Database database = SERVER.fresh();
         SharedServer.run(database, Schema.script(1).toArray(String[]::new));
         SharedServer.run(
@@ -95,7 +95,7 @@ class SchemaTest {
     }
 
     @Test
-    void tablesOfANewerVersionAreRefused() throws Exception {
+    void tablesOfANewerVersionAreRejected() throws Exception {
         Database database = SERVER.fresh();
         Schema.prepare(database);
         SharedServer.run(database, "INSERT INTO ringfence_schema VALUES (4)");
@@ -115,7 +115,7 @@ class SchemaTest {
     }
 
     @Test
-    void tablesOfAnOlderPluginAreRefusedAndLeftAsTheyAre() throws Exception {
+    void tablesOfAnOlderPluginAreRejectedAndLeftUnchanged() throws Exception {
         Database database = SERVER.fresh();
         SharedServer.run(database, "CREATE TABLE snapshot (persistence_id text, snapshot bytea)");
         assertThatThrownBy(() -> Schema.prepare(database)).isInstanceOf(StartupException.class);
@@ -127,7 +127,7 @@ class SchemaTest {
     }
 
     @Test
-    void aTableThatIsLostInACrashIsRejected() throws Exception {
+    void anUnloggedTableIsRejected() throws Exception {
         Database database = SERVER.fresh();
         Schema.prepare(database);
         SharedServer.run(database, "ALTER TABLE snapshot SET UNLOGGED");
@@ -137,7 +137,7 @@ class SchemaTest {
     }
 
     @Test
-    void aUserWhoMayNotMakeTablesIsTold() throws Exception {
+    void aMissingCreatePrivilegeIsReported() throws Exception {
         Database database = SERVER.fresh();
         SharedServer.run(database, "CREATE ROLE guest LOGIN PASSWORD 'g'");
         assertThatThrownBy(() -> Schema.prepare(new Database(database.jdbcUrl(), "guest", "g")))

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What the journal's primary key keeps a stale process from, and what it does not. */
+/** The limits of the journal's primary key as a fence against a stale process. */
 class SecondWriterTest {
     @RegisterExtension static final SharedServer SERVER = new SharedServer();
 
@@ -25,9 +25,8 @@ class SecondWriterTest {
     }
 
     @Test
-    @DisplayName(
-            "F18 what a stale process writes below a newer snapshot is nobody's, and is removed")
-    void whatIsWrittenBelowANewerSnapshotIsNobodys() throws Exception {
+    @DisplayName("F18 a stale process's writes below a newer snapshot are ignored and removed")
+    void staleWritesBelowANewerSnapshotAreIgnored() throws Exception {
         StringBuilder written = new StringBuilder("a");
         try (NoteSystem first = new NoteSystem(database)) {
             NoteSystem.Replica stale = first.start(R1);
@@ -36,7 +35,7 @@ class SecondWriterTest {
                 writeUntilTheFirstRowIsAbove(8, second.start(R1), "b", written);
                 Eventually.until("older snapshots are gone", () -> number(SNAPSHOTS) == 1);
             }
-            // The rows are gone whose keys would refuse these, and a snapshot is stored at 5.
+            // The rows whose keys would conflict are deleted, and a snapshot is stored at 5.
             String said = "";
             for (int i = 2; i <= 7; i++) said = stale.tell("z");
             assertThat(said).as("what it wrote is there").isEqualTo("azzzzzz");

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** The serializer as an actor system finds it, by the settings that this module brings along. */
+/** The serializer as an actor system loads it from this module's reference configuration. */
 class SerializerTest {
     private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.defaultReference());
     private static final Serialization SERIALIZATION = SerializationExtension.get(KIT.system());
@@ -32,7 +32,7 @@ class SerializerTest {
     }
 
     @Test
-    void whateverIsWrittenOrSentGoesThroughIt() {
+    void allEventsStatesAndMessagesAreBoundToTheSerializer() {
         for (Object value : samples()) {
             assertThat(SERIALIZATION.findSerializerFor(value))
                     .isInstanceOf(RingfenceSerializer.class);
@@ -40,7 +40,7 @@ class SerializerTest {
     }
 
     @Test
-    void whatGoesThroughItComesBack() {
+    void everyValueSurvivesARoundTrip() {
         for (Object value : samples()) {
             byte[] bytes = SERIALIZATION.serialize(value).get();
             String manifest =
@@ -54,14 +54,14 @@ class SerializerTest {
     }
 
     @Test
-    void whatNeverLeavesItsNodeIsRefused() {
+    void aLocalMessageIsRejected() {
         for (Message local : Samples.locals()) {
             assertThat(SERIALIZATION.serialize(local).isFailure()).isTrue();
         }
     }
 
     @Test
-    void whatIsNoneOfOursIsRefused() {
+    void aForeignValueIsRejected() {
         RingfenceSerializer serializer = new RingfenceSerializer();
         assertThatThrownBy(() -> serializer.toBinary("x"))
                 .isInstanceOf(IllegalArgumentException.class);

@@ -50,8 +50,8 @@ class SessionLockTest {
     }
 
     @Test
-    @DisplayName("F18 a second process is told which replica, where, who has it and what to do")
-    void aSecondProcessIsRefused() throws Exception {
+    @DisplayName("F18 a second process's error names the replica, database, holder and remedy")
+    void aSecondProcessIsRejected() throws Exception {
         try (SessionLock first = take(R1)) {
             assertThatThrownBy(() -> take(R1))
                     .isInstanceOf(ReplicaTaken.class)
@@ -69,7 +69,7 @@ class SessionLockTest {
     }
 
     @Test
-    void otherReplicasGroupsAndSchemasHaveLocksOfTheirOwn() throws Exception {
+    void otherReplicasGroupsAndSchemasHaveSeparateLocks() throws Exception {
         SharedServer.run(database, "CREATE SCHEMA apart");
         Database apart =
                 new Database(
@@ -85,7 +85,7 @@ class SessionLockTest {
     }
 
     @Test
-    void whoComesWhileTheSessionOfAnEndedProcessLingersWaitsForItsEnd() throws Exception {
+    void aNewProcessWaitsForTheLingeringSessionOfADeadOne() throws Exception {
         SessionLock first = take(R1);
         CompletableFuture<SessionLock> second =
                 CompletableFuture.supplyAsync(() -> taken(database, PATIENT));
@@ -101,7 +101,7 @@ class SessionLockTest {
     }
 
     @Test
-    void nothingIsProvenWhileFsyncIsOff() throws Exception {
+    void ownershipIsNotConfirmedWhileFsyncIsOff() throws Exception {
         try (SessionLock lock = take(R1)) {
             SERVER.reload("fsync", "off");
             assertThat(lock.lost()).succeedsWithin(LIMIT).asString().contains("fsync is off");
@@ -123,8 +123,8 @@ class SessionLockTest {
     }
 
     @Test
-    @DisplayName("F18 whose session the server has ended proves nothing, and is told of it")
-    void whoIsEndedProvesNothing() throws Exception {
+    @DisplayName("F18 a process whose session was terminated loses ownership, and is notified")
+    void aTerminatedSessionLosesOwnership() throws Exception {
         try (SessionLock first = take(R1)) {
             assertThat(proven(first)).succeedsWithin(LIMIT);
             SharedServer.run(database, END_ALL);
@@ -144,8 +144,8 @@ class SessionLockTest {
     }
 
     @Test
-    @DisplayName("F18 nobody proves anything between the end of the server and a lock taken anew")
-    void aServerThatIsStartedAgainKnowsNoLock() throws Exception {
+    @DisplayName("F18 after a server restart, ownership is not confirmed until the lock is retaken")
+    void aServerRestartReleasesTheLock() throws Exception {
         try (SessionLock first = take(R1)) {
             SERVER.stop();
             CompletableFuture<Void> after = proven(first);
@@ -169,7 +169,7 @@ class SessionLockTest {
 
     @Test
     @Tag("ci")
-    void aServerThatDoesNotAnswerEndsTheOwnership() throws Exception {
+    void anUnresponsiveServerCausesLossOfOwnership() throws Exception {
         try (SessionLock first = taken(database, ConfigFactory.load())) {
             SERVER.signal("STOP");
             try {
@@ -183,7 +183,7 @@ class SessionLockTest {
     }
 
     @Test
-    void allThatWaitAreAnsweredInTheirOrder() throws Exception {
+    void callbacksRunInOrder() throws Exception {
         try (SessionLock lock = take(R1)) {
             List<Integer> done = new CopyOnWriteArrayList<>();
             IntStream.range(0, 1_000).forEach(i -> lock.prove(() -> done.add(i)));
@@ -193,8 +193,8 @@ class SessionLockTest {
     }
 
     @Test
-    @DisplayName("F18 who lost the lock does not claim the chunks of who has it now")
-    void whoLostTheLockClaimsNoChunks() throws Exception {
+    @DisplayName("F18 a process that lost the lock cannot claim the new holder's chunks")
+    void aProcessThatLostTheLockCannotClaimChunks() throws Exception {
         String id = Journal.persistenceId(GROUP, R1);
         try (SessionLock first = take(R1)) {
             DatabaseChunkStore.open(database, IMPATIENT, id, first).close();

@@ -76,7 +76,7 @@ class SessionSettingsTest {
     }
 
     @Test
-    void theJournalsPoolSendsNoOptionsAndKeepsItsOwnFirstStatement() {
+    void theJournalsPoolSendsNoOptionsAndKeepsItsInitSql() {
         Database database = SERVER.main();
         Config own = ConfigFactory.parseMap(Map.of(POOL + ".connectionInitSql", "SET ROLE x"));
         Config once = Journal.configure(ConfigFactory.load(own), database);

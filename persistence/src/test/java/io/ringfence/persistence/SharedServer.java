@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** One embedded server for all tests of a JVM, with an empty database for each that asks. */
+/** One embedded server for all tests of a JVM, which gives each test an empty database. */
 public final class SharedServer implements BeforeAllCallback, AfterEachCallback {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String EMPTY =
@@ -73,7 +73,7 @@ public final class SharedServer implements BeforeAllCallback, AfterEachCallback 
         this.settings = settings;
     }
 
-    /** A server as a node has it, for measurements. */
+    /** A server with production settings, for measurements. */
     static SharedServer withDefaults() {
         return new SharedServer("");
     }
@@ -107,8 +107,8 @@ public final class SharedServer implements BeforeAllCallback, AfterEachCallback 
     }
 
     /**
-     * Sends a signal to every process of the server: also to one that was started while the others
-     * got theirs, for a connection that a pool was just opening, say.
+     * Sends a signal to every server process, including those forked meanwhile, for example for a
+     * new pool connection.
      */
     void signal(String signal) {
         for (int pass = 0; pass < 2; pass++) {
@@ -123,7 +123,7 @@ public final class SharedServer implements BeforeAllCallback, AfterEachCallback 
         Eventually.until(name + " is " + value, () -> rows(main(), query).contains(value));
     }
 
-    /** Where it keeps its databases. */
+    /** The server's data directory. */
     public Path files() {
         return instance.directory.postgres();
     }

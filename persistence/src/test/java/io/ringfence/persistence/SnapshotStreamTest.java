@@ -46,7 +46,7 @@ class SnapshotStreamTest {
     }
 
     @Test
-    void recordsOfEverySizeComeBack() {
+    void recordsOfEverySizeSurviveARoundTrip() {
         int word = RecordStream.WORD.length();
         List<byte[]> edges =
                 Stream.of(0, 1, 1000 - word - 9, 996, 997, 1000, 0, 5000, 1)
@@ -65,8 +65,8 @@ class SnapshotStreamTest {
     }
 
     @Test
-    @DisplayName("C1 sessions come back with the state, and count in its digest")
-    void sessionsComeBackWithTheState() {
+    @DisplayName("C1 sessions are restored with the state, and are part of its digest")
+    void sessionsAreRestoredWithTheState() {
         try (ChunkStore store = scene.open()) {
             for (List<byte[]> state : List.of(List.<byte[]>of(), STATE)) {
                 Sessions sessions = Samples.sessions();
@@ -88,7 +88,7 @@ class SnapshotStreamTest {
     }
 
     @Test
-    void theBytesOfSessionsStayWhatTheyWere() {
+    void theEncodingOfSessionsIsStable() {
         RecordCutter cutter =
                 new RecordCutter(
                         new SnapshotRecords(Samples.sessions(), List.<byte[]>of().iterator()),
@@ -107,7 +107,7 @@ class SnapshotStreamTest {
     }
 
     @Test
-    void equalStatesHaveEqualDigestsHoweverTheyAreCut() {
+    void equalStatesHaveEqualDigestsWhateverTheChunkSize() {
         try (ChunkStore small = scene.open()) {
             ChunkedSnapshot cut = ChunkScene.write(small, OLD, STATE);
             try (ChunkStore large = scene.open(ConfigFactory.load())) {
@@ -131,8 +131,8 @@ class SnapshotStreamTest {
     }
 
     @Test
-    @DisplayName("N9 a byte that was flipped anywhere is refused with the reason")
-    void aByteThatWasFlippedAnywhereIsRefused() throws Exception {
+    @DisplayName("N9 a flipped byte at any position is rejected with the reason")
+    void aFlippedByteAtAnyPositionIsRejected() throws Exception {
         try (ChunkStore store = scene.open()) {
             ChunkedSnapshot snapshot = ChunkScene.write(store, OLD, STATE);
             for (int number = 0; number < snapshot.chunks(); number++) {
@@ -147,8 +147,8 @@ class SnapshotStreamTest {
     }
 
     @Test
-    @DisplayName("N9 chunks that are not of one whole are refused, each as good as it is")
-    void chunksThatAreNotOfOneWholeAreRefused() throws Exception {
+    @DisplayName("N9 intact chunks from different snapshots fail the digest check")
+    void chunksFromDifferentSnapshotsAreRejected() throws Exception {
         try (ChunkStore store = scene.open()) {
             ChunkedSnapshot snapshot = ChunkScene.write(store, OLD, STATE);
             SharedServer.run(
@@ -165,8 +165,8 @@ class SnapshotStreamTest {
     }
 
     @Test
-    @DisplayName("N9 a chunk that is too short is refused")
-    void aChunkThatIsTooShortIsRefused() throws Exception {
+    @DisplayName("N9 a chunk that is too short is rejected")
+    void aChunkThatIsTooShortIsRejected() throws Exception {
         try (ChunkStore store = scene.open()) {
             ChunkedSnapshot snapshot = ChunkScene.write(store, OLD, STATE);
             SharedServer.run(
@@ -177,7 +177,7 @@ class SnapshotStreamTest {
     }
 
     @Test
-    void whatFailedOnceFailsAgain() throws Exception {
+    void aFailedReaderKeepsFailing() throws Exception {
         try (ChunkStore store = scene.open()) {
             ChunkedSnapshot snapshot = ChunkScene.write(store, OLD, STATE);
             flip(1, 7);
@@ -211,7 +211,7 @@ class SnapshotStreamTest {
     }
 
     @Test
-    void aCancelledWriterEndsAndLeavesNothing() throws Exception {
+    void aCancelledWriterStopsAndLeavesNothing() throws Exception {
         CountDownLatch begun = new CountDownLatch(20);
         Iterator<byte[]> endless =
                 Stream.generate(() -> new byte[900]).peek(any -> begun.countDown()).iterator();
@@ -226,7 +226,7 @@ class SnapshotStreamTest {
     }
 
     @Test
-    void anExecutorThatEndsFailsTheWriter() throws Exception {
+    void anExecutorShutdownFailsTheWriter() throws Exception {
         int[] steps = {3};
         Executor ending =
                 step -> {
@@ -246,8 +246,8 @@ class SnapshotStreamTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3, 5})
-    @DisplayName("N14 a process that ends while it writes leaves nothing that is a snapshot")
-    void aProcessThatEndsWhileItWritesLeavesNoSnapshot(int chunks) throws Exception {
+    @DisplayName("N14 a process that exits during a write leaves no visible snapshot")
+    void aProcessThatExitsDuringAWriteLeavesNoSnapshot(int chunks) throws Exception {
         DatabaseChunkStore ended = scene.open();
         int[] left = {chunks};
         Iterator<byte[]> state =

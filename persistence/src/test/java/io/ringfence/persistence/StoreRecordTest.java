@@ -55,14 +55,15 @@ class StoreRecordTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aForgottenUrlIsNoFirstStart(boolean recorded) throws Exception {
+    void aForgottenUrlIsNotMistakenForAFirstStart(boolean recorded) throws Exception {
         ranWith(database, recorded);
         rejected(store::checkEmbedded, "RINGFENCE_JDBC_URL");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aUrlAfterTheEmbeddedDatabaseIsNoFirstStart(boolean recorded) throws Exception {
+    void aUrlAfterTheEmbeddedDatabaseIsNotMistakenForAFirstStart(boolean recorded)
+            throws Exception {
         ranEmbedded(recorded);
         accepted(store::checkEmbedded);
         rejected(() -> store.check(database, IDS), "Start without --jdbc-url");
@@ -70,7 +71,7 @@ class StoreRecordTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aNewSchemaInTheSearchPathIsNoFirstStart(boolean recorded) throws Exception {
+    void aNewSchemaInTheSearchPathIsNotMistakenForAFirstStart(boolean recorded) throws Exception {
         ranWith(database, recorded);
         SharedServer.run(database, "CREATE SCHEMA AUTHORIZATION " + database.user());
         rejected(() -> store.check(database, IDS), "Put the schema 'public' first");
@@ -79,7 +80,7 @@ class StoreRecordTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void anotherDatabaseIsNoFirstStart(boolean recorded) throws Exception {
+    void anotherDatabaseIsNotMistakenForAFirstStart(boolean recorded) throws Exception {
         ranWith(database, recorded);
         Database another = SERVER.fresh();
         rejected(() -> store.check(another, IDS), "Correct the JDBC URL");
@@ -96,7 +97,7 @@ class StoreRecordTest {
     }
 
     @Test
-    void aLostEmbeddedDatabaseIsNoFirstStart() throws Exception {
+    void aLostEmbeddedDatabaseIsNotMistakenForAFirstStart() throws Exception {
         ranEmbedded(true);
         Files.delete(path.resolve("postgres"));
         rejected(store::checkEmbedded, "has lost its embedded database");
@@ -120,7 +121,7 @@ class StoreRecordTest {
     }
 
     @Test
-    void anEmptyRecordIsDamage() throws Exception {
+    void anEmptyRecordIsReportedAsDamaged() throws Exception {
         Files.writeString(file(), "");
         assertThatThrownBy(store::checkEmbedded).hasMessageContaining("is damaged: delete it");
     }

@@ -54,7 +54,7 @@ class TermFenceTableTest {
     }
 
     @Test
-    void eachFenceIsARowAndBeginsAtTermZero() throws SQLException {
+    void eachFenceIsARowAndStartsAtTermZero() throws SQLException {
         assertThat(open("a").current()).isEqualTo(Term.ZERO);
         open("b").admit(LEASE, Term.of(3));
         assertThat(open("a").current()).isEqualTo(Term.ZERO);
@@ -62,7 +62,7 @@ class TermFenceTableTest {
     }
 
     @Test
-    void whatOneAdmittedFencesAnother() throws SQLException {
+    void aTermAdmittedByOneProcessFencesAnother() throws SQLException {
         TermFenceTable one = open("a");
         TermFenceTable other = open("a");
         assertThat(one.admit(LEASE, Term.of(7))).isEqualTo(new Adopted(LEASE, Term.of(7)));
@@ -73,7 +73,7 @@ class TermFenceTableTest {
     }
 
     @Test
-    void theFenceOutlivesACrashOfTheServer() throws Exception {
+    void theFenceSurvivesAServerCrash() throws Exception {
         SharedServer.run(
                 SERVER.main(), "ALTER DATABASE " + name() + " SET synchronous_commit = off");
         TermFenceTable fence = open("a");
@@ -92,9 +92,9 @@ class TermFenceTableTest {
         return database.jdbcUrl().replaceFirst("^.*/", "");
     }
 
-    /** One after the other adopts a term: so each is adopted once, and none after a later one. */
+    /** Adoptions are serialized, so each term is adopted at most once, and in order. */
     @Test
-    void rivalsNeverLetTheTermFall() throws Exception {
+    void concurrentProcessesNeverLowerTheTerm() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(RIVALS);
         List<Callable<List<Long>>> rivals = new ArrayList<>();
         for (int i = 0; i < RIVALS; i++) rivals.add(this::adopted);
@@ -123,7 +123,7 @@ class TermFenceTableTest {
     }
 
     @Test
-    void aFenceThatIsGoneAdmitsNothing() throws SQLException {
+    void aDeletedFenceAdmitsNothing() throws SQLException {
         TermFenceTable fence = open("a");
         SharedServer.run(database, "DELETE FROM ringfence_term_fence");
         assertThatThrownBy(() -> fence.admit(LEASE, Term.of(1)))
@@ -132,7 +132,7 @@ class TermFenceTableTest {
     }
 
     @Test
-    void aUserWhoMayMakeNoTableUsesTheOneThatIsThere() throws SQLException {
+    void aUserWithoutCreatePrivilegeUsesTheExistingTable() throws SQLException {
         SharedServer.run(database, "CREATE ROLE fenced LOGIN PASSWORD 'f'");
         Database theirs = new Database(database.jdbcUrl(), "fenced", "f");
         assertThatThrownBy(() -> TermFenceTable.open(connections(theirs), "a"))
@@ -146,7 +146,7 @@ class TermFenceTableTest {
     }
 
     @Test
-    void aNameHasALength() {
+    void anEmptyOrOverlongNameIsRejected() {
         assertThatThrownBy(() -> open("")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> open("x".repeat(256)))
                 .isInstanceOf(IllegalArgumentException.class)

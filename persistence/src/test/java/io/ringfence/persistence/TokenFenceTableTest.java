@@ -27,12 +27,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** What a lease guards in a database, written to by its holders. */
+/** A database resource that a lease protects, and that the lease's holders write to. */
 @Timeout(60)
 class TokenFenceTableTest {
     @RegisterExtension static final SharedServer SERVER = new SharedServer();
 
-    /** Two that held the lease one after the other, while the same node led. */
+    /** The tokens of two successive holders under the same leader. */
     private static final EntryId EARLIER = EntryId.of(3, 17);
 
     private static final EntryId LATER = EntryId.of(3, 20);
@@ -75,7 +75,7 @@ class TokenFenceTableTest {
         }
     }
 
-    /** As a holder does it: the check and the write in one transaction. */
+    /** Checks the token and writes in one transaction, as a holder does. */
     private Verdict write(EntryId token, String line) throws SQLException {
         try (Connection connection = transaction()) {
             Verdict verdict = fence.admit(connection, token);
@@ -98,7 +98,7 @@ class TokenFenceTableTest {
     }
 
     @Test
-    void theEpochCountsBeforeTheIndex() throws SQLException {
+    void theEpochIsComparedBeforeTheIndex() throws SQLException {
         write(EntryId.of(4, 5), "one");
         assertThat(write(LATER, "late")).isInstanceOf(Fenced.class);
         assertThat(write(EntryId.of(10, 2), "two")).isInstanceOf(Adopted.class);
@@ -115,7 +115,7 @@ class TokenFenceTableTest {
 
     /** Otherwise the earlier holder's write could be committed after one of the later holder. */
     @Test
-    void aLaterHolderWaitsForTheWritesThatWereLetIn() throws Exception {
+    void aLaterHolderWaitsForAdmittedWrites() throws Exception {
         write(EARLIER, "one");
         try (Connection first = transaction();
                 Connection second = transaction()) {
@@ -149,7 +149,7 @@ class TokenFenceTableTest {
     }
 
     @Test
-    void aTransactionThatWasUndoneShutsNobodyOut() throws SQLException {
+    void aRolledBackTransactionDoesNotRaiseTheFence() throws SQLException {
         write(EARLIER, "one");
         try (Connection connection = transaction()) {
             fence.admit(connection, LATER);
@@ -169,7 +169,7 @@ class TokenFenceTableTest {
     }
 
     @Test
-    void aFenceThatIsGoneAdmitsNothing() throws SQLException {
+    void aDeletedFenceAdmitsNothing() throws SQLException {
         SharedServer.run(database, "DELETE FROM ringfence_token_fence");
         assertThatThrownBy(() -> write(EARLIER, "one"))
                 .isInstanceOf(SQLException.class)
@@ -177,9 +177,9 @@ class TokenFenceTableTest {
         assertThat(written()).isEmpty();
     }
 
-    /** The manual has it for other languages; both can be used side by side. */
+    /** The manual gives the SQL for other languages, which must interoperate with this class. */
     @Test
-    void theStatementOfTheManualComparesInTheSameWay() throws Exception {
+    void theDocumentedStatementComparesTokensTheSameWay() throws Exception {
         SharedServer.run(database, "DROP TABLE ringfence_token_fence");
         List<String> statements = documented();
         SharedServer.run(database, statements.get(0));

@@ -32,7 +32,7 @@ import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import java.util.Optional;
 
-/** Encodes a replica's answers as part of a message. */
+/** Encodes a replica's responses as part of a message. */
 final class AnswerCodec {
     private AnswerCodec() {}
 
@@ -105,52 +105,24 @@ final class AnswerCodec {
                         standing(record.hasFrom(), record.getFrom()),
                         term(record.hasTerm(), record.getTerm(), "term"),
                         leader(record.hasLeader(), record.getLeader(), "leader"));
-        switch (record.getKindCase()) {
-            case PROBE_ANSWER -> {
-                return header.probeAnswer(record.getProbeAnswer());
-            }
-            case GRANTED -> {
-                return header.granted(record.getGranted());
-            }
-            case VOTE_TAKEN -> {
-                return header.voteTaken(record.getVoteTaken());
-            }
-            case FENCED -> {
-                return header.fenced(record.getFenced());
-            }
-            case REFUSED -> {
-                return header.refused(record.getRefused());
-            }
-            case FOUND_ACCEPTED -> {
-                return header.foundAccepted(record.getFoundAccepted());
-            }
-            case LOG_FETCHED -> {
-                return header.logFetched(record.getLogFetched());
-            }
-            case FETCH_MISMATCH -> {
-                return header.fetchMismatch(record.getFetchMismatch());
-            }
-            case STREAM_OPENED -> {
-                return header.streamOpened(record.getStreamOpened());
-            }
-            case STREAM_UNKNOWN -> {
-                return header.streamUnknown(record.getStreamUnknown());
-            }
-            case APPENDED -> {
-                return header.appended(record.getAppended());
-            }
-            case MISMATCH -> {
-                return header.mismatch(record.getMismatch());
-            }
-            case SNAPSHOT_PROGRESS -> {
-                return header.snapshotProgress(record.getSnapshotProgress());
-            }
-            case VOTE_HELD -> {
-                return header.voteHeld(record.getVoteHeld());
-            }
-            case KIND_NOT_SET -> {}
-        }
-        throw new IllegalArgumentException("the answer is of no kind known here");
+        return switch (record.getKindCase()) {
+            case PROBE_ANSWER -> header.probeAnswer(record.getProbeAnswer());
+            case GRANTED -> header.granted(record.getGranted());
+            case VOTE_TAKEN -> header.voteTaken(record.getVoteTaken());
+            case FENCED -> header.fenced(record.getFenced());
+            case REFUSED -> header.refused(record.getRefused());
+            case FOUND_ACCEPTED -> header.foundAccepted(record.getFoundAccepted());
+            case LOG_FETCHED -> header.logFetched(record.getLogFetched());
+            case FETCH_MISMATCH -> header.fetchMismatch(record.getFetchMismatch());
+            case STREAM_OPENED -> header.streamOpened(record.getStreamOpened());
+            case STREAM_UNKNOWN -> header.streamUnknown(record.getStreamUnknown());
+            case APPENDED -> header.appended(record.getAppended());
+            case MISMATCH -> header.mismatch(record.getMismatch());
+            case SNAPSHOT_PROGRESS -> header.snapshotProgress(record.getSnapshotProgress());
+            case VOTE_HELD -> header.voteHeld(record.getVoteHeld());
+            case KIND_NOT_SET ->
+                    throw new IllegalArgumentException("the answer is of no kind known here");
+        };
     }
 
     private static Proto.ProbeAnswer probeAnswer(Response.ProbeAnswer m) {
@@ -207,7 +179,7 @@ final class AnswerCodec {
         return record.build();
     }
 
-    /** The beginning of every answer. Also makes the answer of each kind. */
+    /** The fields that all responses share. Decodes each kind of response. */
     private record Header(Standing from, Term term, LeaderId leader) {
         Response probeAnswer(Proto.ProbeAnswer p) {
             return new Response.ProbeAnswer(

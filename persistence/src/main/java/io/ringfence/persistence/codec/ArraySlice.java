@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/** Finds where the bytes of a parsed field lie, so that a payload can share them. */
+/** Locates the backing array of a parsed field, so that a payload can share it. */
 final class ArraySlice extends ByteOutput {
     private Payload found = Payload.EMPTY;
 
-    /** The field's bytes, not copied when they lie in one array. */
+    /** The field's bytes, without a copy if one array backs them. */
     static Payload of(ByteString field) {
         ArraySlice slice = new ArraySlice();
         try {
@@ -28,7 +28,7 @@ final class ArraySlice extends ByteOutput {
         found = Payload.slice(array, offset, length);
     }
 
-    // Input from streams or other buffers does not fit, and is copied.
+    // Input from streams or other buffers cannot be shared, so of() copies it.
 
     @Override
     public void write(byte value) {}

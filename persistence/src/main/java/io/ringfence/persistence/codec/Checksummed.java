@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Four bytes before a record that is kept: its CRC-32C, big-endian. A disk that lies is found out
- * before what it says is believed. What travels is checked by the transport, and has none.
+ * Prefixes a stored record with its CRC-32C (four bytes, big-endian), so that disk corruption is
+ * detected before decoding. Messages have no checksum, because the transport checks them.
  */
 public final class Checksummed {
     public static final int BYTES = 4;
@@ -31,7 +31,7 @@ public final class Checksummed {
         return sealed;
     }
 
-    /** Throws unless the record is as it was when it was sealed. */
+    /** Throws {@link CorruptRecord} unless the checksum matches. */
     static void check(String manifest, byte[] sealed) {
         if (sealed.length < BYTES) {
             throw new CorruptRecord(

@@ -27,7 +27,7 @@ import java.util.Optional;
 public final class EffectsCodec {
     private EffectsCodec() {}
 
-    /** The same bytes for equal effects. */
+    /** Deterministic: equal effects give equal bytes. */
     public static byte[] encode(EntryEffects effects) {
         return record(effects).toByteArray();
     }
@@ -92,7 +92,7 @@ public final class EffectsCodec {
         return Payload.wrap(record.build().toByteArray());
     }
 
-    /** That request for the rules, which know it by that number. */
+    /** Decodes such a payload into the protocol's request with that request id. */
     public static Acknowledge acknowledge(long request, Payload payload) {
         return RecordDecoder.decode(
                 "Acknowledge",
@@ -108,10 +108,7 @@ public final class EffectsCodec {
                                         : Optional.empty()));
     }
 
-    /**
-     * The records of a snapshot, in parts that follow one another. Each record is encoded on
-     * demand.
-     */
+    /** The snapshot records, as consecutive parts. Each record is encoded on demand. */
     public static List<Iterator<byte[]>> encode(PendingEffects pending) {
         long events = pending.outboxes().values().stream().mapToLong(OutboxQueue::size).sum();
         Proto.EffectsTable table =
@@ -142,7 +139,7 @@ public final class EffectsCodec {
                 .build();
     }
 
-    /** Takes the records that {@link #encode(PendingEffects)} gave, and no more. */
+    /** Consumes exactly the records that {@link #encode(PendingEffects)} produced. */
     public static PendingEffects decode(Iterator<byte[]> records) {
         Proto.EffectsTable table =
                 RecordDecoder.decode(

@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Entries as bytes and back. An entry is encoded once, by the leader that appends it; what it
- * sends, what every replica writes and what they hand to a later leader are those very bytes, so a
- * field that only a newer version knows stays with its entry.
+ * Encodes and decodes log entries. The leader that appends an entry encodes it once. The same bytes
+ * are replicated, persisted and sent to later leaders, so fields that only a newer version knows
+ * are preserved.
  */
 public final class EntryCodec {
     private static final String FORMAT = "Entry";
@@ -48,14 +48,12 @@ public final class EntryCodec {
 
     private EntryCodec() {}
 
-    /** The entry's bytes, which it keeps; never written to by anybody. */
+    /** The encoded entry. The entry caches the array, so do not modify it. */
     public static byte[] encode(Entry entry) {
         return entry.encoded(ENTRIES);
     }
 
-    /**
-     * An entry that keeps {@code bytes}, its payload a slice of them: the caller lets go of them.
-     */
+    /** Takes ownership of {@code bytes}: the entry keeps them, and its payload is a slice. */
     public static Entry decode(byte[] bytes) {
         Entry plain = plainCommand(bytes);
         if (plain != null) return plain;
@@ -90,9 +88,7 @@ public final class EntryCodec {
         return all;
     }
 
-    /**
-     * The entries of a batch, each with bytes of its own; they follow one another, or it throws.
-     */
+    /** Decodes a batch, copying each entry's bytes. Throws unless the entries are consecutive. */
     static List<Entry> decodeAll(EntryId previous, List<ByteString> batch) {
         List<Entry> entries = new ArrayList<>(batch.size());
         EntryId last = previous;
@@ -215,58 +211,45 @@ public final class EntryCodec {
     }
 
     private static Content content(Proto.Entry p) {
-        switch (p.getContentCase()) {
-            case NO_OP -> {
-                return new Content.NoOp();
-            }
-            case COMMAND -> {
-                return new Content.Command(ArraySlice.of(p.getCommand()));
-            }
+        return switch (p.getContentCase()) {
+            case NO_OP -> new Content.NoOp();
+            case COMMAND -> new Content.Command(ArraySlice.of(p.getCommand()));
             case READMITTED -> {
                 Proto.Readmitted r = p.getReadmitted();
-                return new Content.Readmitted(
+                yield new Content.Readmitted(
                         replica(r.hasReplica(), r.getReplica(), "readmitted replica"),
                         incarnation(r.hasIncarnation(), r.getIncarnation(), "incarnation"));
             }
-            case SESSION_COMMAND -> {
-                return SessionCodec.command(p.getSessionCommand());
-            }
+            case SESSION_COMMAND -> SessionCodec.command(p.getSessionCommand());
             case OPEN_SESSION -> {
                 Proto.OpenSession o = p.getOpenSession();
-                return new Content.OpenSession(
+                yield new Content.OpenSession(
                         SessionCodec.limits(o.hasLimits(), o.getLimits()), o.getTakesRoom());
             }
             case CLOSE_SESSION -> {
                 Proto.CloseSession c = p.getCloseSession();
-                return new Content.CloseSession(
+                yield new Content.CloseSession(
                         entryId(c.hasSession(), c.getSession(), "session that is closed"));
             }
-            case MEMBERS_CHANGED -> {
-                return new Content.MembersChanged(
-                        MembersCodec.members(true, p.getMembersChanged()));
-            }
-            case MARK -> {
-                return new Content.SnapshotMarker();
-            }
-            case DECIDED -> {
-                return decided(p.getDecided(), EntryEffects.NONE);
-            }
+            case MEMBERS_CHANGED ->
+                    new Content.MembersChanged(MembersCodec.members(true, p.getMembersChanged()));
+            case MARK -> new Content.SnapshotMarker();
+            case DECIDED -> decided(p.getDecided(), EntryEffects.NONE);
             case DECIDED_WITH_EFFECTS -> {
                 Proto.DecidedWithEffects d = p.getDecidedWithEffects();
-                return decided(d.getDecided(), EffectsCodec.effects(d.getEffects()));
+                yield decided(d.getDecided(), EffectsCodec.effects(d.getEffects()));
             }
-            case VERSION_RAISED -> {
-                return new Content.VersionRaised(rules(true, p.getVersionRaised()));
-            }
+            case VERSION_RAISED -> new Content.VersionRaised(rules(true, p.getVersionRaised()));
             case FORMAT_RAISED -> {
                 Proto.FormatRaised f = p.getFormatRaised();
-                return new Content.VersionRaised(
+                yield new Content.VersionRaised(
                         rules(true, f.getVersion()),
                         dataFormat(true, f.getFormat()),
                         f.getReorders());
             }
-            case CONTENT_NOT_SET -> {}
-        }
-        throw new IllegalArgumentException("the entry's content is of no kind known here");
+            case CONTENT_NOT_SET ->
+                    throw new IllegalArgumentException(
+                            "the entry's content is of no kind known here");
+        };
     }
 }

@@ -18,21 +18,14 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.replica.Event;
 import java.util.Map;
 
-/** Events as rows of the journal and back; each row is sealed with a checksum. */
+/** Encodes events as checksummed journal rows. {@link FormatVersion} explains the versions. */
 public final class EventCodec {
-    /** Events, version 1. */
     public static final String FORMAT = "E1";
-
-    /** Events that name members, version 2. */
     public static final String FORMAT_2 = "E2";
-
-    /** Events that name a version of the rules, version 3. */
     public static final String FORMAT_3 = "E3";
-
-    /** Events that name a data format, version 4. */
     public static final String FORMAT_4 = "E4";
 
-    /** These names are in every journal, so they stay when a type is renamed. */
+    /** Journals store these names, so they must not change when a type is renamed. */
     private static final Map<Class<? extends Event>, String> MANIFESTS =
             Map.ofEntries(
                     entry(Event.Started.class, "E1:Started"),
@@ -61,7 +54,7 @@ public final class EventCodec {
         return Checksummed.seal(record(event));
     }
 
-    /** Throws {@link CorruptRecord} for what is not sealed, or is no event. */
+    /** Throws {@link CorruptRecord} if the checksum or the event is invalid. */
     public static Event decode(byte[] bytes) {
         Checksummed.check(FORMAT, bytes);
         return unsealed(bytes);
@@ -129,49 +122,23 @@ public final class EventCodec {
     }
 
     private static Event event(EventRecord record) {
-        switch (record.getKindCase()) {
-            case STARTED -> {
-                return started(record.getStarted());
-            }
-            case TERM_ADVANCED -> {
-                return termAdvanced(record.getTermAdvanced());
-            }
-            case VOTE_GRANTED -> {
-                return voteGranted(record.getVoteGranted());
-            }
-            case GROUP_FOUNDED -> {
-                return groupFounded(record.getGroupFounded());
-            }
-            case ENTRIES_APPENDED -> {
-                return entriesAppended(record.getEntriesAppended());
-            }
-            case QUARANTINED -> {
-                return quarantined(record.getQuarantined());
-            }
-            case CURE_STARTED -> {
-                return cureStarted(record.getCureStarted());
-            }
-            case CURED -> {
-                return cured(record.getCured());
-            }
-            case SNAPSHOT_TAKEN -> {
-                return snapshotTaken(record.getSnapshotTaken());
-            }
-            case SNAPSHOT_INSTALLED -> {
-                return snapshotInstalled(record.getSnapshotInstalled());
-            }
-            case SNAPSHOT_REFUSED -> {
-                return snapshotRefused(record.getSnapshotRefused());
-            }
-            case JOINED -> {
-                return joined(record.getJoined());
-            }
-            case SET_APART -> {
-                return setApart(record.getSetApart());
-            }
-            case KIND_NOT_SET -> {}
-        }
-        throw new IllegalArgumentException("the event is of no kind known here");
+        return switch (record.getKindCase()) {
+            case STARTED -> started(record.getStarted());
+            case TERM_ADVANCED -> termAdvanced(record.getTermAdvanced());
+            case VOTE_GRANTED -> voteGranted(record.getVoteGranted());
+            case GROUP_FOUNDED -> groupFounded(record.getGroupFounded());
+            case ENTRIES_APPENDED -> entriesAppended(record.getEntriesAppended());
+            case QUARANTINED -> quarantined(record.getQuarantined());
+            case CURE_STARTED -> cureStarted(record.getCureStarted());
+            case CURED -> cured(record.getCured());
+            case SNAPSHOT_TAKEN -> snapshotTaken(record.getSnapshotTaken());
+            case SNAPSHOT_INSTALLED -> snapshotInstalled(record.getSnapshotInstalled());
+            case SNAPSHOT_REFUSED -> snapshotRefused(record.getSnapshotRefused());
+            case JOINED -> joined(record.getJoined());
+            case SET_APART -> setApart(record.getSetApart());
+            case KIND_NOT_SET ->
+                    throw new IllegalArgumentException("the event is of no kind known here");
+        };
     }
 
     private static Event started(Proto.Started p) {

@@ -11,11 +11,11 @@ import io.ringfence.protocol.replica.ReplicaState;
 import java.util.Optional;
 
 /**
- * The version of a record, which stands in its manifest: a build refuses a version that it does not
- * know. Without one, an earlier build would read past what it does not know of the members, and
- * count the voters of the founding; or past the version of the rules, and apply commands by others;
- * or past the data format, and misread what is written in it. Entries need none, because a content
- * that is not known is refused.
+ * The version in a record's manifest: 2 if the record contains members, 3 for a state machine
+ * version, 4 for a data format, and otherwise 1. A build rejects unknown versions. Otherwise an
+ * older build would skip those fields, and then count the bootstrap voters, apply commands with the
+ * wrong state machine version, or misread the data. Entries need no version, because unknown
+ * content is rejected.
  */
 public final class FormatVersion {
     private static final int FIRST = 1;
@@ -25,7 +25,7 @@ public final class FormatVersion {
 
     private FormatVersion() {}
 
-    /** The manifest of version 1 as that of another version: {@code M3:Granted}. */
+    /** Converts a version 1 manifest to that version, such as {@code M3:Granted}. */
     public static String manifest(String first, int version) {
         return version == FIRST ? first : first.charAt(0) + "" + version + first.substring(2);
     }

@@ -64,38 +64,27 @@ final class FromLeaderCodec {
     static Message.FromLeader message(Proto.FromLeader record) {
         Term term = term(record.hasTerm(), record.getTerm(), "term");
         LeaderId by = leader(record.hasLeader(), record.getLeader(), "leader");
-        switch (record.getKindCase()) {
+        return switch (record.getKindCase()) {
             case REQUEST_VOTE -> {
                 Proto.RequestVote vote = record.getRequestVote();
-                return new Message.RequestVote(
+                yield new Message.RequestVote(
                         term, by, roster(vote.hasRoster(), vote.getRoster()), vote.getChanges());
             }
             case FOUND -> {
                 Proto.Found found = record.getFound();
-                return new Message.Found(
+                yield new Message.Found(
                         term, by, founding(found.hasFounding(), found.getFounding()));
             }
-            case FETCH_LOG -> {
-                return fetchLog(term, by, record.getFetchLog());
-            }
-            case OPEN_STREAM -> {
-                return openStream(term, by, record.getOpenStream());
-            }
-            case APPEND -> {
-                return append(term, by, record.getAppend());
-            }
-            case INSTALL_SNAPSHOT -> {
-                return installSnapshot(term, by, record.getInstallSnapshot());
-            }
-            case QUARANTINE -> {
-                return quarantine(term, by, record.getQuarantine());
-            }
-            case HOLD_VOTE -> {
-                return holdVote(term, by, record.getHoldVote());
-            }
-            case KIND_NOT_SET -> {}
-        }
-        throw new IllegalArgumentException("the leader's message is of no kind known here");
+            case FETCH_LOG -> fetchLog(term, by, record.getFetchLog());
+            case OPEN_STREAM -> openStream(term, by, record.getOpenStream());
+            case APPEND -> append(term, by, record.getAppend());
+            case INSTALL_SNAPSHOT -> installSnapshot(term, by, record.getInstallSnapshot());
+            case QUARANTINE -> quarantine(term, by, record.getQuarantine());
+            case HOLD_VOTE -> holdVote(term, by, record.getHoldVote());
+            case KIND_NOT_SET ->
+                    throw new IllegalArgumentException(
+                            "the leader's message is of no kind known here");
+        };
     }
 
     private static Proto.FetchLog fetchLog(Message.FetchLog m) {

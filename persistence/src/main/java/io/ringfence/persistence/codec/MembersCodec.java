@@ -5,6 +5,7 @@ import static io.ringfence.persistence.codec.ValueCodec.incarnation;
 import static io.ringfence.persistence.codec.ValueCodec.proto;
 import static io.ringfence.persistence.codec.ValueCodec.replica;
 import static io.ringfence.persistence.codec.ValueCodec.require;
+import static io.ringfence.persistence.codec.ValueCodec.voter;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringfence.persistence.proto.Proto;
@@ -18,9 +19,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * Encodes the members of a group. A record that holds them is of version 2: {@link FormatVersion}.
- */
+/** Encodes a group's members. They raise a record's {@link FormatVersion} to 2. */
 public final class MembersCodec {
     private MembersCodec() {}
 
@@ -28,9 +27,7 @@ public final class MembersCodec {
         return record(members).toByteArray();
     }
 
-    /**
-     * @throws IllegalArgumentException when the bytes are no members; the message says why
-     */
+    /** Throws {@link IllegalArgumentException} if the bytes are malformed. */
     public static Members decode(byte[] bytes) {
         try {
             return members(true, Proto.Members.parseFrom(bytes));
@@ -45,13 +42,6 @@ public final class MembersCodec {
         members.before().forEach((replica, as) -> record.addBefore(voter(replica, as)));
         members.learners().forEach((replica, aim) -> record.addLearners(learner(replica, aim)));
         return record.build();
-    }
-
-    private static Proto.Founding.Voter voter(ReplicaId replica, Incarnation incarnation) {
-        return Proto.Founding.Voter.newBuilder()
-                .setReplica(replica.name())
-                .setIncarnation(proto(incarnation))
-                .build();
     }
 
     private static Proto.Members.Learner learner(ReplicaId replica, Aim aim) {

@@ -17,23 +17,16 @@ import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.Map;
 
 /**
- * Messages between nodes as bytes and back. What the shell tells the rules of its own node ({@link
- * Local}) never leaves it, and is refused.
+ * Encodes and decodes the messages between nodes, and rejects {@link Local} messages. {@link
+ * FormatVersion} explains the versions.
  */
 public final class MessageCodec {
-    /** Messages, version 1. */
     public static final String FORMAT = "M1";
-
-    /** Messages that name members, version 2. */
     public static final String FORMAT_2 = "M2";
-
-    /** Messages that name a version of the rules, version 3. */
     public static final String FORMAT_3 = "M3";
-
-    /** Messages that name a data format, version 4. */
     public static final String FORMAT_4 = "M4";
 
-    /** Nodes of other versions know these names, so they stay when a type is renamed. */
+    /** Other versions rely on these names, so they must not change when a type is renamed. */
     private static final Map<Class<? extends Message>, String> MANIFESTS =
             Map.ofEntries(
                     entry(Message.Probe.class, "M1:Probe"),
@@ -65,21 +58,18 @@ public final class MessageCodec {
 
     private MessageCodec() {}
 
-    /**
-     * The manifest of the message: format and kind. Throws {@link IllegalArgumentException} for a
-     * message that never leaves its node.
-     */
+    /** The format and kind. Throws {@link IllegalArgumentException} for a local message. */
     public static String manifest(Message message) {
         String first = RecordDecoder.manifest(MANIFESTS, message);
         return FormatVersion.manifest(first, FormatVersion.of(message));
     }
 
-    /** Throws {@link IllegalArgumentException} for a message that never leaves its node. */
+    /** Throws {@link IllegalArgumentException} for a local message. */
     public static byte[] encode(Message message) {
         return record(message).toByteArray();
     }
 
-    /** Throws {@link CorruptRecord} for what is no message. */
+    /** Throws {@link CorruptRecord} if the message is invalid. */
     public static Message decode(byte[] bytes) {
         return RecordDecoder.decode(
                 FORMAT, MessageRecord.parser(), bytes, 0, record -> message(record));
@@ -108,22 +98,14 @@ public final class MessageCodec {
     }
 
     private static Message message(MessageRecord record) {
-        switch (record.getFamilyCase()) {
-            case FROM_LEADER -> {
-                return FromLeaderCodec.message(record.getFromLeader());
-            }
-            case ANSWER -> {
-                return AnswerCodec.answer(record.getAnswer());
-            }
-            case PROBE -> {
-                return probe(record.getProbe());
-            }
-            case PIECE -> {
-                return PieceCodec.piece(record.getPiece());
-            }
-            case FAMILY_NOT_SET -> {}
-        }
-        throw new IllegalArgumentException("the message is of no kind known here");
+        return switch (record.getFamilyCase()) {
+            case FROM_LEADER -> FromLeaderCodec.message(record.getFromLeader());
+            case ANSWER -> AnswerCodec.answer(record.getAnswer());
+            case PROBE -> probe(record.getProbe());
+            case PIECE -> PieceCodec.piece(record.getPiece());
+            case FAMILY_NOT_SET ->
+                    throw new IllegalArgumentException("the message is of no kind known here");
+        };
     }
 
     private static Proto.Probe probe(Message.Probe m) {

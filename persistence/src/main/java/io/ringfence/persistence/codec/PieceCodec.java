@@ -46,23 +46,21 @@ final class PieceCodec {
         LeaderId by = leader(p.hasLeader(), p.getLeader(), "leader");
         SnapshotId of = SnapshotCodec.id(p.hasSnapshot(), p.getSnapshot());
         int chunk = SnapshotCodec.count(p.hasChunk(), p.getChunk(), "chunk");
-        switch (p.getKindCase()) {
-            case FETCH_CHUNK -> {
-                return new SnapshotChunkMessage.FetchChunk(from, term, by, of, chunk);
-            }
+        return switch (p.getKindCase()) {
+            case FETCH_CHUNK -> new SnapshotChunkMessage.FetchChunk(from, term, by, of, chunk);
             case CHUNK_FETCHED -> {
                 Proto.ChunkFetched fetched = p.getChunkFetched();
                 require(fetched.hasBytes(), "chunk's bytes");
-                return new SnapshotChunkMessage.ChunkFetched(
+                yield new SnapshotChunkMessage.ChunkFetched(
                         from, term, by, of, chunk, ArraySlice.of(fetched.getBytes()));
             }
             case CHUNK_REFUSED -> {
                 Proto.ChunkRefused refused = p.getChunkRefused();
                 String reason = text(refused.hasReason(), refused.getReason(), "reason");
-                return new SnapshotChunkMessage.ChunkRefused(from, term, by, of, chunk, reason);
+                yield new SnapshotChunkMessage.ChunkRefused(from, term, by, of, chunk, reason);
             }
-            case KIND_NOT_SET -> {}
-        }
-        throw new IllegalArgumentException("the piece is of no kind known here");
+            case KIND_NOT_SET ->
+                    throw new IllegalArgumentException("the piece is of no kind known here");
+        };
     }
 }

@@ -16,10 +16,7 @@ import java.util.function.Function;
 final class RecordDecoder {
     private RecordDecoder() {}
 
-    /**
-     * Decodes {@code bytes[from..]}. Nobody may change these bytes afterwards, because values share
-     * them.
-     */
+    /** Decodes {@code bytes[from..]}. The result shares the array, so do not modify it. */
     static <P extends Message, T> T decode(
             String format, Parser<P> parser, byte[] bytes, int from, Function<P, T> toValue) {
         P record = parse(format, parser, bytes, from);
@@ -39,7 +36,7 @@ final class RecordDecoder {
         throw new IllegalArgumentException("it never leaves its node: " + value);
     }
 
-    /** Refuses a record whose content has another kind or version than its manifest. */
+    /** Rejects a record whose kind or version differs from its manifest. */
     static void checkManifest(String said, String held) {
         if (!said.equals(held)) throw new CorruptRecord(said, "it holds " + held);
     }
@@ -59,7 +56,7 @@ final class RecordDecoder {
         }
     }
 
-    /** The name of the innermost kind that is set, for the sentence of a failure. */
+    /** The name of the innermost kind that is set, for error messages. */
     private static String kind(Message record) {
         for (OneofDescriptor oneof : record.getDescriptorForType().getRealOneofs()) {
             FieldDescriptor set = record.getOneofFieldDescriptor(oneof);

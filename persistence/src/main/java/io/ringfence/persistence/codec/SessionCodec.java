@@ -85,7 +85,7 @@ public final class SessionCodec {
                 number(p.hasReplyBytesMax(), p.getReplyBytesMax(), "limit of bytes"));
     }
 
-    /** The number of sessions, then each of them, encoded when it is needed. */
+    /** The session count, followed by one record per session, encoded on demand. */
     public static Iterator<byte[]> encode(Sessions sessions) {
         byte[] table =
                 Proto.SessionTable.newBuilder()
@@ -98,7 +98,7 @@ public final class SessionCodec {
                 .iterator();
     }
 
-    /** Takes as many records as there are of sessions, and no more. */
+    /** Consumes exactly the records that {@link #encode} produced. */
     public static Sessions decode(Iterator<byte[]> records) {
         int count = count(records.next());
         List<Session> all = new ArrayList<>();
@@ -185,22 +185,18 @@ public final class SessionCodec {
     }
 
     private static Remembered what(Proto.SessionAnswer p) {
-        switch (p.getWhatCase()) {
+        return switch (p.getWhatCase()) {
             case KEPT -> {
                 Proto.SessionAnswer.Kept kept = p.getKept();
                 require(kept.hasReply(), "reply");
-                return new Remembered.Kept(
+                yield new Remembered.Kept(
                         entryId(kept.hasAt(), kept.getAt(), "reply's entry"),
                         Payload.wrap(kept.getReply().toByteArray()));
             }
-            case FAILED -> {
-                return new Remembered.Failed(p.getFailed());
-            }
-            case LOST -> {
-                return new Remembered.Lost(p.getLost());
-            }
-            case WHAT_NOT_SET -> {}
-        }
-        throw new IllegalArgumentException("the answer is of no kind known here");
+            case FAILED -> new Remembered.Failed(p.getFailed());
+            case LOST -> new Remembered.Lost(p.getLost());
+            case WHAT_NOT_SET ->
+                    throw new IllegalArgumentException("the answer is of no kind known here");
+        };
     }
 }

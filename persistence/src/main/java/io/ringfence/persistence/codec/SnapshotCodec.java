@@ -21,7 +21,7 @@ import io.ringfence.protocol.log.Gap;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 
-/** What is said and written of snapshots, as parts of a record; their chunks are none. */
+/** Encodes snapshot metadata, but not chunks, as part of an event, state or message. */
 final class SnapshotCodec {
     private SnapshotCodec() {}
 

@@ -22,18 +22,14 @@ import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.Optional;
 
-/** Encodes the persistent state of a replica for Akka's snapshot table, with a checksum. */
+/**
+ * Encodes the persistent state of a replica for Akka's snapshot table, with a checksum. {@link
+ * FormatVersion} explains versions 1 to 4.
+ */
 public final class StateCodec {
-    /** States, version 1. */
     public static final String FORMAT = "S1";
-
-    /** States that name members, version 2. */
     public static final String FORMAT_2 = "S2";
-
-    /** States that name a version of the rules, version 3. */
     public static final String FORMAT_3 = "S3";
-
-    /** States that name a data format, version 4. */
     public static final String FORMAT_4 = "S4";
 
     /** Checkpoints, version 5. Earlier builds cannot replay the events after one. */
@@ -46,7 +42,6 @@ public final class StateCodec {
 
     private StateCodec() {}
 
-    /** The manifest of the row. */
     public static String manifest(ReplicaState state) {
         return FormatVersion.manifest(MANIFEST, FormatVersion.of(state));
     }
@@ -56,7 +51,7 @@ public final class StateCodec {
         return Checksummed.seal(record(state));
     }
 
-    /** Throws {@link CorruptRecord} for what is not sealed, or is no state. */
+    /** Throws {@link CorruptRecord} if the checksum or the state is invalid. */
     public static ReplicaState decode(byte[] bytes) {
         Checksummed.check(MANIFEST, bytes);
         return RecordDecoder.decode(
@@ -123,7 +118,7 @@ public final class StateCodec {
                 kept(p));
     }
 
-    /** An older version wrote the newest only. */
+    /** Older releases wrote only the newest snapshot. */
     private static KeptSnapshots kept(StateRecord p) {
         return new KeptSnapshots(
                 snapshot(p.hasSnapshot(), p.getSnapshot()),

@@ -23,9 +23,9 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * The values of the protocol as parts of a record. Each one that reads throws {@link
- * IllegalArgumentException}, with a sentence that names the field, for what is missing or no value;
- * whoever decodes a whole record makes a {@link CorruptRecord} of it.
+ * Encodes the protocol's values as parts of a record. If a field is missing or invalid, its decoder
+ * throws an {@link IllegalArgumentException} that names it, which {@link RecordDecoder} converts to
+ * a {@link CorruptRecord}.
  */
 public final class ValueCodec {
     private ValueCodec() {}
@@ -90,7 +90,7 @@ public final class ValueCodec {
         return record.build();
     }
 
-    private static Proto.Founding.Voter voter(ReplicaId replica, Incarnation incarnation) {
+    static Proto.Founding.Voter voter(ReplicaId replica, Incarnation incarnation) {
         return Proto.Founding.Voter.newBuilder()
                 .setReplica(replica.name())
                 .setIncarnation(proto(incarnation))
@@ -148,12 +148,12 @@ public final class ValueCodec {
                 s.getChanges());
     }
 
-    /** A version of the state machine's rules, at least 1. */
+    /** A state machine version, at least 1. */
     static Proto.RulesVersion rules(int version) {
         return Proto.RulesVersion.newBuilder().setVersion(version).build();
     }
 
-    /** 0 where there is none. */
+    /** Returns 0 if the field is absent. */
     static int rules(boolean present, Proto.RulesVersion rules) {
         if (!present) return 0;
         int version = number(rules.hasVersion(), rules.getVersion(), "version of the rules");
@@ -166,7 +166,7 @@ public final class ValueCodec {
         return Proto.DataFormat.newBuilder().setFormat(format).build();
     }
 
-    /** 0 where there is none. */
+    /** Returns 0 if the field is absent. */
     static int dataFormat(boolean present, Proto.DataFormat record) {
         if (!present) return 0;
         int format = number(record.hasFormat(), record.getFormat(), "data format");
@@ -183,7 +183,7 @@ public final class ValueCodec {
         return named(Boundary.class, boundary);
     }
 
-    /** A term is never read as the default, and never one that no other can follow. */
+    /** Rejects a missing term instead of defaulting to 0, and a term that has no successor. */
     public static Term term(boolean present, long value, String field) {
         return ordinal(present, value, field, Term::new);
     }
@@ -219,7 +219,6 @@ public final class ValueCodec {
         return value;
     }
 
-    /** For an optional field. */
     public static <P, T> Optional<T> optional(boolean present, P part, Function<P, T> decode) {
         return present ? Optional.of(decode.apply(part)) : Optional.empty();
     }

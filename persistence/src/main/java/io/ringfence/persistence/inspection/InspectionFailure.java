@@ -1,6 +1,6 @@
 package io.ringfence.persistence.inspection;
 
-/** An inspection cannot continue; the message is a sentence for people. */
+/** An inspection cannot continue. The message is written for the operator. */
 public final class InspectionFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

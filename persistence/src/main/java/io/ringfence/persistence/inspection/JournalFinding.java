@@ -8,9 +8,8 @@ public sealed interface JournalFinding {
     /**
      * A row, without its payload.
      *
-     * @param manifest what the payload says it is
-     * @param writer the run of the actor that wrote it; another one begins with each recovery
-     * @param written by the clock of the machine that wrote it
+     * @param writer the id of the actor instance that wrote the row; it changes with each recovery
+     * @param written the time on the writer's clock
      */
     record Row(
             long sequenceNumber,
@@ -23,15 +22,15 @@ public sealed interface JournalFinding {
     record ReadableRow(Row row, io.ringfence.protocol.replica.Event event)
             implements JournalFinding {}
 
-    /** A row with an unreadable event, and why. A replica does not start with it. */
+    /** A row with an unreadable event, which prevents the replica from starting. */
     record Unreadable(Row row, String wrong) implements JournalFinding {}
 
-    /** A row that is deleted, and kept for its number: the highest of those deleted. */
+    /** The last deleted row, which is kept to preserve the highest sequence number. */
     record Marked(Row row) implements JournalFinding {}
 
-    /** Rows that are gone for good reason: a snapshot stands for them. Both ends included. */
+    /** An inclusive range of rows that were deleted because a snapshot covers them. */
     record Removed(long from, long to) implements JournalFinding {}
 
-    /** Rows that should be there: a replica that starts lacks these events. Both ends included. */
+    /** An inclusive range of rows that are missing, although recovery needs them. */
     record Gap(long from, long to) implements JournalFinding {}
 }

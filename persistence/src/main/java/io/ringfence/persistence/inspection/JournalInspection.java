@@ -32,12 +32,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Looks at what replicas have in a database, without Akka and without changing anything: one
- * read-only transaction, which sees everything as it was at one moment. May be used beside a
- * running node; while it is open PostgreSQL keeps what is deleted meanwhile.
+ * Reads the replicas' data without Akka, in one read-only transaction with a consistent view. Safe
+ * while the node runs, but PostgreSQL cannot vacuum deleted rows until the inspection is closed.
  *
- * <p>For one thread, which waits. Rows come through a cursor, a few in memory at a time. Every
- * method throws {@link InspectionFailure} when the database does not answer.
+ * <p>Blocking, and not thread-safe. Rows are streamed through a cursor. Every method throws {@link
+ * InspectionFailure} if the database does not respond.
  */
 public final class JournalInspection implements AutoCloseable {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
@@ -70,11 +69,7 @@ public final class JournalInspection implements AutoCloseable {
         this.afterwards = afterwards;
     }
 
-    /**
-     * Begins to look at a database.
-     *
-     * @throws InspectionFailure when it cannot be reached or has no tables of Ringfence
-     */
+    /** Throws {@link InspectionFailure} if the database is unreachable or lacks the tables. */
     public static JournalInspection of(Database database) {
         return of(database, () -> {});
     }
@@ -84,8 +79,8 @@ public final class JournalInspection implements AutoCloseable {
      * which recovers after a kill, and stops it in {@link #close}. A server that a killed node left
      * running keeps running.
      *
-     * @throws StartupException when a living process has the directory, or it is none of a replica,
-     *     or the server does not start
+     * @throws StartupException if a running process holds the lock, the path is not a data
+     *     directory, or the server does not start
      */
     public static JournalInspection ofDirectory(Path path, Config config)
             throws InterruptedException {
@@ -122,7 +117,7 @@ public final class JournalInspection implements AutoCloseable {
         }
     }
 
-    /** The version of the tables. Who reads on a screen takes time: no timeout ends the look. */
+    /** Returns the schema version. Disables the idle timeout, because a pager may stall output. */
     private static int begin(Connection connection, Database database) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("SET idle_in_transaction_session_timeout = 0");
@@ -150,7 +145,7 @@ public final class JournalInspection implements AutoCloseable {
         }
     }
 
-    /** Gives every row of a replica's journal in order, and what is missing between them. */
+    /** Reports every row of a replica's journal in order, and the gaps between rows. */
     public void events(String persistenceId, Consumer<JournalFinding> to) {
         each(EVENTS, ROWS_FETCHED, persistenceId, new EventScan(newest(persistenceId), to));
     }
@@ -161,7 +156,7 @@ public final class JournalInspection implements AutoCloseable {
         return newest[0];
     }
 
-    /** Gives every snapshot that Akka stored of the replica's actor, oldest first. */
+    /** Reports every Akka snapshot of the replica's actor, oldest first. */
     public void states(String persistenceId, Consumer<StateFinding> to) {
         each(STATES, 1, persistenceId, row -> to.accept(state(row)));
     }
@@ -188,10 +183,7 @@ public final class JournalInspection implements AutoCloseable {
         throw new CorruptRecord(manifest, "it was written by serializer " + serializerId);
     }
 
-    /**
-     * Gives every snapshot of the replica in the chunk store, by entry id, drafts too; reads and
-     * checks all of it.
-     */
+    /** Reads, verifies and reports every snapshot and draft in the chunk store, by entry id. */
     public void chunks(String persistenceId, Consumer<ChunksFinding> to) {
         if (version < 2) return;
         ChunkSql sql = new ChunkSql(persistenceId, version >= 3);
@@ -212,7 +204,7 @@ public final class JournalInspection implements AutoCloseable {
         if (scan[0] != null) to.accept(scan[0].finding());
     }
 
-    /** A page that cannot be read ends no more than the look at that chunk. */
+    /** Uses a savepoint, so that a damaged page fails only this chunk, not the transaction. */
     private void look(ChunkSql sql, int number, ChunkScan scan) throws SQLException {
         Savepoint before = connection.setSavepoint();
         try {
@@ -225,9 +217,7 @@ public final class JournalInspection implements AutoCloseable {
         connection.releaseSavepoint(before);
     }
 
-    /**
-     * Ends the transaction, which wrote nothing, and stops the server if it was started for this.
-     */
+    /** Ends the transaction, and stops the server if this inspection started it. */
     @Override
     public void close() {
         try {
@@ -262,7 +252,7 @@ public final class JournalInspection implements AutoCloseable {
         return new InspectionFailure("cannot " + what + ": " + e.getMessage(), e);
     }
 
-    /** Looks at rows of the journal in order; {@code newest} is the last that a snapshot covers. */
+    /** Scans journal rows in order. {@code newest} is the last row that a snapshot covers. */
     private final class EventScan implements RowLook {
         private final long newest;
         private final Consumer<JournalFinding> to;
@@ -311,7 +301,7 @@ public final class JournalInspection implements AutoCloseable {
             }
         }
 
-        /** Even of a journal that was deleted up to the snapshot, the highest row stays. */
+        /** Deletion always keeps the highest row, so a journal must reach the snapshot. */
         @Override
         public void end() {
             if (last < newest) to.accept(new JournalFinding.Gap(last + 1, newest));

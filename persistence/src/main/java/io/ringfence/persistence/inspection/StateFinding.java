@@ -7,10 +7,10 @@ import java.util.Optional;
 /**
  * A snapshot that Akka stored of a replica's actor.
  *
- * @param sequenceNumber of the last event in it
- * @param written by the clock of the machine that wrote it
- * @param state what it holds, if that can be read
- * @param wrong why it cannot; empty when it can
+ * @param sequenceNumber the last event that the snapshot covers
+ * @param written the time on the writer's clock
+ * @param state empty if the snapshot is unreadable
+ * @param wrong why the snapshot is unreadable; otherwise empty
  */
 public record StateFinding(
         long sequenceNumber,

@@ -3,7 +3,7 @@ package io.ringfence.persistence.jdbc;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** A point in time up to which something is waited for. */
+/** A timeout that starts when it is created. */
 public final class Deadline {
     private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -41,12 +41,12 @@ public final class Deadline {
         return true;
     }
 
-    /** Lets a moment pass between two looks at the same thing. */
+    /** Sleeps for one poll interval. */
     public void pause() throws InterruptedException {
         Thread.sleep(PAUSE.toMillis());
     }
 
-    /** Like {@link #await}, for work that has to end cleanly: keeps an interrupt for later. */
+    /** Like {@link #await}, but defers interrupts, for work that must finish cleanly. */
     public boolean awaitThroughInterrupts(BooleanSupplier condition) {
         boolean interrupted = false;
         try {

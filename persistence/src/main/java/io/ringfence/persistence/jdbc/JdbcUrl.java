@@ -18,7 +18,7 @@ public final class JdbcUrl {
     private static final Pattern PORT = Pattern.compile(":(\\d+)(?=,|$)");
     private static final int PORT_MAX = 65_535;
 
-    /** What may be shown of another kind of URL: a word, or a host and a name without a query. */
+    /** Non-PostgreSQL URLs that are safe to show: a word, or a host and name without a query. */
     private static final Pattern HARMLESS =
             Pattern.compile("(?:[a-z:]+://[\\w.-]+(?::\\d{1,5})?/)?[\\w.-]*");
 
@@ -27,7 +27,7 @@ public final class JdbcUrl {
     /**
      * Returns if the driver accepts the URL, and any password is where the driver expects one.
      *
-     * @throws StartupException with a message that has no secret of the URL
+     * @throws StartupException with a message that reveals no secret from the URL
      */
     public static void check(String url) {
         if (!url.startsWith(SCHEME)) throw invalid(url, "it does not start with " + SCHEME);

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a connection sets up before its first use.
+ * The settings that a connection applies before its first use.
  *
  * <p>The driver would send its property {@code options} as a startup parameter, which PgBouncer
  * rejects and a URL with its own {@code options} replaces. So a statement makes these settings.
@@ -24,8 +24,8 @@ public record SessionSettings(Config properties, String statement) {
             Pattern.compile("\\G\\s*(?:-c\\s*|--)([\\w.-]+)=((?:[^\\s\\\\]|\\\\.)*+)\\s*");
 
     /**
-     * A session's own value outlasts a reload of the server's configuration. Every value but {@code
-     * off} waits for the local disk, and the operator's choice about standbys stays.
+     * A session-level value survives a reload of the server's configuration. Every value except
+     * {@code off} waits for the local disk, so the operator's choice for standbys is kept.
      */
     private static final String DURABLE =
             "set_config('synchronous_commit',"

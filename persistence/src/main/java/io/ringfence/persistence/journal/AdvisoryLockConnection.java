@@ -23,16 +23,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A session of PostgreSQL that takes the advisory locks of the replicas on one node, one after the
- * other, and has them until it ends. A lock is a number made of the schema, the group and the
- * replica. Used by one thread at a time.
+ * A PostgreSQL session that takes the advisory locks of one node's replicas in order, and holds
+ * them until it is closed. A lock key is a hash of the schema, group and replica. Not thread-safe.
  */
 public final class AdvisoryLockConnection implements AutoCloseable {
     private static final String HERE = "SELECT pg_backend_pid(), current_schema()";
     private static final String TRY = "SELECT pg_try_advisory_lock(?)";
     private static final String ANSWER = "SELECT pg_backend_pid(), current_setting('fsync')";
 
-    /** A lock of one number shows as its halves, with {@code objsubid} 1. */
+    /** {@code pg_locks} shows a 64-bit key as two halves, with {@code objsubid} 1. */
     private static final String HOLDER =
             "SELECT l.pid, a.application_name, host(a.client_addr), a.backend_start FROM pg_locks l"
                 + " LEFT JOIN pg_stat_activity a ON a.pid = l.pid WHERE l.locktype = 'advisory' AND"
@@ -48,7 +47,7 @@ public final class AdvisoryLockConnection implements AutoCloseable {
     private static final String NO_FSYNC =
             "the database may lose acknowledged writes: fsync is off, and must be on";
 
-    /** The owner of the lock, as far as the server tells. */
+    /** The session that holds a lock, with the details that the server reveals. */
     public record Holder(
             int pid,
             Optional<String> application,
@@ -75,7 +74,7 @@ public final class AdvisoryLockConnection implements AutoCloseable {
     private final PreparedStatement answer;
     private final int pid;
 
-    /** Of the locks that are still to be taken. */
+    /** The keys of the locks that are not taken yet. */
     private final Deque<Long> keys;
 
     private AdvisoryLockConnection(Connection connection, int pid, List<Long> keys)
@@ -86,10 +85,7 @@ public final class AdvisoryLockConnection implements AutoCloseable {
         this.keys = new ArrayDeque<>(keys);
     }
 
-    /**
-     * @param properties of the driver
-     * @param groups in the same order on every start, lest two processes have one lock each
-     */
+    /** Pass the groups in a fixed order, or two processes could each take one lock and deadlock. */
     public static AdvisoryLockConnection open(
             Database database, Config properties, List<String> groups, ReplicaId replica)
             throws SQLException {
@@ -110,7 +106,7 @@ public final class AdvisoryLockConnection implements AutoCloseable {
         }
     }
 
-    /** Two schemas of one database are two places, and have locks of their own. */
+    /** Includes the schema, so that replicas in different schemas do not share a lock. */
     private static long key(String schema, String persistenceId) {
         try {
             byte[] name = (schema + "\n" + persistenceId).getBytes(StandardCharsets.UTF_8);
@@ -160,8 +156,8 @@ public final class AdvisoryLockConnection implements AutoCloseable {
     }
 
     /**
-     * Returns when the server has confirmed that this session lives, that it still has its locks,
-     * and that commits reach the disk. A reload can turn {@code fsync} off, and no session can
+     * Returns once the server has confirmed that this session is alive, and so still holds its
+     * locks, and that {@code fsync} is on. A reload can turn {@code fsync} off, and no session can
      * prevent that.
      */
     public void confirm() throws SQLException {
@@ -176,7 +172,7 @@ public final class AdvisoryLockConnection implements AutoCloseable {
         return work.on(connection);
     }
 
-    /** Ends the session, and with it the locks; from any thread, also while one waits in it. */
+    /** Aborts the session, which releases the locks. Thread-safe, even during a blocked query. */
     @Override
     public void close() {
         try {

@@ -25,27 +25,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores checkpoints, and deletes the journal rows that stored states replace, beside a persistent
- * actor. Of the commands that arrive while it works, it carries out only the newest.
+ * Stores checkpoints and deletes obsolete journal rows in the background of a persistent actor. Of
+ * the commands that arrive while it is busy, it runs only the newest.
  */
 public final class Deletions extends AbstractBehavior<Deletions.Command> {
     private static final Logger LOG = LoggerFactory.getLogger(Deletions.class);
 
-    /** Rests so many times as long as the last deletion took: writes matter more. */
+    /** The pause after a deletion, as a multiple of its duration, so that writes have priority. */
     private static final int RESTS = 4;
 
     /** A deletion keeps a CPU of the database busy, for about 5 ms for each MiB. */
     private static final long STEP_BYTES = 2 << 20;
 
-    /**
-     * @param journalPluginId where its events are
-     * @param snapshotPluginId where its snapshots are
-     * @param step at most so many events are deleted at once
-     */
+    /** The persistent actor's ids. {@code step} is the maximum number of events per deletion. */
     public record Target(
             String persistenceId, String journalPluginId, String snapshotPluginId, int step) {}
 
-    /** A state that replaces the events up to a number. */
+    /** A state that covers all events up to a sequence number. */
     public sealed interface Command {
         long number();
 
@@ -69,10 +65,10 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     private long begun;
     private boolean busy;
 
-    /** All events up to it are gone; 0 when that is not known. One at a time writes it. */
+    /** All events up to this number are deleted; 0 if unknown. Has one writer at a time. */
     private volatile long erased;
 
-    /** The next command waits, so the rows arrive faster than they are deleted. */
+    /** Whether the next command is waiting, because rows arrive faster than they are deleted. */
     private volatile boolean behind;
 
     private Deletions(ActorContext<Command> context, Target target) {
@@ -118,9 +114,9 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     private record Rested() {}
 
     /**
-     * Stores the checkpoint, deletes the events that it replaces, then older snapshots, and stops.
-     * It is an actor of its own beside the replica, because a typed one can only delete by count.
-     * It writes no events. All replicas delete at the same moment, so it works slowly.
+     * Stores the checkpoint, deletes the events that it covers and older snapshots, and stops. It
+     * is a classic actor, because a typed one can only delete by count. It persists no events. All
+     * replicas delete at the same time, so it throttles itself.
      *
      * <p>An inner class, because Akka asks for the ids during construction.
      */
@@ -128,7 +124,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
         private final Command command;
         private final long upTo;
 
-        /** All events up to it are gone. */
+        /** All events up to this number are deleted. */
         private long gone = erased;
 
         private long askedNanos;
@@ -158,7 +154,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
             return target.snapshotPluginId();
         }
 
-        /** Reads the first event that is left, when it is not known which that is. */
+        /** Replays one event to find the first remaining sequence number, if that is unknown. */
         @Override
         public Recovery recovery() {
             return Recovery.create(SnapshotSelectionCriteria.none(), upTo, gone == 0 ? 1 : 0);
@@ -205,7 +201,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
             else deleteSnapshots(SnapshotSelectionCriteria.create(upTo - 1, Long.MAX_VALUE));
         }
 
-        /** The next snapshot's deletion includes the rest. */
+        /** The deletion after the next snapshot removes the remaining rows. */
         private void giveUp(Throwable cause) {
             LOG.warn(
                     "{}: journal rows behind a snapshot could not be deleted; they will "

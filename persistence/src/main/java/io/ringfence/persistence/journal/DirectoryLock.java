@@ -18,12 +18,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The operating system's lock on a data directory: its file is {@code DIR/lock}.
+ * An operating system lock on a data directory, using the file {@code DIR/lock}.
  *
- * <p>The system gives it up when the process ends, however it ends, and keeps it while the process
- * is stopped. It belongs to the process, and the first of the process's descriptors on that file to
- * be closed releases it: so the file is opened once only, and {@link #HELD} says what this process
- * has already.
+ * <p>The system releases the lock when the process exits for any reason, and keeps it while the
+ * process is paused. The lock belongs to the process, and closing any descriptor of the file
+ * releases it. So the file is opened only once, and {@link #HELD} tracks this process's locks.
  */
 public final class DirectoryLock implements AutoCloseable {
     private static final String FILE = "lock";

@@ -13,18 +13,14 @@ import java.util.stream.Stream;
 import org.postgresql.util.ByteBufferByteStreamWriter;
 
 /**
- * The statement that writes rows of the plugin's event table: one for all rows, so that all of them
- * are written, or none. What it leaves out has the value that the plugin would write.
+ * Inserts rows into the plugin's event table with one statement, and therefore atomically. Omitted
+ * columns default to the values that the plugin would write.
  */
 public final class JournalInsert {
-    /** More at once are left to the plugin: the server keeps a plan for each number of rows. */
+    /** Larger writes go to the plugin, because the server caches a plan for each row count. */
     public static final int ROWS_MAX = 32;
 
-    /**
-     * An event, and what its serializer made of it.
-     *
-     * @param payload not written to from now on
-     */
+    /** An event and its serialized form. Do not modify the payload. */
     public record Row(PersistentRepr event, int serializer, String manifest, byte[] payload) {}
 
     private static final int COLUMNS = 9;
@@ -81,7 +77,7 @@ public final class JournalInsert {
             insert.setString(++column, row.manifest());
         }
         insert.executeUpdate();
-        // The statement outlives them.
+        // The statement is cached, and must not retain the payloads.
         insert.clearParameters();
     }
 }

@@ -9,12 +9,12 @@ import java.util.concurrent.TimeUnit;
 import slick.jdbc.JdbcDataSource;
 
 /**
- * A connection of a pool, and its prepared statements, for one thread: kept while one use follows
- * another, since to borrow it and to prepare a statement costs as much as a small write. One that
- * rested goes back first, so that the pool looks whether it lives and how old it is.
+ * Caches a pooled connection and its prepared statements for one thread, because borrowing and
+ * preparing cost as much as a small write. A connection that was idle is returned and borrowed
+ * again, so that the pool checks its health and age.
  */
 public final class KeptConnection implements AutoCloseable {
-    /** HikariCP itself trusts an idle connection for as long. */
+    /** HikariCP also skips validation for this long. */
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final JdbcDataSource pool;
@@ -39,7 +39,7 @@ public final class KeptConnection implements AutoCloseable {
         return made;
     }
 
-    /** After an error as well: the pool replaces a connection that is broken. */
+    /** Also call it after an error: the pool replaces a broken connection. */
     public void giveBack() throws SQLException {
         if (connection == null) return;
         Connection borrowed = connection;
@@ -48,7 +48,7 @@ public final class KeptConnection implements AutoCloseable {
         borrowed.close();
     }
 
-    /** The pool ends with it. */
+    /** Also closes the pool. */
     @Override
     public void close() throws SQLException {
         try (pool) {

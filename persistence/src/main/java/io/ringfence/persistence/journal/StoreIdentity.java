@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What tells one set of tables from another.
+ * Identifies one set of journal tables.
  *
  * @param schema where the connection creates tables; empty if its search path has no schema
  * @param tablesCreated when the tables there were created, to the microsecond; dumps and standbys

@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * The file in which a data directory records where its journal is, so that a node does not take
- * another store for its first start ({@code docs/adr/0052}). The caller holds the directory's lock.
+ * The file in which a data directory records the location of its journal, so that a node does not
+ * mistake a wrong database for a first start ({@code docs/adr/0052}). The caller holds the
+ * directory's lock.
  *
  * <p>A directory without the file is from an earlier release, or its operator has moved the data.
  * Such a directory accepts any store that has data of its replica.
@@ -35,9 +36,7 @@ public final class StoreRecord {
     private final Path directory;
     private final Path postgres;
 
-    /**
-     * @param postgres where the embedded database is, if there is one
-     */
+    /** {@code postgres} is the directory of the embedded database, which need not exist. */
     public StoreRecord(Path directory, Path postgres) {
         this.directory = directory;
         this.postgres = postgres;
@@ -66,7 +65,7 @@ public final class StoreRecord {
     /**
      * Returns if the node may use its embedded database, or create it.
      *
-     * @throws StartupException when the journal is elsewhere, with what to do
+     * @throws StartupException if the journal is elsewhere; the message gives the remedy
      */
     public void checkEmbedded() {
         Optional<Properties> record = read();
@@ -89,8 +88,8 @@ public final class StoreRecord {
      * Returns if the node may use that database, or create its tables there. The address may
      * change, as long as the tables are the same or a copy of them.
      *
-     * @param persistenceIds of the node's replicas
-     * @throws StartupException when the journal is elsewhere, with what to do
+     * @param persistenceIds the ids of the node's replicas
+     * @throws StartupException if the journal is elsewhere; the message gives the remedy
      */
     public void check(Database database, List<String> persistenceIds) {
         Optional<Properties> record = read();

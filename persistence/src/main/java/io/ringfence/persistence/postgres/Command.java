@@ -11,28 +11,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A program that was run to its end. Its output must be short: it is read when the program has
- * ended.
- */
+/** The result of running a program. Output is read only after it exits, so must be short. */
 public record Command(int exitCode, String output) {
     private static final int REASON_LINES = 3;
 
     /**
-     * Runs it in the given directory, without the caller's PostgreSQL settings and in English.
+     * Runs a program in that directory, in the C locale and without {@code PG*} variables.
      *
-     * @throws UncheckedIOException when it cannot be started
+     * @throws UncheckedIOException if the program cannot be started
      */
     public static Command run(List<String> words, Path directory, Duration limit)
             throws InterruptedException {
         return run(words, Map.of(), "", directory, limit);
     }
 
-    /**
-     * The same with these environment variables, and a short text as its input.
-     *
-     * @throws UncheckedIOException when it cannot be started
-     */
+    /** Runs a program with additional environment variables and a short standard input. */
     static Command run(
             List<String> words,
             Map<String, String> variables,
@@ -74,7 +67,7 @@ public record Command(int exitCode, String output) {
         return exitCode == 0;
     }
 
-    /** The last lines of a program's output, where the reason is, as one line. */
+    /** Joins the last lines of a program's output, which usually explain its failure. */
     static String lastLines(String said) {
         List<String> lines =
                 said.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();

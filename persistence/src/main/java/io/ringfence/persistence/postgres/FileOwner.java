@@ -7,7 +7,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** Whose a file is, by the numbers of the user and the group. */
+/** The numeric user and group ids of a file's owner. */
 public record FileOwner(int user, int group) {
     private static final String USER = "unix:uid";
     private static final String GROUP = "unix:gid";
@@ -23,14 +23,14 @@ public record FileOwner(int user, int group) {
     }
 
     /**
-     * What root makes in somebody's directory is that user's, who could not use it otherwise.
-     * Others have no choice.
+     * When running as root, gives the file to the owner of its directory, who could not use it
+     * otherwise. Other users cannot change owners.
      */
     public static void inherit(Path file) throws IOException {
         if (Privileges.isRoot()) of(file.toAbsolutePath().getParent()).take(file);
     }
 
-    /** Makes them the owner of a file or a whole directory. */
+    /** Changes the owner of a file or directory tree to this user and group. */
     public void takeAll(Path root) throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
             for (Path file : (Iterable<Path>) files::iterator) take(file);

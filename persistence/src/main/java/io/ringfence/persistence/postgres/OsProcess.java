@@ -12,15 +12,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A process of this machine, as far as the operating system tells: from {@code /proc} where there
- * is one, for that is complete also for processes of other users and in containers.
+ * A local process. Read from {@code /proc} where available, because that also has complete data for
+ * other users' processes and in containers.
  *
- * @param words its command line; without words when it has ended and nobody has fetched it yet
+ * @param words the command line; empty for a zombie
  */
 public record OsProcess(long pid, List<String> words) {
     private static final Path PROC = Path.of("/proc");
 
-    /** In which this JVM reads and writes paths. */
+    /** The charset that this JVM uses for paths. */
     private static final Charset PATHS = Charset.forName(System.getProperty("sun.jnu.encoding"));
 
     private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(10);
@@ -37,7 +37,7 @@ public record OsProcess(long pid, List<String> words) {
         }
     }
 
-    /** That process alone, without its command line. */
+    /** Looks up one process without scanning all of them. */
     static OsProcess at(long pid) {
         if (isProcThere()) return fromProc(pid);
         return ProcessHandle.of(pid).map(OsProcess::of).orElse(new OsProcess(pid, List.of()));
@@ -61,11 +61,11 @@ public record OsProcess(long pid, List<String> words) {
         try {
             return List.of(new String(Files.readAllBytes(commandLine), PATHS).split("\0"));
         } catch (IOException e) {
-            return List.of(); // It has just ended.
+            return List.of(); // The process has just exited.
         }
     }
 
-    /** Whether it runs that program on that directory, the argument of its {@code -D}. */
+    /** Whether the process runs that program with {@code -D directory}. */
     boolean runs(String program, Path directory) {
         return runs(program, "-D", directory);
     }
@@ -78,7 +78,7 @@ public record OsProcess(long pid, List<String> words) {
                 && words.subList(0, option).stream().anyMatch(word -> word.endsWith("/" + program));
     }
 
-    /** The directory it works in; empty where we may not see that. */
+    /** Empty if this process is not permitted to read it. */
     Optional<Path> workingDirectory() {
         Path link = PROC.resolve(Long.toString(pid)).resolve("cwd");
         return Files.isReadable(link) ? Optional.of(link) : Optional.empty();
@@ -91,7 +91,7 @@ public record OsProcess(long pid, List<String> words) {
                 .isPresent();
     }
 
-    /** Sends them a signal; that one is gone meanwhile is no error. */
+    /** Sends a signal to the processes, ignoring those that have exited. */
     public static void signal(String signal, List<Long> pids) {
         String names = pids.stream().map(String::valueOf).collect(Collectors.joining(" "));
         try {

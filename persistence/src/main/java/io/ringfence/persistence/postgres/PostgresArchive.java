@@ -23,7 +23,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.tukaani.xz.XZInputStream;
 
-/** PostgreSQL's programs for this kind of machine, as they lie packed on the class path. */
+/** The class path archive of the PostgreSQL binaries for this platform. */
 final class PostgresArchive {
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -44,16 +44,16 @@ final class PostgresArchive {
         }
     }
 
-    /** Names the content: two archives with the same digest hold the same programs. */
+    /** Identifies the content: archives with equal digests contain the same binaries. */
     String digest() {
         return digest;
     }
 
     /**
-     * Unpacks everything under an existing directory that is not there in its full size. What is
-     * there may be running. On return it is on disk.
+     * Durably unpacks the files that are missing or have the wrong size into an existing directory.
+     * Leaves the other files alone, because they may be running.
      *
-     * @return the size and the name of each file and link, a line for each
+     * @return one line for each file and link, with its size and name
      */
     List<String> unpack(Path directory) throws IOException {
         List<String> files = new ArrayList<>();
@@ -96,8 +96,8 @@ final class PostgresArchive {
     }
 
     /**
-     * Whether there is such a file: an empty one is left by a cleaner, or by a power loss. A link
-     * has no bytes of its own.
+     * Whether the file exists with that size. A temp file cleaner or a power loss can leave an
+     * empty file. A link has size 0.
      */
     static boolean isWhole(Path file, long bytes) throws IOException {
         if (Files.isSymbolicLink(file)) return bytes == 0;
@@ -115,7 +115,7 @@ final class PostgresArchive {
         return packed;
     }
 
-    /** A jar knows the checksum of what is in it, and every start would wait for another one. */
+    /** Uses the jar's stored checksum if possible, because hashing would delay every start. */
     private static String digestOf(String resource) throws IOException {
         URL place = PostgresArchive.class.getResource("/" + resource);
         if (place != null && place.openConnection() instanceof JarURLConnection jar) {

@@ -20,23 +20,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * PostgreSQL's programs, unpacked once per version into a directory that all nodes of this machine
- * and user share.
+ * The PostgreSQL binaries, unpacked once per version into a directory that all nodes of this
+ * machine and user share.
  *
- * <p>Nodes that start at the same time wait for one of them to unpack. What is unpacked appears
- * under its name only when it is whole, and is tried out before it is trusted: a directory may be
- * mounted without the right to run programs in it.
+ * <p>If nodes start at the same time, one unpacks and the others wait. The directory gets its final
+ * name only when it is complete. The binaries are run once as a test, because the file system may
+ * be mounted {@code noexec}.
  */
 public final class PostgresBinaries {
     private static final Pattern VERSION =
             Pattern.compile("postgres \\(PostgreSQL\\) (\\d+)\\.\\S+");
 
-    /** {@code initdb} gives the path of its programs to a shell, in double quotes. */
+    /** {@code initdb} passes the path of the binaries to a shell, in double quotes. */
     private static final Pattern EVALUATED = Pattern.compile("[\"$`\\\\]");
 
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(2);
 
-    /** In the directory: what belongs there. Written when all of that is on disk. */
+    /** Lists the expected files. Written after all of them are on disk. */
     private static final String FILES = "ringfence.files";
 
     private final Path home;
@@ -51,10 +51,7 @@ public final class PostgresBinaries {
         this.major = major;
     }
 
-    /**
-     * Finds the programs, or unpacks them, in the given directory or else in the first usual place
-     * that will do.
-     */
+    /** Finds or unpacks the binaries in that directory, or else in the first usable default. */
     public static PostgresBinaries ready(Optional<Path> directory, Privileges privileges)
             throws InterruptedException {
         PostgresArchive archive = PostgresArchive.ofThisMachine();
@@ -123,7 +120,7 @@ public final class PostgresBinaries {
         DurableFile.write(directory.resolve(FILES), String.join("\n", files));
     }
 
-    /** Cleaners of temporary files take one by one. */
+    /** Checks every file, because temp file cleaners delete them individually. */
     static boolean isWhole(Path home) throws IOException {
         Path list = home.resolve(FILES);
         if (!Files.exists(list)) return false;
@@ -137,7 +134,7 @@ public final class PostgresBinaries {
         return true;
     }
 
-    /** In a place that others can write to, others could have laid out programs for us to run. */
+    /** Another user who owns the directory could have planted binaries in it. */
     private static void checkOwner(Path place) throws IOException {
         Path probe = Files.createTempFile(place, "owner", "");
         try {
@@ -161,7 +158,6 @@ public final class PostgresBinaries {
         return version.group(1);
     }
 
-    /** The path of one of the programs. */
     String program(String name) {
         return program(home, name);
     }
@@ -179,7 +175,7 @@ public final class PostgresBinaries {
         }
     }
 
-    /** Runs one of the programs to its end. */
+    /** Runs one of the binaries, and waits for it to exit. */
     Command run(String program, List<String> arguments) throws InterruptedException {
         return run(program, arguments, Map.of(), COMMAND_LIMIT);
     }
@@ -218,12 +214,11 @@ public final class PostgresBinaries {
         return privileges;
     }
 
-    /** Names these very programs. */
     String digest() {
         return digest;
     }
 
-    /** The version whose data they can read, such as 17. */
+    /** The major version, such as 17, which must match that of the data. */
     String major() {
         return major;
     }

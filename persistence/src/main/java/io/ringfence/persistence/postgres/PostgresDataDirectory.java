@@ -24,11 +24,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files of an embedded PostgreSQL, its data directory: what the server reads and writes there,
- * and what we do.
+ * The data directory of an embedded PostgreSQL server.
  *
- * <p>Made once, under another name until it is whole, and never removed. Only who holds the {@code
- * DirectoryLock} of the directory around it may change anything.
+ * <p>It is created once, under a temporary name until it is complete, and never removed. Only the
+ * holder of the parent's {@code DirectoryLock} may change it.
  */
 public final class PostgresDataDirectory {
     public static final String DATABASE = "ringfence";
@@ -64,7 +63,7 @@ public final class PostgresDataDirectory {
         return ServerProcesses.of(directory, name());
     }
 
-    /** Whether that process is the server: its sessions show titles in place of a command line. */
+    /** Whether that process is the postmaster. Backends show a title instead of a command line. */
     public boolean isRunBy(long pid) {
         return OsProcess.at(pid).runs("postgres", directory);
     }
@@ -73,10 +72,7 @@ public final class PostgresDataDirectory {
         return Files.exists(versionFile());
     }
 
-    /**
-     * One of the server's databases. The password was made at random with the cluster; only our own
-     * user can read it.
-     */
+    /** A database on this server, with the random password that only this user can read. */
     public Database database(int port, String name) {
         return new Database(
                 "jdbc:postgresql://127.0.0.1:" + port + "/" + name,
@@ -86,8 +82,7 @@ public final class PostgresDataDirectory {
     }
 
     /**
-     * Makes the cluster. A crash before it returns leaves nothing under its name. Without a
-     * template the cluster is on disk when it returns.
+     * Creates the database cluster atomically. Unless a template is used, it is on disk on return.
      */
     void create(PostgresBinaries binaries, Optional<PostgresTemplate> template)
             throws IOException, InterruptedException {
@@ -152,7 +147,7 @@ public final class PostgresDataDirectory {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** Refuses data of another major version, which these programs cannot read. */
+    /** Rejects data of another major version, which these binaries cannot read. */
     void check(PostgresBinaries binaries) {
         String version = read(versionFile());
         if (!version.equals(binaries.major())) {
@@ -186,7 +181,7 @@ public final class PostgresDataDirectory {
         }
     }
 
-    /** The port of the server; empty before the server has written it down. */
+    /** The server's port; empty until the server has written it to the pid file. */
     OptionalInt port() {
         return pidFileLine(PORT_LINE)
                 .map(line -> OptionalInt.of(Integer.parseInt(line)))
@@ -214,9 +209,9 @@ public final class PostgresDataDirectory {
     }
 
     /**
-     * After a power loss the file names a process that may be anybody's now, or is empty:
-     * PostgreSQL would refuse to start. One that names a dead process stays, for PostgreSQL sees by
-     * it whether memory of the old server is still in use.
+     * After a power loss, the pid file may be empty or name an unrelated process, and PostgreSQL
+     * would not start. A file that names a dead process is kept, because PostgreSQL uses it to
+     * check whether the old server's shared memory is still in use.
      */
     void removeMisleadingPidFile() throws IOException {
         Optional<Long> pid = pidFileLine(0).filter(line -> line.matches("\\d+")).map(Long::valueOf);

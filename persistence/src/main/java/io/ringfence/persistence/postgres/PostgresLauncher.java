@@ -12,17 +12,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings the server of one data directory up, from whatever an earlier process left there. */
+/** Starts or adopts the server of a data directory, in whatever state it was left. */
 public final class PostgresLauncher {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresLauncher.class);
     private static final String ADDRESS = "127.0.0.1";
     private static final int PORTS_TRIED_MAX = 5;
     private static final int PORTS_ASKED_MAX = 100;
 
-    /**
-     * Below what systems give to outgoing connections: one of those would keep the server from
-     * coming back.
-     */
+    /** Below the ephemeral range, where an outgoing connection could block a server restart. */
     private static final int PORT_MIN = 26_000;
 
     private static final int PORT_MAX = 32_000;
@@ -43,9 +40,7 @@ public final class PostgresLauncher {
                 ServerSettings.of(settings.server(), dataDirectory, binaries.digest());
     }
 
-    /**
-     * @param adopted whether an earlier process had left the server running
-     */
+    /** {@code adopted} is true if an earlier process had left the server running. */
     public record Server(int port, boolean adopted) {}
 
     public Server launch() throws InterruptedException {
@@ -83,10 +78,7 @@ public final class PostgresLauncher {
         }
     }
 
-    /**
-     * Between our look at a port and the server's use of it somebody else can take it: then another
-     * is tried.
-     */
+    /** Retries with another port if another process binds the chosen one first. */
     private int startOnAFreePort() throws IOException, InterruptedException {
         String said = "";
         for (int tried = 0; tried < PORTS_TRIED_MAX; tried++) {
@@ -109,10 +101,10 @@ public final class PostgresLauncher {
     }
 
     /**
-     * {@code pg_ctl} gives the server a session of its own, which a terminal's Ctrl-C does not
-     * reach, and waits for its start. It starts it by a shell, with each path in double quotes: so
-     * it gets the names of variables instead. Only {@code -e}, which has no meaning here, names the
-     * directory, for {@link ServerProcesses}.
+     * {@code pg_ctl} starts the server in its own session, out of reach of a terminal's Ctrl-C, and
+     * waits for it. It uses a shell with each path in double quotes, so paths are passed as
+     * environment variables. The {@code -e} option has no effect here, and only shows the directory
+     * to {@link ServerProcesses}.
      */
     private Command start(int port) throws InterruptedException {
         List<String> arguments =
@@ -138,10 +130,7 @@ public final class PostgresLauncher {
         return binaries.run("pg_ctl", arguments, paths, settings.startLimit().multipliedBy(2));
     }
 
-    /**
-     * The wanted port if it is free, so that a connection pool finds the restarted server; else
-     * another.
-     */
+    /** Prefers the wanted port, so that a connection pool finds the restarted server. */
     private int freePort(OptionalInt wanted) throws IOException {
         int port = wanted.orElseGet(() -> ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX));
         for (int tried = 0; !isFree(port); tried++) {

@@ -12,10 +12,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The section {@code ringfence.embedded-postgres}: what each setting means is written in {@code
- * reference.conf}.
- */
+/** The section {@code ringfence.embedded-postgres}, documented in {@code reference.conf}. */
 public record PostgresSettings(
         Optional<Path> binariesDirectory,
         Optional<Path> templateDirectory,

@@ -7,9 +7,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Stops the server of a cluster, whatever state it is in: politely, then at once, then by force.
- */
+/** Stops a server in any state: by fast shutdown, then immediate shutdown, then SIGKILL. */
 public final class PostgresStopper {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresStopper.class);
     private static final Duration IMMEDIATE_LIMIT = Duration.ofSeconds(2);
@@ -17,10 +15,7 @@ public final class PostgresStopper {
 
     private PostgresStopper() {}
 
-    /**
-     * Returns when no process of it is left, and how long that took. An interrupt does not cut it
-     * short.
-     */
+    /** Waits, deferring interrupts, until all its processes have exited. Returns the time taken. */
     public static Duration stop(PostgresDataDirectory dataDirectory, Duration limit) {
         Deadline begun = Deadline.after(limit);
         if (!ended(dataDirectory, "INT", limit)) {
@@ -42,8 +37,7 @@ public final class PostgresStopper {
     }
 
     /**
-     * Children of a dead postmaster end by themselves when they next check. Their unfinished work
-     * can be lost.
+     * Children of a dead postmaster would exit on their own, and their unfinished work may be lost.
      */
     private static boolean killOrphans(
             PostgresDataDirectory dataDirectory, ServerProcesses orphans) {

@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 /**
  * Starts PostgreSQL's programs, which refuse to run as root.
  *
- * <p>An ordinary user starts them plainly. Root starts them as the user whose directory it is. In a
- * directory of root's they get a user namespace of their own: in there they have the id of nobody,
- * outside their files remain root's. Where that is forbidden, as in most containers, root starts
- * them as nobody, who then owns the database's files. A user whose id has no name, which {@code
- * initdb} asks for, is nobody in a namespace too.
+ * <p>An ordinary user starts them directly. Root starts them as the owner of the directory. If root
+ * owns the directory, they get their own user namespace, in which they run as {@code nobody} while
+ * their files still belong to root. Where namespaces are forbidden, as in most containers, root
+ * starts them as {@code nobody}, who then owns the database files. {@code initdb} needs a user
+ * name, so a user id without one also gets a namespace.
  *
- * @param owner who has the database's files; empty when they are ours anyway
- * @param prefix the words that change the user
+ * @param owner the owner of the database files; empty if that is the current user
+ * @param prefix the command prefix that switches the user
  */
 public record Privileges(Optional<FileOwner> owner, List<String> prefix) {
     private static final List<String> NAMESPACE = List.of("unshare", "-U");
@@ -51,7 +51,7 @@ public record Privileges(Optional<FileOwner> owner, List<String> prefix) {
     /**
      * Detects what this process and this machine need.
      *
-     * @param database the server's directory, which need not be there yet
+     * @param database the server's directory, which need not exist yet
      */
     public static Privileges detect(Path database) throws InterruptedException {
         boolean made = Files.exists(database);
@@ -64,7 +64,7 @@ public record Privileges(Optional<FileOwner> owner, List<String> prefix) {
         if (user.user() != 0) ways.addAll(List.of(as(user), as(user).andNameless()));
         ways.addAll(List.of(OWN_NAMESPACE, NOBODY));
         for (Privileges way : ways) {
-            // initdb wants a name for its user id, so an id without one is no use.
+            // initdb needs a user name, so an id without one cannot create the database.
             if (way.runs("id", made ? "-u" : "-un") && !way.runsAs("0")) return way;
         }
         throw new StartupException(
@@ -73,7 +73,7 @@ public record Privileges(Optional<FileOwner> owner, List<String> prefix) {
                         + " --jdbc-url");
     }
 
-    /** The server refuses anything else, and says less. */
+    /** PostgreSQL also checks the owner, but its message is less helpful. */
     private static void requireOurs(Path directory, FileOwner user) {
         Optional<Integer> ours = userId();
         if (ours.isEmpty() || ours.get() == user.user()) return;
@@ -93,7 +93,7 @@ public record Privileges(Optional<FileOwner> owner, List<String> prefix) {
                         + " or give it a database with --jdbc-url");
     }
 
-    /** In Java's words. */
+    /** Java reports the name of a user without one as "?". */
     private static boolean isNameless() {
         return System.getProperty("user.name").equals("?");
     }
@@ -108,7 +108,7 @@ public record Privileges(Optional<FileOwner> owner, List<String> prefix) {
         return isNameless() ? userId().map(id -> Integer.toString(id)).orElse("nobody") : name;
     }
 
-    /** From Linux's own files. */
+    /** Empty without {@code /proc}. */
     private static Optional<Integer> userId() {
         Path self = Path.of("/proc/self");
         try {
@@ -136,7 +136,7 @@ public record Privileges(Optional<FileOwner> owner, List<String> prefix) {
         }
     }
 
-    /** The command with the words that change the user. */
+    /** Prepends the prefix that switches the user. */
     List<String> command(List<String> words) {
         List<String> command = new ArrayList<>(prefix);
         command.addAll(words);

@@ -8,11 +8,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server that a killed process left running on a data directory whose lock is ours now.
+ * Handles a server that a killed process left running in a data directory that this process has
+ * locked.
  *
- * <p>It is taken over when it answers, is this directory's, and runs these programs with these
- * settings; any other is stopped. While it recovers from a crash it is waited for, for stopping it
- * would only make it begin again.
+ * <p>The server is adopted if it responds, serves this directory, and has the same binaries and
+ * settings. Otherwise it is stopped. Crash recovery is awaited first, because stopping the server
+ * would only restart the recovery.
  */
 final class ServerAdoption {
     private static final Logger LOG = LoggerFactory.getLogger(ServerAdoption.class);
@@ -29,7 +30,7 @@ final class ServerAdoption {
         this.fingerprint = fingerprint;
     }
 
-    /** The port of the server taken over. If empty, no process of one is left. */
+    /** Returns the adopted server's port. If empty, no server process is left. */
     OptionalInt takeOver() throws InterruptedException {
         if (dataDirectory.processes().none()) return OptionalInt.empty();
         LOG.info("an earlier process left PostgreSQL running in {}", dataDirectory.directory());
@@ -39,19 +40,14 @@ final class ServerAdoption {
         return port;
     }
 
-    /**
-     * A server that was just started has no file yet. One whose file was removed never gets one.
-     */
+    /** A server that was just started has no pid file yet. A removed one is never recreated. */
     private boolean starting() {
         ServerProcesses processes = dataDirectory.processes();
         boolean silent = dataDirectory.hasPidFile() && STARTING.contains(dataDirectory.status());
         return processes.soon() || (processes.postmaster().isPresent() && silent);
     }
 
-    /**
-     * Asks the server, again while it does not answer: it may be busy recovering from the crash of
-     * a session.
-     */
+    /** Retries while the server does not respond: it may be recovering from a backend crash. */
     private OptionalInt adopt() throws InterruptedException {
         Deadline limit = Deadline.after(settings.answerLimit());
         while (!limit.passed() && dataDirectory.processes().postmaster().isPresent()) {

@@ -8,15 +8,15 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * The processes of one data directory's PostgreSQL that live now, found by their command lines.
+ * The running PostgreSQL processes of one data directory, found by their command lines.
  *
- * <p>Neither the file {@code postmaster.pid} nor a port is proof: after a power loss the pid may be
- * anybody's, and a postmaster that was killed can leave children behind. The children carry the
- * server's {@code cluster_name} in their titles.
+ * <p>Neither {@code postmaster.pid} nor a port is reliable: after a power loss the pid may have
+ * been reused, and a killed postmaster can leave children behind. The children show the server's
+ * {@code cluster_name} in their titles.
  *
- * @param postmaster the server's first process, if it lives
- * @param children its sessions and workers, which may outlive it for a while
- * @param starters what an earlier process ran to start it, and has not ended yet
+ * @param postmaster the server's main process, if it is running
+ * @param children its backends and workers, which may briefly outlive it
+ * @param starters the {@code pg_ctl start} commands of an earlier process that are still running
  */
 public record ServerProcesses(OptionalLong postmaster, List<Long> children, List<Long> starters) {
 
@@ -24,30 +24,21 @@ public record ServerProcesses(OptionalLong postmaster, List<Long> children, List
         List<OsProcess> all = OsProcess.all();
         List<OsProcess> servers =
                 all.stream()
-                        .filter(
-                                process ->
-                                        process.runs("postgres", directory)
-                                                && !worksElsewhere(process, directory))
+                        .filter(process -> process.runs("postgres", directory))
+                        .filter(process -> !worksElsewhere(process, directory))
                         .toList();
         // A child that has just been forked still looks like its parent.
         OptionalLong postmaster =
                 servers.stream()
-                        .filter(
-                                one ->
-                                        servers.stream()
-                                                .noneMatch(other -> one.isChildOf(other.pid())))
+                        .filter(one -> servers.stream().noneMatch(p -> one.isChildOf(p.pid())))
                         .mapToLong(OsProcess::pid)
                         .findFirst();
+        String title = "postgres: " + clusterName + ":";
         Stream<OsProcess> titled =
                 all.stream()
-                        .filter(
-                                process ->
-                                        !process.words().isEmpty()
-                                                && process.words()
-                                                        .get(0)
-                                                        .startsWith(
-                                                                "postgres: " + clusterName + ":")
-                                                && !worksElsewhere(process, directory));
+                        .filter(process -> !process.words().isEmpty())
+                        .filter(process -> process.words().get(0).startsWith(title))
+                        .filter(process -> !worksElsewhere(process, directory));
         return new ServerProcesses(
                 postmaster,
                 Stream.concat(titled, servers.stream())
@@ -61,8 +52,8 @@ public record ServerProcesses(OptionalLong postmaster, List<Long> children, List
     }
 
     /**
-     * {@code pg_ctl} lives until the server is ready, also when who ran it is dead. Earlier
-     * versions of ours named the directory with {@code -D}.
+     * {@code pg_ctl} runs until the server is ready, even if its parent is dead. Earlier releases
+     * passed the directory with {@code -D}.
      */
     private static boolean starts(OsProcess process, Path directory) {
         boolean ours = process.runs("pg_ctl", "-e", directory) || process.runs("pg_ctl", directory);
@@ -70,9 +61,9 @@ public record ServerProcesses(OptionalLong postmaster, List<Long> children, List
     }
 
     /**
-     * A server of another directory that has, or had, the same name: in a container, say, or one
-     * removed meanwhile. A server works in its data directory, once it has begun; where we may not
-     * see that, the command line has to do.
+     * Whether the process belongs to another directory with the same path, such as one in a
+     * container or one that was deleted. A started server's working directory is its data
+     * directory. If that is not readable, the command line alone decides.
      */
     private static boolean worksElsewhere(OsProcess process, Path directory) {
         return process.workingDirectory()
@@ -94,7 +85,7 @@ public record ServerProcesses(OptionalLong postmaster, List<Long> children, List
         return postmaster.isEmpty() && children.isEmpty() && starters.isEmpty();
     }
 
-    /** Whether a postmaster is about to be there. */
+    /** Whether a postmaster is about to start. */
     boolean soon() {
         return postmaster.isEmpty() && !starters.isEmpty();
     }

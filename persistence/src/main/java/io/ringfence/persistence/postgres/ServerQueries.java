@@ -27,11 +27,10 @@ final class ServerQueries {
     private ServerQueries() {}
 
     /**
-     * Takes a running server over: checks that it is the right one, and ends the sessions of an
-     * earlier process.
+     * Checks that a running server is the right one, and terminates an earlier process's sessions.
      *
-     * @return false when it has other settings, or a session will not end
-     * @throws SQLException when it does not answer now, or the port is another server's
+     * @return false if the server has other settings, or a session cannot be terminated
+     * @throws SQLException if the server does not respond, or another server has the port
      */
     static boolean claim(PostgresDataDirectory dataDirectory, int port, String fingerprint)
             throws SQLException {
@@ -65,7 +64,7 @@ final class ServerQueries {
     }
 
     /**
-     * Makes our database in a new cluster; a crash may have kept an earlier start from doing so.
+     * Creates the database if it is missing, as in a new cluster or after a crashed first start.
      */
     static void createDatabase(PostgresDataDirectory dataDirectory, int port) {
         try (Connection connection =

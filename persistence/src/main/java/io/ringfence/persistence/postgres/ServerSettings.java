@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 /**
  * The {@code postgresql.conf} of an embedded server.
  *
- * @param fingerprint differs when a setting or the programs differ; the server knows its own, so a
- *     running one can be asked
+ * @param fingerprint a hash of the settings and binaries, which can be queried from a running
+ *     server
  */
 record ServerSettings(String file, String fingerprint) {
     static final String FINGERPRINT = "ringfence.settings";
@@ -43,17 +43,14 @@ record ServerSettings(String file, String fingerprint) {
                 fingerprint);
     }
 
-    /** On macOS {@code fsync} returns while the drive still holds it in its cache. */
+    /** On macOS, {@code fsync} returns while the data is still in the drive's cache. */
     static Map<String, String> reachingTheDisk(String system) {
         return system.startsWith("Mac")
                 ? Map.of("wal_sync_method", "fsync_writethrough")
                 : Map.of();
     }
 
-    /**
-     * Fixed settings: the journal promises durability, and only processes on this machine may
-     * connect.
-     */
+    /** Fixed settings: the journal must be durable, and only local processes may connect. */
     private static Map<String, String> required(String clusterName) {
         return Map.of(
                 "cluster_name", clusterName,

@@ -12,9 +12,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Threads that wait for the database, so that nobody else has to; each with its connection. */
+/** Runs blocking database work on dedicated threads, with one pooled connection per thread. */
 public final class ChunkConnections implements AutoCloseable {
-    /** Longer than the driver waits for an answer, with one more operation behind it. */
+    /** Longer than the driver's timeout for one running and one queued operation. */
     private static final long CLOSE_SECONDS_MAX = 10;
 
     /** Work with a connection. Each statement is a transaction of its own. */
@@ -67,12 +67,12 @@ public final class ChunkConnections implements AutoCloseable {
         return writers;
     }
 
-    /** For each of these snapshots. */
+    /** The rate limit per snapshot: concurrent writers share the configured rate. */
     long writtenBytesPerSecond() {
         return Math.max(1, settings.writtenBytesPerSecond() / Math.max(1, writers.get()));
     }
 
-    /** Does it when a thread is free. Fails with {@link ChunkFailure}. */
+    /** Queues the work for a free thread. Fails with {@link ChunkFailure}. */
     <T> CompletableFuture<T> run(String what, Work<T> work) {
         CompletableFuture<T> done = new CompletableFuture<>();
         try {
@@ -95,7 +95,7 @@ public final class ChunkConnections implements AutoCloseable {
         done.complete(result);
     }
 
-    /** Does it on this thread, which waits. */
+    /** Runs the work on the calling thread. */
     <T> T runHere(String what, Work<T> work) {
         try (Connection connection = pool.getConnection()) {
             return work.on(connection);

@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the contents of chunks in files of an embedded server's data directory, because PostgreSQL
- * writes large values twice, and again when they are removed (docs/adr/0011). Rows name the files;
- * a file without a row is rubbish.
+ * writes large values twice, and again when they are removed (docs/adr/0011). Rows refer to the
+ * files; a file without a row is garbage.
  *
- * @param folder in the server's data directory; none: payloads are in the rows
+ * @param folder a folder in the server's data directory; if empty, payloads are stored in the rows
  */
 public record ChunkFiles(Optional<Path> folder) {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkFiles.class);
@@ -38,13 +38,13 @@ public record ChunkFiles(Optional<Path> folder) {
      */
     public record Placed(int crc32c, byte[] inRow, String file, int fileBytes) {}
 
-    /** On return a file is on disk, if there is one. */
+    /** Writes the chunk durably to a file, or returns it inline if there is no folder. */
     public Placed place(Payload chunk) {
         int crc32c = ChunkSql.crc32c(chunk.buffer());
         if (folder.isEmpty()) return new Placed(crc32c, chunk.toByteArray(), null, 0);
         Path file = folder.get().resolve(UUID.randomUUID().toString());
         try (FileChannel channel = FileChannel.open(file, CREATE_NEW, WRITE)) {
-            // PostgreSQL, which reads it, may run as another user than we do.
+            // PostgreSQL reads the file, and may run as another user.
             FileOwner.inherit(file);
             ByteBuffer bytes = chunk.buffer();
             while (bytes.hasRemaining()) channel.write(bytes);
@@ -77,7 +77,9 @@ public record ChunkFiles(Optional<Path> folder) {
         }
     }
 
-    /** After their rows. One that cannot be removed stays as rubbish until the next start. */
+    /**
+     * Call it after deleting the rows. A file that cannot be removed stays until the next start.
+     */
     void remove(Collection<String> names) {
         if (folder.isEmpty()) return;
         for (String name : names) {
@@ -89,7 +91,7 @@ public record ChunkFiles(Optional<Path> folder) {
         }
     }
 
-    /** Makes the folder; removes what a crash left in it. */
+    /** Creates the folder, and removes the files that no row refers to. */
     void open(Set<String> named) {
         if (folder.isEmpty()) return;
         List<String> orphaned;

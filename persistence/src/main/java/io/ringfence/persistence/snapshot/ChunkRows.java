@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
  * stored, or that PostgreSQL cannot read, is replaced. Each step is a transaction of its own.
  */
 record ChunkRows(ChunkSql sql, ChunkFiles files, long claim) {
-    /** Before the random keys of what is not a snapshot. */
+    /** The prefix of the random content keys of drafts. */
     static final String DRAFT = "draft:";
 
-    /** Drafts that cannot be removed, and are not tried again. */
+    /** The key prefix of chunks on damaged pages, whose removal failed and is not retried. */
     static final String ROTTEN = DRAFT + "rotten:";
 
     private static final Logger LOG = LoggerFactory.getLogger(ChunkRows.class);
@@ -59,7 +59,7 @@ record ChunkRows(ChunkSql sql, ChunkFiles files, long claim) {
         }
     }
 
-    /** Gives chunks of a draft, those from one number to before another, the name of the whole. */
+    /** Moves the draft's chunks in {@code [from, to)} to the snapshot's final key. */
     void name(Connection connection, Key draft, Key whole, int from, int to) throws SQLException {
         BitSet there = sql.numbers(connection, whole, from, to);
         for (int i = there.nextSetBit(0); i >= 0; i = there.nextSetBit(i + 1)) {
@@ -71,7 +71,7 @@ record ChunkRows(ChunkSql sql, ChunkFiles files, long claim) {
         checkClaim(sql.name(connection, claim, draft, whole.contentKey(), from, to));
     }
 
-    /** Removes at most so many chunks; how many. */
+    /** Removes at most {@code max} chunks, and returns their count. */
     int removeSome(Connection connection, Key key, int max) throws SQLException {
         try {
             return removed(sql.deleteSome(connection, claim, key, max));
@@ -84,7 +84,7 @@ record ChunkRows(ChunkSql sql, ChunkFiles files, long claim) {
         return first.length;
     }
 
-    /** PostgreSQL reads a chunk's pages to remove it, but not to give its row another key. */
+    /** A damaged chunk gets another key instead: unlike a deletion, that reads no payload pages. */
     void remove(Connection connection, Key key, int number) throws SQLException {
         try {
             removed(sql.deleteOne(connection, claim, key, number));

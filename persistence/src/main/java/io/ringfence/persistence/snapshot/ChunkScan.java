@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** Looks at the chunks under one key, one after the other by number. */
+/** Verifies the chunks of one key, which must be passed in order. */
 public final class ChunkScan {
     private static final int SENTENCES_MAX = 10;
 
@@ -60,7 +60,7 @@ public final class ChunkScan {
         }
     }
 
-    /** It lies on a page that PostgreSQL finds damaged, and gives nothing of. */
+    /** Records a chunk that cannot be read because its PostgreSQL page is damaged. */
     public void lookAway(int number) {
         chunks++;
         if (snapshot.isEmpty()) return;

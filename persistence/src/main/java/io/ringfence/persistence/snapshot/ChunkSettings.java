@@ -8,10 +8,7 @@ import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.jdbc.SessionSettings;
 
-/**
- * The section {@code ringfence.chunk-store}: what each setting means is written in {@code
- * reference.conf}.
- */
+/** The section {@code ringfence.chunk-store}, documented in {@code reference.conf}. */
 public record ChunkSettings(
         int chunkBytes,
         long writtenBytesPerSecond,
@@ -21,7 +18,7 @@ public record ChunkSettings(
         long connectionTimeoutMillis,
         Config properties) {
 
-    /** The pool takes no less. */
+    /** HikariCP's minimum. */
     private static final long TIMEOUT_MILLIS_MIN = 250;
 
     public static ChunkSettings of(Config config) {
@@ -55,7 +52,7 @@ public record ChunkSettings(
                         .formatted(name, value, min, max));
     }
 
-    /** Connects when it is first asked for a connection. */
+    /** Creates a pool that connects lazily. */
     HikariDataSource pool(Database database) {
         HikariConfig pool = new HikariConfig();
         pool.setPoolName("ringfence-chunks");

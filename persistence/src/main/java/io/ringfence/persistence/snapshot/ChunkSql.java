@@ -18,14 +18,14 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * The statements of a chunk store, each one a transaction. One that writes or removes first takes a
- * share of the claim's row, and does nothing when the claim is not ours any more; a new claim waits
- * for those that have one.
+ * The SQL statements of a chunk store, each of which is one transaction. Writes and deletions take
+ * a share lock on the claim row, and do nothing if another process has the claim. A new claim waits
+ * for those locks.
  *
- * @param knowsFiles whether the tables are of version 3 or later: payloads may be in files
+ * @param knowsFiles whether the schema has version 3 or later, so payloads may be in files
  */
 public record ChunkSql(String persistenceId, boolean knowsFiles) {
-    /** Under which a snapshot's chunks lie; of a draft too. */
+    /** Identifies the chunks of a snapshot or draft. */
     public record Key(EntryId entryId, String contentKey) {
         public static Key of(ChunkedSnapshot snapshot) {
             return new Key(snapshot.entryId(), snapshot.contentKey());
@@ -35,7 +35,7 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
     /** The number and size of the chunks with a key. */
     record Lot(Key key, int chunks, long bytes) {}
 
-    /** A chunk as it is stored, with the checksum that it was given. */
+    /** A stored chunk, with the checksum that was computed when it was written. */
     public record Stored(int crc32c, byte[] bytes) {}
 
     private static final String CLAIM =
@@ -85,7 +85,7 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
         return (int) crc.getValue();
     }
 
-    /** Makes the replica's chunks ours; what earlier claims had begun has ended by then. */
+    /** Claims the replica's chunks. On return, all statements of earlier claims have finished. */
     long claim(Connection connection) throws SQLException {
         try (PreparedStatement claim = connection.prepareStatement(CLAIM)) {
             claim.setString(1, persistenceId);
@@ -96,10 +96,7 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
         }
     }
 
-    /**
-     * How many rows were added: none when the chunk exists. Empty when another process has the
-     * claim.
-     */
+    /** Returns 1, or 0 if the chunk exists, or empty if another process has the claim. */
     public Optional<Integer> insert(
             Connection connection, long claim, Key key, int number, ChunkFiles.Placed chunk)
             throws SQLException {
@@ -115,8 +112,8 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
     }
 
     /**
-     * Gives chunks of the draft their final name, except where that chunk exists. Moves and reads
-     * no payload. False when another process has the claim.
+     * Changes the content key of the draft's chunks, except where the target chunk exists. Does not
+     * read or move payloads. Returns false if another process has the claim.
      */
     boolean name(Connection connection, long claim, Key draft, String name, int from, int to)
             throws SQLException {
@@ -140,7 +137,6 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
         return delete(connection, claim, key, 0, Integer.MAX_VALUE, max);
     }
 
-    /** Removes one chunk. */
     Optional<List<String>> deleteOne(Connection connection, long claim, Key key, int number)
             throws SQLException {
         return delete(connection, claim, key, number, number, 1);
@@ -185,7 +181,7 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
         }
     }
 
-    /** Nothing of one that is not there. */
+    /** Returns an empty array if the file does not exist. */
     private static byte[] readFile(Connection connection, String file) throws SQLException {
         try (PreparedStatement read = connection.prepareStatement(READ_FILE)) {
             read.setString(1, file);
@@ -197,7 +193,7 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
         }
     }
 
-    /** All files that rows name, whosoever they are. */
+    /** All files that rows of any replica refer to. */
     static Set<String> files(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(FILES)) {
@@ -221,7 +217,7 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
         }
     }
 
-    /** In order of their entry ids. Reads no payload. */
+    /** Ordered by entry id. Reads no payload. */
     List<Lot> lots(Connection connection) throws SQLException {
         try (PreparedStatement lots = connection.prepareStatement(LOTS)) {
             lots.setString(1, persistenceId);

@@ -5,12 +5,12 @@ import io.ringfence.protocol.EntryId;
 import java.util.List;
 
 /**
- * A snapshot in the chunk store, every byte of it read.
+ * The result of verifying every byte of a snapshot in the chunk store.
  *
- * @param contentKey as in {@link ChunkedSnapshot#contentKey}, or of a draft
- * @param chunks how many are there
- * @param bytes of those chunks
- * @param wrong a sentence for what is missing or corrupt, the first few of them; empty when whole
+ * @param contentKey a {@link ChunkedSnapshot#contentKey}, or the key of a draft
+ * @param chunks the number of stored chunks
+ * @param bytes their total size
+ * @param wrong descriptions of the first few missing or corrupt chunks
  */
 public record ChunksFinding(
         EntryId entryId,
@@ -26,13 +26,13 @@ public record ChunksFinding(
 
     /** Whether a stored snapshot can be used. */
     public enum Verdict {
-        /** All is there and as it was written. */
+        /** Complete and intact. */
         WHOLE,
-        /** Some is missing, and the rest as it was written: a transfer that may be resumed. */
+        /** Intact, but chunks are missing: a transfer that may be resumed. */
         INCOMPLETE,
-        /** Something is not as it was written. */
+        /** A size, checksum or digest does not match, or a page is damaged. */
         CORRUPT,
-        /** Was being written when its process ended, or is now; no snapshot. */
+        /** Still being written, or abandoned by a process that exited. */
         DRAFT
     }
 }

@@ -53,7 +53,7 @@ public final class DatabaseChunkStore implements ChunkStore {
         this.closing = closing;
     }
 
-    /** Like the other one, for a process whose data directory keeps others out. */
+    /** Opens and claims the store, for a process that holds the lock on the data directory. */
     public static DatabaseChunkStore open(
             Database database, Config config, String group, ReplicaId replica) {
         String persistenceId = Journal.persistenceId(group, replica);
@@ -61,13 +61,13 @@ public final class DatabaseChunkStore implements ChunkStore {
     }
 
     /**
-     * Opens the replica's store, and claims it: durably, so that from the return on nothing is
-     * written or removed by a store that was opened before, in whatever process. Called once for
-     * each start of the replica, after {@link Schema#prepare}, on a thread that may wait: a few
-     * seconds at most.
+     * Opens the replica's store and claims it durably. On return, all stores opened earlier, in any
+     * process, are fenced. Called once per start of the replica, after {@link Schema#prepare}.
+     * Blocks for a few seconds at most.
      *
-     * @param ownership a session's lock claims in that very session: who lost it claims nothing
-     * @throws ChunkFailure.Unavailable when the database does not answer, or the lock is lost
+     * @param ownership if it is a session lock, the claim runs in that session, so a process that
+     *     lost the lock cannot claim
+     * @throws ChunkFailure.Unavailable if the database does not respond, or the lock is lost
      */
     public static DatabaseChunkStore open(
             Database database, Config config, String persistenceId, Ownership ownership) {
@@ -82,18 +82,15 @@ public final class DatabaseChunkStore implements ChunkStore {
     }
 
     /**
-     * Removes the files that no row names, of all replicas. Only while no store is open there.
+     * Removes the orphaned files of all replicas. Call it only while no store is open.
      *
-     * @throws ChunkFailure.Unavailable when the database does not answer
+     * @throws ChunkFailure.Unavailable if the database does not respond
      */
     static void clearFiles(ChunkConnections connections) {
         Set<String> named = connections.runHere("looking for files of chunks", ChunkSql::files);
         connections.files().open(named);
     }
 
-    /**
-     * @param closing what to do when the store is closed
-     */
     static DatabaseChunkStore open(
             ChunkConnections connections,
             String persistenceId,

@@ -11,7 +11,7 @@ public final class DiskDamage {
 
     private DiskDamage() {}
 
-    /** Whether that is, or was caused by, such an answer of the server. */
+    /** Whether the failure or one of its causes is such an error. */
     public static boolean causes(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof SQLException answer && isOne(answer)) return true;
@@ -19,7 +19,7 @@ public final class DiskDamage {
         return false;
     }
 
-    /** A pool that got no connection tells the state of the last attempt, as if it were its own. */
+    /** Ignores pool timeouts, which repeat the SQLSTATE of the last connection attempt. */
     private static boolean isOne(SQLException answer) {
         String state = answer.getSQLState();
         return !(answer instanceof SQLTransientException)

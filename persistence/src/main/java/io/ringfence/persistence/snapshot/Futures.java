@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionException;
 final class Futures {
     private Futures() {}
 
-    /** Completes as the other one, but fails with the failure itself. */
+    /** Mirrors {@code other}, but fails with the unwrapped cause. */
     static <T> CompletableFuture<T> plain(CompletableFuture<T> other) {
         CompletableFuture<T> plain = new CompletableFuture<>();
         other.whenComplete(

@@ -12,8 +12,8 @@ import java.util.Iterator;
 import java.util.Queue;
 
 /**
- * Cuts records into chunks of one size, and sums them up. Holds one record and one chunk. For one
- * thread at a time.
+ * Splits records into fixed-size chunks, and computes their digest. Buffers one record and one
+ * chunk. Not thread-safe.
  */
 public final class RecordCutter {
     private final Iterator<byte[]> records;
@@ -61,7 +61,7 @@ public final class RecordCutter {
         }
     }
 
-    /** Digest and sizes of the chunks so far. Called once, after the last. */
+    /** The digest and sizes of the snapshot. Call it once, after the last chunk. */
     public ChunkedSnapshot described(EntryId entryId) {
         String hex = HexFormat.of().formatHex(digest.digest());
         return new ChunkedSnapshot(entryId, hex, bytes, chunkBytes);

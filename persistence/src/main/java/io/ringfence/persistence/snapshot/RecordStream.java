@@ -4,18 +4,18 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** The bytes of a snapshot, before they are cut into chunks: a word, then records. */
+/** The snapshot format before chunking: a fixed-size header, then length-prefixed records. */
 public final class RecordStream {
-    /** The first bytes; they say what this is, and the version of what follows. */
+    /** The header of version 1, which has only state records. */
     public static final String WORD = "ringfence snapshot 1\n";
 
-    /** Of the same length. The records of the sessions come before those of the state. */
+    /** The header of version 2: sessions precede the state. */
     static final String WORD_WITH_SESSIONS = "ringfence snapshot 2\n";
 
-    /** Of the same length. The sessions come first, then the timers and the outboxes. */
+    /** The header of version 3: sessions, timers and outboxes precede the state. */
     static final String WORD_WITH_EFFECTS = "ringfence snapshot 3\n";
 
-    /** Before each record: how many bytes it has, big-endian. */
+    /** The size of each record's big-endian length prefix. */
     static final int LENGTH_BYTES = 4;
 
     private RecordStream() {}

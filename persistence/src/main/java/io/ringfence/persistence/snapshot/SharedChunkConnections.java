@@ -6,23 +6,23 @@ import io.ringfence.persistence.Ownership;
 import java.util.Optional;
 
 /**
- * The connections of all chunk stores on one node: open while there is a store. Snapshots of
- * several groups take no more of the database than those of one. What a store had begun goes on
- * after it was closed while others are open. Thread-safe.
+ * The connection pool that all chunk stores of a node share, so that several groups load the
+ * database no more than one. It is open while any store is open, so the pending work of a closed
+ * store continues until the last store closes. Thread-safe.
  */
 public final class SharedChunkConnections {
     private final ChunkSettings settings;
     private Optional<ChunkConnections> connections = Optional.empty();
     private int stores;
 
-    /** Later a file without a row may be one that another store is about to name. */
+    /** Orphaned files are removed only once: later, a store may be about to insert their rows. */
     private boolean cleared;
 
     public SharedChunkConnections(ChunkSettings settings) {
         this.settings = settings;
     }
 
-    /** As {@link DatabaseChunkStore#open}. */
+    /** Opens and claims a store like {@link DatabaseChunkStore#open}. */
     public ChunkStore open(Database database, String persistenceId, Ownership ownership) {
         ChunkConnections used = begin(database);
         try {

@@ -21,13 +21,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The records of a snapshot, read chunk by chunk. Every chunk is checked before anything in it is
- * given, and the whole before anything of its last chunk is; so what was given may be used up to
- * there, but is to be believed only when {@link #hasNext()} has said that there is no more.
+ * Reads the records of a snapshot chunk by chunk. Each chunk is verified before its records are
+ * returned, and the digest before those of the last chunk. So records may be processed as they
+ * arrive, but can be trusted only after {@link #hasNext()} has returned false.
  *
- * <p>For one thread, which waits for the database: not an actor's. Holds a record, and at most
- * {@link #AHEAD_MAX} chunks. {@link #hasNext} and {@link #next} throw {@link ChunkFailure}, and the
- * same one from then on.
+ * <p>Blocking and not thread-safe, so do not use it on an actor's thread. Buffers one record and at
+ * most {@link #AHEAD_MAX} chunks. {@link #hasNext} and {@link #next} throw {@link ChunkFailure},
+ * and keep throwing the same failure afterwards.
  */
 public final class SnapshotReader implements Iterator<byte[]> {
     static final int AHEAD_MAX = 3;
@@ -38,7 +38,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
     private final Deque<CompletionStage<Payload>> ahead = new ArrayDeque<>();
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private ChunkFailure failure;
-    // Null until they were read.
+    // Null until the sessions are read.
     private Sessions sessions;
     private PendingEffects effects = PendingEffects.NONE;
     private int asked;
@@ -57,11 +57,8 @@ public final class SnapshotReader implements Iterator<byte[]> {
     }
 
     /**
-     * Reads all of a snapshot and gives nothing: returns when every chunk is there and as it was
-     * written, and the whole is what its name says. Called for a snapshot that was received, before
-     * the event that names it, on a thread that may wait.
-     *
-     * @throws ChunkFailure with what is wrong
+     * Reads a snapshot, and throws {@link ChunkFailure} unless it is complete and its checksums and
+     * digest match. Called for a received snapshot before the event that records it. Blocks.
      */
     public static void verify(ChunkStore store, ChunkedSnapshot snapshot) {
         SnapshotReader reader = new SnapshotReader(store, snapshot);
@@ -69,15 +66,15 @@ public final class SnapshotReader implements Iterator<byte[]> {
     }
 
     /**
-     * Builds something from all records of a snapshot. When that fails, the bytes are checked
-     * again, to find out whether the disk is to blame.
+     * Builds a value from all records of a snapshot. If that fails, verifies the bytes again to
+     * distinguish disk corruption from a decoding error.
      *
-     * @param making takes every record, and is called on this thread
-     * @throws ChunkFailure.Corrupt when the bytes are not those that were written
-     * @throws ChunkFailure.Missing when some are missing
-     * @throws ChunkFailure.Unavailable when the database did not answer. Try again
-     * @throws ChunkFailure.Unreadable when all bytes are right and {@code making} failed, even with
-     *     an {@link Error}, or left records over
+     * @param making must consume every record; called on this thread
+     * @throws ChunkFailure.Corrupt if the bytes differ from those that were written
+     * @throws ChunkFailure.Missing if a chunk is missing
+     * @throws ChunkFailure.Unavailable if the database did not respond; the caller can retry
+     * @throws ChunkFailure.Unreadable if the bytes are intact, but the function failed, even with
+     *     an {@link Error}, or left records unread
      */
     public static <T> T whole(
             ChunkStore store, ChunkedSnapshot snapshot, Function<SnapshotReader, T> making) {
@@ -94,12 +91,12 @@ public final class SnapshotReader implements Iterator<byte[]> {
         }
     }
 
-    /** The sessions at the snapshot's entry; what follows are the records of the state. */
+    /** The sessions at the snapshot's entry. The iterator then returns the state's records. */
     public Sessions sessions() {
         if (failure != null) throw failure;
         if (sessions == null) {
             int version = readWord();
-            // While they are read they are records like any.
+            // Not null, so that hasNext() does not recurse while the sessions are decoded.
             sessions = Sessions.NONE;
             if (version >= 2) sessions = SessionCodec.decode(this);
             if (version >= 3) effects = EffectsCodec.decode(this);
@@ -169,9 +166,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
         throw failure;
     }
 
-    /**
-     * The next bytes. What they say of themselves is not believed: no more is made than is left.
-     */
+    /** Reads the next bytes. The size is untrusted, so it is checked before allocating. */
     private byte[] take(int size) {
         if (size < 0 || size > left) {
             throw new ChunkFailure.Corrupt(

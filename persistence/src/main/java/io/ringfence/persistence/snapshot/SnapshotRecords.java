@@ -13,7 +13,7 @@ import java.util.NoSuchElementException;
  * The content of a snapshot: the sessions, the timers, the outboxes and the machine's state at the
  * same entry.
  *
- * @param state as records, made when they are asked for; the same for equal states
+ * @param state the state's records, encoded on demand. Equal states must give equal records
  */
 public record SnapshotRecords(Sessions sessions, PendingEffects effects, Iterator<byte[]> state) {
     /** Without timers, and with empty outboxes. */
@@ -21,7 +21,7 @@ public record SnapshotRecords(Sessions sessions, PendingEffects effects, Iterato
         this(sessions, PendingEffects.NONE, state);
     }
 
-    /** A snapshot has the earliest version that can express it. */
+    /** The header of the earliest format version that can express this snapshot. */
     String word() {
         if (!effects.isEmpty()) return RecordStream.WORD_WITH_EFFECTS;
         return sessions.isEmpty() ? RecordStream.WORD : RecordStream.WORD_WITH_SESSIONS;
@@ -36,7 +36,7 @@ public record SnapshotRecords(Sessions sessions, PendingEffects effects, Iterato
         return new Parts(parts);
     }
 
-    /** One iterator after the other. */
+    /** Concatenates iterators. */
     private record Parts(Deque<Iterator<byte[]>> left) implements Iterator<byte[]> {
         @Override
         public boolean hasNext() {

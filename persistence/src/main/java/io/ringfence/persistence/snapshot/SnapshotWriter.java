@@ -13,12 +13,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes a state, record by record, into the chunks of a snapshot. Holds a record, a chunk that is
- * being filled and at most {@link #IN_FLIGHT_MAX} that are being written; no thread waits. Keeps
- * below the speed that the store sets, so that the disk has time for the journal.
+ * Streams a state's records into the chunks of a snapshot, without blocking. Buffers one record,
+ * one partial chunk, and at most {@link #IN_FLIGHT_MAX} chunks in flight. Obeys the store's rate
+ * limit, which leaves disk bandwidth for the journal.
  */
 public final class SnapshotWriter {
-    /** While one chunk is written the next can be made; more would not be faster. */
+    /** One chunk is encoded while the previous one is written; more would not be faster. */
     public static final int IN_FLIGHT_MAX = 2;
 
     private final ChunkStore store;
@@ -44,15 +44,15 @@ public final class SnapshotWriter {
     }
 
     /**
-     * Writes the state's records after all entries up to {@code entryId}. When the future
-     * completes, the snapshot is complete and durable under the name that it returns. It fails with
-     * a {@link ChunkFailure}, or with the exception of {@code records}; then everything is removed,
-     * or stays as a draft. Cancelling the future does the same after the current chunk.
+     * Writes a snapshot of the state at {@code entryId}. When the future completes, the snapshot is
+     * complete and durable under the returned id. The future fails with a {@link ChunkFailure}, or
+     * with the exception of {@code records}; then everything is removed, or stays as a draft.
+     * Cancelling the future does the same after the current chunk.
      *
      * @param records read on the executor's threads, about a chunk's worth at a time. It can encode
      *     each record on demand, so that the state is never in memory twice. Equal states must give
      *     equal records in the same order, on every replica
-     * @param executor for encoding and digests. Not one that actors need
+     * @param executor for encoding and digests; must not be one that actors depend on
      */
     public static CompletableFuture<ChunkedSnapshot> write(
             ChunkStore store, EntryId entryId, SnapshotRecords records, Executor executor) {
@@ -61,7 +61,7 @@ public final class SnapshotWriter {
         return writer.result;
     }
 
-    /** Makes chunks while few enough are in flight, and continues when the oldest is stored. */
+    /** Writes chunks up to the in-flight limit, and continues when the oldest is stored. */
     private void step() {
         try {
             while (flights.size() < IN_FLIGHT_MAX && !result.isDone()) {
@@ -96,7 +96,7 @@ public final class SnapshotWriter {
                 .exceptionally(refused -> stop(refused));
     }
 
-    /** The executor, from when the next chunk is due. */
+    /** The executor, delayed until the next chunk is due. */
     private Executor paced() {
         long early = dueNanos - System.nanoTime();
         if (early <= 0) return executor;
@@ -109,7 +109,7 @@ public final class SnapshotWriter {
         return null;
     }
 
-    /** The executor takes nothing any more. */
+    /** Handles the executor's rejection of a task. */
     private Void stop(Throwable refused) {
         fail(Futures.cause(refused));
         return null;
@@ -129,7 +129,7 @@ public final class SnapshotWriter {
         draftEnds().whenComplete((done, also) -> result.completeExceptionally(failure));
     }
 
-    /** Removes what was written, once nothing is in flight that would be written after. */
+    /** Discards the draft after the in-flight writes, so that no chunk is left behind. */
     private CompletionStage<Void> draftEnds() {
         CompletableFuture<?>[] open =
                 flights.stream()

@@ -64,7 +64,7 @@ class JournalInspectionTest {
     }
 
     @Test
-    void everyEventIsGivenInOrder() throws Exception {
+    void everyEventIsReportedInOrder() throws Exception {
         List<Event> events = List.copyOf(Samples.events().values());
         for (int i = 0; i < events.size(); i++) insert(i + 1, events.get(i));
         List<JournalFinding> found = events();
@@ -78,7 +78,7 @@ class JournalInspectionTest {
     }
 
     @Test
-    void whatCannotBeReadIsSaidAndTheRestIsGiven() throws Exception {
+    void anUnreadableRowIsReportedAndTheScanContinues() throws Exception {
         insert(1, new Event.TermAdvanced(Term.of(1)));
         insert(2, new Event.TermAdvanced(Term.of(2)));
         insert(3, new Event.TermAdvanced(Term.of(3)));
@@ -94,7 +94,7 @@ class JournalInspectionTest {
     }
 
     @Test
-    void whatIsMissingIsToldFromWhatIsRemoved() throws Exception {
+    void gapsAreDistinguishedFromDeletedRows() throws Exception {
         for (long number : List.of(4, 5, 8, 9)) {
             insert(number, new Event.TermAdvanced(Term.of(number)));
         }
@@ -108,14 +108,14 @@ class JournalInspectionTest {
     }
 
     @Test
-    void aRowThatIsKeptForItsNumberIsNoEvent() throws Exception {
+    void aRowMarkedAsDeletedIsNotReportedAsAnEvent() throws Exception {
         insert(1, new Event.TermAdvanced(Term.of(1)));
         SharedServer.run(database, "UPDATE event_journal SET deleted = true");
         assertThat(events()).hasSize(1).first().isInstanceOf(JournalFinding.Marked.class);
     }
 
     @Test
-    void akkasSnapshotsAreGivenOrWhyTheyCannotBeRead() throws Exception {
+    void akkaSnapshotsAreReportedWithTheirStateOrError() throws Exception {
         ReplicaState state = Samples.states().get("FollowerState");
         insert(5, state);
         insert(9, state);
@@ -134,8 +134,8 @@ class JournalInspectionTest {
     }
 
     @Test
-    @DisplayName("N9 snapshots are told whole, incomplete, corrupt or a draft")
-    void snapshotsAreToldWholeIncompleteCorruptOrADraft() throws Exception {
+    @DisplayName("N9 snapshots are classified as whole, incomplete, corrupt or draft")
+    void snapshotsAreClassifiedAsWholeIncompleteCorruptOrDraft() throws Exception {
         try (ChunkStore store = scene.open()) {
             ChunkedSnapshot incomplete = ChunkScene.write(store, OLD, ChunkScene.records(8, 1));
             ChunkScene.write(store, NEW, ChunkScene.records(8, 2));
@@ -169,7 +169,7 @@ class JournalInspectionTest {
     }
 
     @Test
-    void chunksThatChangedPlacesAreToldCorrupt() throws Exception {
+    void swappedChunksAreReportedAsCorrupt() throws Exception {
         try (ChunkStore store = scene.open()) {
             ChunkScene.write(store, OLD, ChunkScene.records(8, 1));
         }
@@ -184,7 +184,7 @@ class JournalInspectionTest {
     }
 
     @Test
-    void itIsToldWhoseRowsThereAre() throws Exception {
+    void persistenceIdsAreListed() throws Exception {
         insert(1, new Event.TermAdvanced(Term.of(1)));
         try (ChunkStore store = scene.open()) {
             ChunkScene.write(store, OLD, List.of());
@@ -196,7 +196,7 @@ class JournalInspectionTest {
     }
 
     @Test
-    void nothingThatHappensMeanwhileIsSeenAndNothingIsHeldUp() throws Exception {
+    void anInspectionNeitherSeesNorBlocksConcurrentWrites() throws Exception {
         insert(1, new Event.TermAdvanced(Term.of(1)));
         try (JournalInspection inspection = JournalInspection.of(database)) {
             assertThat(inspection.persistenceIds()).hasSize(1);
@@ -209,7 +209,7 @@ class JournalInspectionTest {
     }
 
     @Test
-    void tablesOfVersion1AreLookedIntoAsTheyAre() throws Exception {
+    void tablesOfVersion1AreInspectedWithoutAnUpgrade() throws Exception {
         Database older = SERVER.fresh();
         SharedServer.run(older, Schema.script(1).toArray(String[]::new));
         try (JournalInspection inspection = JournalInspection.of(older)) {
@@ -224,7 +224,7 @@ class JournalInspectionTest {
     }
 
     @Test
-    void aDatabaseOfSomethingElseIsSaid() throws Exception {
+    void aDatabaseWithoutRingfenceTablesIsRejected() throws Exception {
         Database empty = SERVER.fresh();
         assertThatThrownBy(() -> JournalInspection.of(empty))
                 .isInstanceOf(InspectionFailure.class)
@@ -232,7 +232,7 @@ class JournalInspectionTest {
     }
 
     @Test
-    void aDirectoryIsLookedIntoAndLeftAsItWas() throws Exception {
+    void inspectingADirectoryLeavesItUnchanged() throws Exception {
         Path path = temporary.resolve("r1");
         try (DataDirectory directory = DataDirectory.open(path, "g", ReplicaId.of("r1"))) {
             EmbeddedPostgres server = EmbeddedPostgres.start(directory);
@@ -263,7 +263,7 @@ class JournalInspectionTest {
     }
 
     @Test
-    void whatIsNoDataDirectoryIsSaidAndNotMade() {
+    void aMissingDataDirectoryIsReportedAndNotCreated() {
         Path nothing = temporary.resolve("nothing");
         assertThatThrownBy(() -> JournalInspection.ofDirectory(nothing, ConfigFactory.load()))
                 .isInstanceOf(StartupException.class)

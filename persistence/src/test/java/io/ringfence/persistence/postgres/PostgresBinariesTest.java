@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs that were unpacked before, and of which something is missing since. */
+/** Previously unpacked binaries with missing or damaged files. */
 class PostgresBinariesTest {
     @TempDir Path temporary;
 
@@ -37,9 +37,9 @@ class PostgresBinariesTest {
         assertThat(binaries.run(program, List.of("--version")).output()).contains("PostgreSQL");
     }
 
-    /** {@code initdb} starts the others by a shell. */
+    /** {@code initdb} starts the other binaries through a shell. */
     @Test
-    void aPlaceThatAShellWouldReadAsAnotherIsRefused() throws Exception {
+    void aPathWithShellMetacharactersIsRejected() throws Exception {
         Path place = temporary.resolve("price$HOME");
         Privileges privileges = Privileges.detect(temporary);
         assertThatThrownBy(() -> PostgresBinaries.ready(Optional.of(place), privileges))
@@ -58,14 +58,14 @@ class PostgresBinariesTest {
     }
 
     @Test
-    void whatIsWholeIsNotUnpackedAgain() throws Exception {
+    void completeBinariesAreNotUnpackedAgain() throws Exception {
         Path list = home.resolve("ringfence.files");
         Object written = Files.getAttribute(list, "unix:ino");
         unpackAgain();
         assertThat(Files.getAttribute(list, "unix:ino")).isEqualTo(written);
     }
 
-    /** A cleaner of temporary files removes them one by one, and a power loss leaves empty ones. */
+    /** A temp file cleaner deletes single files, and a power loss leaves empty ones. */
     @Test
     void eachKindOfDamageIsNoticed() throws Exception {
         Path aside = temporary.resolve("aside");

@@ -23,7 +23,7 @@ class PrivilegesTest {
     @TempDir Path temporary;
 
     @Test
-    void whoeverWeAreTheServerIsNotRoot() throws Exception {
+    void theServerNeverRunsAsRoot() throws Exception {
         List<String> who = Privileges.detect(temporary).command(List.of("id", "-u"));
         assertThat(Command.run(who, temporary, Duration.ofSeconds(60)).output()).isNotEqualTo("0");
     }

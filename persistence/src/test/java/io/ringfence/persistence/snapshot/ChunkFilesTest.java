@@ -24,7 +24,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All that holds of a chunk store, with the payloads in files, and what is so of these only. */
+/** Runs all chunk store tests with payloads in files, and adds tests specific to files. */
 public class ChunkFilesTest extends ChunkStoreTest {
     private static final long LOG_BYTES_MAX = 1 << 20;
     private static final int NOBODY = 65534;
@@ -61,8 +61,8 @@ public class ChunkFilesTest extends ChunkStoreTest {
     }
 
     @Test
-    @DisplayName("N10 files go with the chunks that they hold")
-    void filesGoWithTheirChunks() throws Exception {
+    @DisplayName("N10 files are removed with their chunks")
+    void filesAreRemovedWithTheirChunks() throws Exception {
         try (ChunkStore store = scene.open()) {
             ChunkedSnapshot old = ChunkScene.write(store, OLD, STATE);
             ChunkedSnapshot newer = ChunkScene.write(store, NEW, STATE);
@@ -77,8 +77,8 @@ public class ChunkFilesTest extends ChunkStoreTest {
     }
 
     @Test
-    @DisplayName("N14 a file that no chunk names is gone after the next start")
-    void rubbishAmongTheFilesGoes() throws Exception {
+    @DisplayName("N14 an orphaned file is removed at the next start")
+    void orphanedFilesAreRemoved() throws Exception {
         ChunkedSnapshot snapshot;
         try (ChunkStore store = scene.open()) {
             snapshot = ChunkScene.write(store, OLD, STATE);
@@ -91,7 +91,7 @@ public class ChunkFilesTest extends ChunkStoreTest {
     }
 
     @Test
-    @DisplayName("N9 a file that is gone or too short is a corrupt chunk, and can be written anew")
+    @DisplayName("N9 a missing or truncated file is a corrupt chunk, and can be rewritten")
     void aLostFileIsACorruptChunk() throws Exception {
         try (ChunkStore store = scene.open()) {
             ChunkedSnapshot snapshot = ChunkScene.write(store, OLD, STATE);
@@ -106,8 +106,8 @@ public class ChunkFilesTest extends ChunkStoreTest {
     }
 
     @Test
-    @DisplayName("V20 files belong to the user as whom PostgreSQL reads them")
-    void filesBelongToWhoReadsThem(@TempDir Path data) throws Exception {
+    @DisplayName("V20 files belong to the user that runs PostgreSQL")
+    void filesBelongToThePostgresUser(@TempDir Path data) throws Exception {
         boolean root = Files.getAttribute(data, "unix:uid").equals(0);
         if (root) Files.setAttribute(data, "unix:uid", NOBODY);
         ChunkFiles files = new ChunkFiles(Optional.of(data.resolve("chunks")));
@@ -124,8 +124,8 @@ public class ChunkFilesTest extends ChunkStoreTest {
     }
 
     @Test
-    @DisplayName("N13 PostgreSQL logs nothing of what is in a snapshot, nor of its removal")
-    void whatChunksHoldIsNotLogged() throws Exception {
+    @DisplayName("N13 neither writing nor removing a snapshot puts its content in the WAL")
+    void chunkContentsBypassTheWriteAheadLog() throws Exception {
         byte[] megabyte = new byte[1 << 20];
         try (ChunkStore store = scene.open(ConfigFactory.load())) {
             long before = logged();

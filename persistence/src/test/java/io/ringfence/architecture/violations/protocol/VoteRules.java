@@ -1,6 +1,6 @@
 package io.ringfence.architecture.violations.protocol;
 
-/** Known by what it answers: a rule that was split off for its size is a rule still. */
+/** Recognized by its return type, so that classes split off from the rules are covered too. */
 public final class VoteRules {
     private VoteRules() {}
 
