@@ -77,7 +77,7 @@ final class Main implements Callable<Integer> {
         return failed == 0 ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 
-    /** Adds what they measure to the results, and tells how many of them failed. */
+    /** Collects the results of the runs, and returns how many runs failed. */
     private int finish(List<RunningTurn> running, List<Result> results)
             throws IOException, InterruptedException {
         RunningTurn.interleave(running);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** What to measure, as the command line says it, and in which order. */
+/** The measurements that the command line selects, and their order. */
 final class Plan {
     private static final int START_SECONDS = 20;
 
@@ -27,7 +27,7 @@ final class Plan {
     private static final String JAR = "node/target/ringfence.jar";
     private static final String BASELINE = "baseline";
 
-    /** What there is to measure; those from {@code COMMANDS} on are Ringfence's alone. */
+    /** The kinds of measurement. Those from {@code COMMANDS} on apply only to Ringfence. */
     private enum Kind {
         WRITES,
         READS,
@@ -38,7 +38,7 @@ final class Plan {
         DELAYS,
         FAILOVER;
 
-        /** Whoever asks them, the processes are the same. */
+        /** Whether the result depends only on the servers, and not on the client. */
         boolean isOfServers() {
             return this == COMMANDS || this == IDLE || this == SIZES;
         }
@@ -48,7 +48,6 @@ final class Plan {
         }
     }
 
-    /** One column. */
     private record Column(String title, Subject subject, Path home) {}
 
     @Option(
@@ -169,11 +168,10 @@ final class Plan {
     private int valueBytes;
 
     /**
-     * All runs in their order: each figure of all systems, one after the other, then the next
-     * round.
+     * All runs in order. Each round measures each figure for all systems in sequence.
      *
      * @param benchmarks the directory of the built modules
-     * @throws IllegalArgumentException when an option makes no sense, with what would
+     * @throws IllegalArgumentException if an option is invalid; the message gives the valid values
      */
     List<Turn> turns(Path benchmarks) {
         require(rounds >= 0, "--rounds", "0 or more");
@@ -245,12 +243,12 @@ final class Plan {
         }
     }
 
-    /** How many turns that follow one another run at the same time. */
+    /** How many consecutive runs are active at the same time. */
     int together(Path benchmarks) {
         return interleave == 0 ? 1 : columns(benchmarks.getParent()).size() * keys.size();
     }
 
-    /** Of all columns that a table may have, in order. */
+    /** The titles of all possible columns, in order. */
     List<String> titles() {
         List<String> titles = new ArrayList<>();
         for (Subject subject : Subject.values()) {

@@ -3,20 +3,18 @@ package io.ringfence.benchmarks;
 /**
  * One value of one run.
  *
- * @param name of what was measured, with its unit
+ * @param name the name and unit of the measurement
  * @param system the title of the system's column
  */
 record Result(String name, String system, double value) {
     private static final int FIELDS = 3;
 
-    /** As a line of a file. */
+    /** Formats the result as a line of the results file. */
     String line() {
         return String.join("\t", name, system, String.valueOf(value));
     }
 
-    /**
-     * @throws IllegalArgumentException when the line is none of {@link #line}
-     */
+    /** Parses a {@link #line}, or throws {@link IllegalArgumentException}. */
     static Result of(String line) {
         String[] fields = line.split("\t");
         if (fields.length != FIELDS) throw new IllegalArgumentException("no result: " + line);

@@ -8,8 +8,8 @@ import java.util.OptionalDouble;
 import java.util.Set;
 
 /**
- * Results in Markdown: a row for each thing measured, a column for each system. A cell has the
- * median of its runs and, in brackets, how many times that the first column's is.
+ * A Markdown table with a row for each measurement and a column for each system. A cell shows the
+ * median of its runs and, in brackets, the ratio of the first column to it.
  */
 final class ResultTable {
     private static final double WHOLE = 100;
@@ -19,10 +19,7 @@ final class ResultTable {
     private final Set<String> systems = new LinkedHashSet<>();
     private final Set<String> names = new LinkedHashSet<>();
 
-    /**
-     * @param titles of the systems, in the order of their columns; those without a result are left
-     *     out, others that have one come last
-     */
+    /** {@code titles} orders the columns. Empty ones are omitted, and unlisted ones come last. */
     ResultTable(List<Result> results, List<String> titles) {
         this.results = results;
         Set<String> found = new LinkedHashSet<>(results.stream().map(Result::system).toList());
@@ -75,7 +72,7 @@ final class ResultTable {
         return String.format(Locale.ROOT, ratio >= TENTHS ? "%.0f" : "%.2f", ratio);
     }
 
-    /** Three digits or more. */
+    /** Formats the value with at least three digits. */
     private static String number(double value) {
         String format = value >= WHOLE ? "%,.0f" : value >= TENTHS ? "%.1f" : "%.2f";
         return String.format(Locale.ROOT, format, value);

@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The process of a {@link Turn}. It runs until it waits for others, or until its end. */
+/** The process of a {@link Turn}. It runs until it yields to other turns, or exits. */
 final class RunningTurn {
     private static final long STOP_SECONDS = 90;
 
@@ -25,7 +25,7 @@ final class RunningTurn {
         this.lines = process.inputReader();
     }
 
-    /** Returns when it waits, or has ended. */
+    /** Returns when the process yields or exits. */
     static RunningTurn start(String system, List<String> command) throws IOException {
         Process process =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
@@ -36,8 +36,8 @@ final class RunningTurn {
     }
 
     /**
-     * Lets those that wait go on, one at a time, until all have ended. The order is reversed each
-     * time, so that a machine that becomes slower favours none.
+     * Resumes the waiting processes one at a time, until all have exited. The order is reversed in
+     * each round, so that a machine that slows down favours none of them.
      */
     static void interleave(List<RunningTurn> turns) throws IOException {
         List<RunningTurn> order = new ArrayList<>(turns);
@@ -50,7 +50,7 @@ final class RunningTurn {
     private void goOn() throws IOException {
         if (!waits) return;
         System.err.println("  " + system);
-        // Of one that ended meanwhile, the exit code tells.
+        // If the process has exited meanwhile, its exit code reports the failure.
         if (process.isAlive()) {
             process.getOutputStream().write('\n');
             process.getOutputStream().flush();
@@ -77,9 +77,9 @@ final class RunningTurn {
     }
 
     /**
-     * All that it measured, once it waits no more.
+     * All results of the process. Call it once the process no longer yields.
      *
-     * @throws IOException when it failed; it has said why on the standard error
+     * @throws IOException if the process failed; it has printed the reason to standard error
      */
     List<Result> results() throws IOException, InterruptedException {
         int code = process.waitFor();
@@ -89,7 +89,7 @@ final class RunningTurn {
         return results;
     }
 
-    /** It ends its servers first. */
+    /** The process stops its servers before it exits. */
     private void stop() {
         process.destroy();
         try {

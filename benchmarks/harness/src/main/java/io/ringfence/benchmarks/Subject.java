@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The systems that can be measured; each has a module of its own, with a class path of its own. */
+/** The systems that can be measured. Each has its own module and class path. */
 enum Subject {
     RINGFENCE("ringfence", "RingfencePeer"),
     RINGFENCE_HTTP("ringfence", "RingfenceHttpPeer"),
@@ -25,7 +25,7 @@ enum Subject {
         this.opened = List.of(opened);
     }
 
-    /** As it is written on the command line and over its column. */
+    /** The name on the command line and in the column header. */
     String title() {
         return name().toLowerCase().replace('_', '-');
     }
@@ -51,7 +51,7 @@ enum Subject {
         return this == RINGFENCE_CLIENT || this == RINGFENCE_CLIENT_TLS;
     }
 
-    /** What its client and its servers need of the JVM. */
+    /** The JVM options that the client and the servers need. */
     List<String> jvmOptions() {
         return opened.stream()
                 .map(name -> "--add-opens=java.base/" + name + "=ALL-UNNAMED")

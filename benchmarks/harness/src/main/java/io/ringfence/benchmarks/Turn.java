@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One run of one system, in a process of its own with the system's class path.
+ * One run of one system, in a separate process with the system's class path.
  *
  * @param system the title of its column
- * @param home the Ringfence that it starts; for other systems the one that these sources are in
+ * @param home the Ringfence checkout to start; for other systems, this checkout
  * @param main {@link Measurement}, {@link CommandTimes} or {@link FailoverTimes}
- * @param seconds that it takes, about
+ * @param seconds the estimated duration
  */
 record Turn(
         String system,
@@ -26,7 +26,7 @@ record Turn(
         List<String> arguments,
         int seconds) {
     /**
-     * Returns when it waits for others, or has ended.
+     * Starts the process, and returns when it yields to other turns or exits.
      *
      * @param benchmarks the directory of the built modules
      */

@@ -3,15 +3,15 @@ package io.ringfence.benchmarks.load;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/** What the load asks of a system. Called from any thread; a future fails when its request does. */
+/** The client of a measured system. Thread-safe. A future fails if its request fails. */
 public interface Client extends AutoCloseable {
-    /** Done when the system says that the value is durable on a majority. */
+    /** Completes when the system reports that the value is durable on a majority. */
     CompletableFuture<?> put(String key, byte[] value);
 
-    /** Done when a linearizable read has given a value. */
+    /** Completes when a linearizable read has returned a value. */
     CompletableFuture<?> get(String key);
 
-    /** Writes a key for the first time, where that is another request than a later write. */
+    /** Writes a key for the first time, for systems where creating differs from updating. */
     default CompletableFuture<?> create(String key, byte[] value) {
         return put(key, value);
     }

@@ -9,14 +9,14 @@ import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** Requests, always as many under way: each answer starts the next one. */
+/** Keeps a fixed number of requests in flight: each response starts the next request. */
 final class ClosedLoop {
     private static final long LATENCY_MAX = TimeUnit.MINUTES.toNanos(2);
     private static final int DIGITS = 3;
     private static final long PAUSE_MILLIS = 10;
     private static final long DRAIN_SECONDS = 30;
 
-    /** What came of one period. */
+    /** The results of one period. */
     record Measured(long done, double seconds, double p50Millis, double p99Millis, long failed) {
         double perSecond() {
             return done / seconds;
@@ -42,14 +42,14 @@ final class ClosedLoop {
         return loop;
     }
 
-    /** Begins a period: forgets what came before. */
+    /** Starts a new period, and discards earlier results. */
     void reset() {
         latencies.reset();
         failed.reset();
         begun = System.nanoTime();
     }
 
-    /** What came since {@link #reset}, or since the start. */
+    /** The results since {@link #reset}, or since the start. */
     Measured measured() {
         Histogram histogram = latencies.getIntervalHistogram();
         return new Measured(
@@ -60,16 +60,15 @@ final class ClosedLoop {
                 failed.sum());
     }
 
-    /** Starts nothing more. */
+    /** Stops starting requests. */
     void finish() {
         stopping = true;
     }
 
     /**
-     * Starts nothing more, and waits for what is under way.
+     * Stops starting requests, and waits for those in flight.
      *
-     * @throws IllegalStateException when it has no answer in time, with the first failure as its
-     *     cause
+     * @throws IllegalStateException on timeout, with the first failure as its cause
      */
     void stop() throws InterruptedException {
         finish();
@@ -80,12 +79,12 @@ final class ClosedLoop {
         }
     }
 
-    /** Why the first request failed that did, or null. */
+    /** The first failure, or null. */
     Throwable failure() {
         return failure.get();
     }
 
-    /** A loop, not a recursion, while requests are done at once: no client can fill the stack. */
+    /** Loops while requests complete synchronously, because recursion could overflow the stack. */
     private void next() {
         while (!stopping) {
             long sent = System.nanoTime();
@@ -107,7 +106,7 @@ final class ClosedLoop {
         }
         failure.compareAndSet(null, thrown);
         failed.increment();
-        // A short pause, lest a server that refuses be asked in a tight loop.
+        // Back off, so that a server that rejects requests is not retried in a tight loop.
         CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS).execute(this::next);
     }
 }

@@ -18,8 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How long a newcomer waits: from {@code ./ringfence demo} to the first write that is done, what
- * {@code ./ringfence bench write} reports then, and how long {@code ./ringfence get} takes.
+ * Measures a new user's experience: the time from {@code ./ringfence demo} to the first
+ * acknowledged write, the throughput of {@code ./ringfence bench write}, and the duration of {@code
+ * ./ringfence get}.
  */
 public final class CommandTimes {
     private static final int PORT_MIN = 20_000;
@@ -51,7 +52,7 @@ public final class CommandTimes {
     }
 
     private void run() throws IOException, InterruptedException {
-        // A new database waits for what an earlier measurement left on its way to the disk.
+        // Otherwise the new database would wait for an earlier measurement's dirty pages.
         new ProcessBuilder("sync").inheritIO().start().waitFor();
         long begun = System.nanoTime();
         Process demo = start("demo.log", "demo", "--dir", "" + directory, "--http-port", "" + port);
@@ -70,7 +71,7 @@ public final class CommandTimes {
         Measurement.result("`./ringfence get`, s", medianGet());
     }
 
-    /** Returns the writes a second. */
+    /** Returns the writes per second. */
     private double bench() throws IOException, InterruptedException {
         Path output = log("bench.log").toPath();
         Files.deleteIfExists(output);
@@ -150,7 +151,7 @@ public final class CommandTimes {
         }
     }
 
-    /** The first of as many in a row as the demo takes. */
+    /** The first port of a free range that is large enough for the demo. */
     private static int freePorts() throws IOException {
         while (true) {
             int first = ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX);

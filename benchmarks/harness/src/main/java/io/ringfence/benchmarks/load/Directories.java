@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What the JDK does not do with whole directories. */
+/** Recursive directory operations that the JDK lacks. */
 final class Directories {
     private Directories() {}
 

@@ -27,10 +27,10 @@ public final class FailoverTimes {
     private static final long POLL_MILLIS = 200;
     private static final long TIMEOUT_SECONDS = 120;
 
-    /** Between the moment at which all nodes are ready and the next kill. */
+    /** The pause between all nodes being ready and the next kill. */
     private static final long REST_MILLIS = 2_000;
 
-    /** After the first write, so that a needless election that follows it is counted. */
+    /** The pause after the first write, so that a spurious election after it is counted. */
     private static final long SETTLE_MILLIS = 1_000;
 
     private static final int WARM_UP_OUTSTANDING = 8;
@@ -59,8 +59,8 @@ public final class FailoverTimes {
     }
 
     /**
-     * Takes the jar, a directory for the data, the number of kills of young JVMs, that of warm
-     * ones, and the seconds of load before each of the latter.
+     * Arguments: the jar, a data directory, the number of kills of cold JVMs, the number of kills
+     * of warm JVMs, and the seconds of load before each warm kill.
      */
     public static void main(String[] arguments) {
         int code = 1;

@@ -2,16 +2,16 @@ package io.ringfence.benchmarks.load;
 
 /** What one process measures of one system. */
 public enum Figure {
-    /** Durable writes, over and over the same keys. */
+    /** Durable writes that cycle through the same keys. */
     WRITES,
     /** Linearizable reads of keys that all have a value. */
     READS,
-    /** What a server costs that nobody asks for anything. */
+    /** The resource usage of an idle server. */
     IDLE,
-    /** Writes, and what operators wait for, with as many keys as the task says. */
+    /** Write throughput and the duration of operator tasks, with the task's number of keys. */
     SIZES,
-    /** Writes of a client and of {@code wrk}, in turns at the same server. */
+    /** Writes by a client and by {@code wrk}, alternating on the same server. */
     WRK,
-    /** Writes while the round trip between the servers takes longer. */
+    /** Writes with added latency between the servers. */
     DELAYS
 }

@@ -3,8 +3,8 @@ package io.ringfence.benchmarks.load;
 import java.io.IOException;
 import java.net.URI;
 
-/** A system whose client writes by HTTP, so that another program can do the same. */
+/** A system whose client writes over HTTP, so that another load generator can replace it. */
 public interface HttpPeer extends Peer {
-    /** Where its client writes: a {@code PUT} to this and a key stores the body. */
+    /** The base URI for writes: a {@code PUT} to this URI plus a key stores the body. */
     URI keys(Site site) throws IOException, InterruptedException;
 }

@@ -34,12 +34,12 @@ public final class KeyValue {
         values.put(key(command), value);
     }
 
-    /** The value, or no bytes when the key has none. */
+    /** The value, or an empty array if the key is absent. */
     public byte[] query(byte[] query) {
         return values.getOrDefault(key(query), NONE);
     }
 
-    /** Whether it reads, where both kinds travel the same way. */
+    /** For systems that send commands and queries over the same channel. */
     public static boolean isQuery(byte[] command) {
         return command.length == 1 + command[0];
     }

@@ -11,15 +11,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Measures one system: starts its servers, loads them or leaves them alone, and ends them. Each
- * result is a line on the standard output: {@link #RESULT}, a name and a value, with tabs between.
- * The rest is for people, and goes to the standard error.
+ * Measures one system: starts its servers, runs the load, if any, and stops them. Each result is a
+ * tab-separated line on standard output: {@link #RESULT}, a name and a value. Human-readable output
+ * goes to standard error.
  */
 public final class Measurement {
-    /** Begins each line that is a result. */
+    /** The prefix of result lines. */
     public static final String RESULT = "result";
 
-    /** The line by which an interleaved task says that it waits for a line of input. */
+    /** The line that an interleaved task prints before it waits for a line of input. */
     public static final String WAITING = "waiting";
 
     /** How often a client and {@code wrk} take turns at each load. */
@@ -55,7 +55,7 @@ public final class Measurement {
         this.servers = new Servers(peer, site);
     }
 
-    /** Ends the process itself: clients of some systems leave threads behind. */
+    /** Exits explicitly, because some clients leave threads running. */
     public static void main(String[] words) {
         int code = 1;
         try {
@@ -85,12 +85,12 @@ public final class Measurement {
         TimeUnit.SECONDS.sleep(IDLE_SECONDS);
         Duration used = servers.processorTime().minus(before);
         double share = (double) used.toNanos() / (System.nanoTime() - begun);
-        // Servers that do not serve would be idle too.
+        // Check that the servers work, because broken ones would be idle too.
         connected().close();
         result("idle node, % of a core", share * 100 / Site.SERVERS);
     }
 
-    /** Uses another server than the first, which most often leads. */
+    /** Avoids the first server, which is usually the leader. */
     private void operate(Supplier<CompletableFuture<?>> request) throws Exception {
         OperatedPeer operated = (OperatedPeer) peer;
         double longest = 0;
@@ -180,7 +180,7 @@ public final class Measurement {
         Wrk wrk = new Wrk(((HttpPeer) peer).keys(site), task);
         String what = "writes beside wrk, " + outstanding + " outstanding: ";
         for (int pair = 0; pair < WRK_PAIRS; pair++) {
-            // Neither has time to settle, for wrk cannot leave it out.
+            // Neither gets a settling period, because wrk cannot exclude one.
             ClosedLoop loop = ClosedLoop.start(request, outstanding);
             TimeUnit.SECONDS.sleep(task.seconds());
             double client = loop.measured().perSecond();
@@ -212,7 +212,7 @@ public final class Measurement {
         if (measured.failed() > 0) result(what + "failed", measured.failed());
     }
 
-    /** A client that a write went through: the servers have started, and found their leader. */
+    /** Returns a client once a write has succeeded, which proves that a leader is elected. */
     private Client connected() throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
         Exception last = null;

@@ -16,12 +16,12 @@ public interface Peer {
     List<String> server(int index, Site site) throws IOException;
 
     /**
-     * One attempt to connect. Called again, with pauses, until it returns and a write is done.
+     * Makes one attempt to connect. Retried with pauses until it returns and a write succeeds.
      *
-     * @throws Exception when the servers do not answer yet
+     * @throws Exception if the servers do not respond yet
      */
     Client connect(Site site) throws Exception;
 
-    /** Called once all servers have ended, also when something failed: removes what is left. */
+    /** Removes leftovers. Called after all servers have exited, even after a failure. */
     default void clean(Site site) throws IOException {}
 }

@@ -30,7 +30,7 @@ final class Servers implements AutoCloseable {
         for (int i = 0; i < Site.SERVERS; i++) processes.add(start(i));
     }
 
-    /** Their input stays open for as long as we live; {@link Tethered} says what for. */
+    /** Keeps the server's standard input open while this process runs; see {@link Tethered}. */
     private Process start(int server) throws IOException {
         return new ProcessBuilder(peer.server(server, site))
                 .directory(site.directory(server).toFile())
@@ -39,19 +39,19 @@ final class Servers implements AutoCloseable {
                 .start();
     }
 
-    /** Sends {@code kill -9}, and does not wait for the process to end. */
+    /** Sends {@code kill -9}, and does not wait for the process to exit. */
     synchronized void kill(int server) {
         processes.get(server).destroyForcibly();
     }
 
-    /** Kills it first. */
+    /** Kills the server, and starts it again. */
     synchronized void restart(int server) throws IOException {
         if (closed) throw new IOException("the run was ended");
         processes.get(server).destroyForcibly().onExit().join();
         processes.set(server, start(server));
     }
 
-    /** What its JVM has in use after a full collection. */
+    /** The server's heap usage after a full garbage collection. */
     synchronized long liveHeapBytes(int server) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         String pid = String.valueOf(processes.get(server).pid());
@@ -70,9 +70,7 @@ final class Servers implements AutoCloseable {
         return site.directory().resolve("server" + server + ".log");
     }
 
-    /**
-     * @throws IOException when a server has ended, with the place of its log
-     */
+    /** Throws, with the path of the server's log, if a server has exited. */
     synchronized void requireAlive() throws IOException {
         for (int i = 0; i < processes.size(); i++) {
             Process process = processes.get(i);
@@ -86,15 +84,15 @@ final class Servers implements AutoCloseable {
         return List.copyOf(processes).stream().map(Process::toHandle);
     }
 
-    /** What all of them have used of the processors by now. */
+    /** The total CPU time of all server processes so far. */
     Duration processorTime() {
         return all().map(handle -> handle.info().totalCpuDuration().orElse(Duration.ZERO))
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
     /**
-     * Also a database, which its server does not keep as a child: what names the run's directory on
-     * its command line, and the children of that.
+     * Includes databases, which are detached from their servers: every process with the run's
+     * directory on its command line, and its children.
      */
     private Stream<ProcessHandle> all() {
         String directory = site.directory() + "/";
@@ -117,7 +115,7 @@ final class Servers implements AutoCloseable {
                 .isPresent();
     }
 
-    /** Stops all. Their data and logs are deleted only after a run that was done. */
+    /** Stops all servers. Deletes their data and logs only after a successful run. */
     void end(boolean done) {
         try {
             close();
@@ -128,7 +126,7 @@ final class Servers implements AutoCloseable {
         }
     }
 
-    /** Asks all to stop, and kills what has not stopped in time. */
+    /** Stops all servers gracefully, and kills those that do not exit in time. */
     @Override
     public synchronized void close() throws IOException {
         if (closed) return;

@@ -24,7 +24,7 @@ public final class Site {
         this.portsPerServer = portsPerServer;
     }
 
-    /** Makes the directories anew, and finds ports that are free now. */
+    /** Recreates the directories, and finds free ports. */
     static Site make(Path directory, int portsPerServer) throws IOException {
         Directories.delete(directory);
         for (int server = 0; server < SERVERS; server++) {
@@ -34,7 +34,7 @@ public final class Site {
         return new Site(directory.toRealPath(), ports, portsPerServer);
     }
 
-    /** All are held until the last one is found, so that none comes twice. */
+    /** Keeps each port bound until the last is found, so that all are distinct. */
     private static List<Integer> freePorts(int count) throws IOException {
         List<ServerSocket> held = new ArrayList<>();
         try {

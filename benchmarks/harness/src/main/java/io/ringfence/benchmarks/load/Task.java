@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * One run of one system, as it is handed to the process that does it.
+ * The parameters of one run of one system, as passed to its process.
  *
- * @param peer the class that knows the system
- * @param outstanding requests under way at once, one period for each
- * @param interleaved whether it waits for a line of input before each period
- * @param warmUpSeconds of load before the first of them
+ * @param peer the system's {@link Peer} class
+ * @param outstanding the numbers of requests in flight, with one period for each
+ * @param interleaved whether the process waits for a line of input before each period
+ * @param warmUpSeconds the duration of the load before the first period
  * @param directory for the servers' data
  */
 public record Task(
@@ -31,7 +31,7 @@ public record Task(
 
     private static final int WORDS = 9;
 
-    /** What the process takes as its arguments. */
+    /** The command line arguments of the process. */
     public List<String> words() {
         return List.of(
                 peer,
@@ -45,10 +45,7 @@ public record Task(
                 directory.toString());
     }
 
-    /**
-     * The prefix of the results' names. It names the size of the state, unless that is the usual
-     * one.
-     */
+    /** The prefix of the result names. It includes the state size, unless that is the default. */
     String about() {
         String size = "%,d keys of %,d bytes".formatted(keys, valueBytes);
         if (figure == Figure.SIZES) return "one node with " + size + ": ";

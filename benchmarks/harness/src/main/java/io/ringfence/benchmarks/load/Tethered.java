@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 
 /**
- * Runs another program's {@code main}, and ends the process when its standard input does. The input
- * is a pipe from the process that started this one: when that is killed, nothing stays behind.
+ * Runs another program's {@code main}, and exits when standard input is closed. The input is a pipe
+ * from the parent process, so killing the parent leaves no orphans.
  */
 public final class Tethered {
     private static final Semaphore LINES = new Semaphore(0);
@@ -51,7 +51,7 @@ public final class Tethered {
     /** Takes the name of the program's class, and the program's arguments. */
     public static void main(String[] arguments) throws ReflectiveOperationException {
         InputStream input = System.in;
-        // No daemon: a server whose main returns goes on.
+        // Not a daemon, so that a server keeps running after its main returns.
         new Thread(() -> endWith(input), "tether").start();
         String[] rest = Arrays.copyOfRange(arguments, 1, arguments.length);
         try {

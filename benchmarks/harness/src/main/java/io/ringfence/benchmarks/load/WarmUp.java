@@ -12,7 +12,7 @@ final class WarmUp {
     /** The compilers are quiet when they take less than this share of the CPU time. */
     private static final double QUIET = 0.1;
 
-    /** One round has each load once. */
+    /** One round runs each load once. */
     private static final long ROUND_MILLIS = 6_000;
 
     private static final int ROUNDS_MAX = 50;

@@ -47,7 +47,7 @@ final class Wrk {
         }
     }
 
-    /** It counts refusals as requests, so a report with any has no rate. */
+    /** Rejects a report with error responses, because wrk counts them as requests. */
     static double rate(String report) throws IOException {
         Matcher rate = RATE.matcher(report);
         if (!rate.find() || report.contains("Non-2xx") || report.contains("Socket errors")) {

@@ -7,7 +7,7 @@ import io.ringfence.benchmarks.load.KeyValue;
 import io.ringfence.benchmarks.load.Site;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks one server, and goes where that says the leader is. */
+/** Sends requests to one server, and follows its redirects to the leader. */
 final class JraftClient implements Client {
     private static final int TIMEOUT_MILLIS = 5000;
 
@@ -52,7 +52,7 @@ final class JraftClient implements Client {
         }
     }
 
-    /** Who does not lead names who does, once it knows. */
+    /** A follower's response names the leader, if the follower knows it. */
     private void take(
             KeyValueAnswer answer, Endpoint asked, byte[] command, CompletableFuture<byte[]> done) {
         if (answer.refusal() == null) {

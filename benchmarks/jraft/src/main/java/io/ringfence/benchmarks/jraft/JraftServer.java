@@ -22,8 +22,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * One server, with the settings that SOFAJRaft comes with: its log is in RocksDB, and synced. Its
- * arguments are the data directory, its port, and the addresses of all servers.
+ * One server with SOFAJRaft's default settings: its log is in RocksDB, and synced. Its arguments
+ * are the data directory, its port, and the addresses of all servers.
  */
 public final class JraftServer {
     private final KeyValue map = new KeyValue();

@@ -2,7 +2,7 @@ package io.ringfence.benchmarks.jraft;
 
 import java.io.Serializable;
 
-/** What came of a request. No record: Hessian, which writes it, makes none. */
+/** The response to a request. Not a record, because Hessian cannot deserialize records. */
 final class KeyValueAnswer implements Serializable {
     private static final long serialVersionUID = 1;
 
@@ -11,9 +11,9 @@ final class KeyValueAnswer implements Serializable {
     private final int leader;
 
     /**
-     * @param value of a query; nothing for a write
-     * @param refusal why it was not done, or null
-     * @param leader the port of the leader, if the server that refused knows one, or 0
+     * @param value the result of a query; empty for a write
+     * @param refusal why the request was rejected, or null
+     * @param leader the leader's port, if the rejecting server knows it, or 0
      */
     KeyValueAnswer(byte[] value, String refusal, int leader) {
         this.value = value;

@@ -2,7 +2,7 @@ package io.ringfence.benchmarks.jraft;
 
 import java.io.Serializable;
 
-/** A command or a query of {@code KeyValue}. No record: Hessian, which writes it, makes none. */
+/** A {@code KeyValue} command or query. Not a record, which Hessian cannot deserialize. */
 final class KeyValueRequest implements Serializable {
     private static final long serialVersionUID = 1;
 

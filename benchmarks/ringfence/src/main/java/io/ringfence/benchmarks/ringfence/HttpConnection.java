@@ -8,7 +8,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 
-/** One connection that is kept, with at most one request under way. */
+/** A keep-alive connection with at most one request in flight. */
 final class HttpConnection {
     private static final int BUFFER_BYTES = 4096;
 
@@ -29,7 +29,7 @@ final class HttpConnection {
         return new HttpConnection(channel, selector);
     }
 
-    /** What is under way, or null. */
+    /** The request in flight, or null. */
     HttpExchange exchange() {
         return exchange;
     }
@@ -40,7 +40,7 @@ final class HttpConnection {
         write();
     }
 
-    /** Sends what the socket takes now; the selector tells when it takes more. */
+    /** Writes as much as the socket accepts. The selector signals when it accepts more. */
     private void write() throws IOException {
         channel.write(exchange.request());
         boolean more = exchange.request().hasRemaining();
@@ -49,10 +49,10 @@ final class HttpConnection {
     }
 
     /**
-     * Writes or reads on.
+     * Continues writing or reading.
      *
-     * @return whether the answer is complete: the connection is free
-     * @throws IOException when the server closed the connection, or says what is not understood
+     * @return whether the response is complete, which frees the connection
+     * @throws IOException if the server closed the connection, or the response is malformed
      */
     boolean proceed() throws IOException {
         if (key.isWritable()) write();

@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * An HTTP client that costs little, for the load shares the processors with the servers: one thread
- * for all connections, which are kept, with one request at a time on each. It opens another one
- * when all are taken.
+ * A lightweight HTTP client, because the load generator shares the CPUs with the servers. One
+ * thread serves all keep-alive connections, with one request at a time on each. It opens another
+ * connection when all are busy.
  */
 final class HttpConnections implements AutoCloseable {
     private final InetSocketAddress server;
@@ -22,7 +22,7 @@ final class HttpConnections implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "http-client");
     private volatile boolean closed;
 
-    /** Only of the thread. */
+    /** Accessed only by the selector thread. */
     private final Deque<HttpConnection> free = new ArrayDeque<>();
 
     HttpConnections(String host, int port) throws IOException {
@@ -31,13 +31,11 @@ final class HttpConnections implements AutoCloseable {
         thread.start();
     }
 
-    /**
-     * @return the body of an answer with 200; it fails for any other
-     */
+    /** Completes with the body of a 200 response, and fails for any other status. */
     CompletableFuture<byte[]> send(String method, String path, byte[] body) {
         HttpExchange exchange = HttpExchange.of(method, path, server, body);
         waiting.add(exchange);
-        // An answer often starts the next request, on the thread that then looks for it anyway.
+        // A response often starts the next request on the selector thread, which needs no wakeup.
         if (Thread.currentThread() != thread) selector.wakeup();
         if (closed) exchange.fail(new IOException("the client is closed"));
         return exchange.answer();

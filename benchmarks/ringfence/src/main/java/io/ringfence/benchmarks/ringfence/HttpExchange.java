@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One request, as bytes, and its answer: a head with the length of the body, and the body. */
+/** An encoded request and its response, which must have a content length. */
 final class HttpExchange {
     private static final Pattern HEAD =
             Pattern.compile(
@@ -24,7 +24,7 @@ final class HttpExchange {
     private int status;
     private byte[] body;
 
-    /** Where the body begins and ends, once the head is there. */
+    /** The offsets of the body, once the headers have arrived. */
     private int begin;
 
     private int end;
@@ -50,10 +50,7 @@ final class HttpExchange {
         return answer;
     }
 
-    /**
-     * @param length how much has been received of the answer
-     * @return whether that is all
-     */
+    /** Returns whether the first {@code length} bytes contain the complete response. */
     boolean read(byte[] received, int length) throws IOException {
         if (end == 0 && !readHead(received, length)) return false;
         if (length < end) return false;
@@ -81,7 +78,7 @@ final class HttpExchange {
                 && bytes[at + 3] == '\n';
     }
 
-    /** Hands out the answer that was read. */
+    /** Completes the request's future with the response. */
     void complete() {
         if (status == OK) answer.complete(body);
         else fail(new IOException(status + " " + new String(body, ISO_8859_1)));

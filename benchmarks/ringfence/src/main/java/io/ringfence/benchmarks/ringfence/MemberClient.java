@@ -26,7 +26,7 @@ record MemberClient<C, R>(
         BiFunction<String, byte[], C> puts,
         Function<String, C> gets)
         implements Client {
-    /** As {@code docs/use/java-api.md} has it for a service without a replica. */
+    /** The settings from {@code docs/use/java-api.md} for a service without a replica. */
     private static final String SETTINGS =
             """
             akka {

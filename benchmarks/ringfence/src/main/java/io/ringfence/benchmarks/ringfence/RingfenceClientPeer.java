@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
-/** Ringfence by {@code ringfence-client}, asked at the leader; a thread waits for each answer. */
+/** Ringfence through {@code ringfence-client}, at the leader, with a thread per request. */
 public class RingfenceClientPeer extends RingfenceNodes implements HttpPeer {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -32,7 +32,7 @@ public class RingfenceClientPeer extends RingfenceNodes implements HttpPeer {
         return URI.create(url(site, leaderPort(site)) + "/v1/registry/");
     }
 
-    /** A thread that may wait for answers. */
+    /** A thread that may block on responses. */
     private static final class Waiting extends Thread {
         Waiting(Runnable work) {
             super(work, "client");
@@ -51,7 +51,7 @@ public class RingfenceClientPeer extends RingfenceNodes implements HttpPeer {
             return asked(() -> client.get(key));
         }
 
-        /** Who waits already asks the next time too: no request goes from thread to thread. */
+        /** Runs directly on a thread that may block, which avoids a thread handoff per request. */
         private <R> CompletableFuture<R> asked(Supplier<Outcome<R>> request) {
             Supplier<R> done = () -> request.get().orElseThrow();
             return Thread.currentThread() instanceof Waiting

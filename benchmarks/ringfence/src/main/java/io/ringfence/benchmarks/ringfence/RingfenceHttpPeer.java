@@ -4,7 +4,7 @@ import io.ringfence.benchmarks.load.Client;
 import io.ringfence.benchmarks.load.Site;
 import java.util.concurrent.CompletableFuture;
 
-/** Ringfence over HTTP, asked at the leader; each request under way has a connection. */
+/** Ringfence over HTTP, at the leader, with one connection per request in flight. */
 public final class RingfenceHttpPeer extends RingfenceNodes {
     private static final byte[] NOTHING = {};
 

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
-/** Three nodes, started as a service starts them, each with a PostgreSQL of its own. */
+/** Three nodes, started as in production, each with its own PostgreSQL. */
 abstract class RingfenceNodes implements OperatedPeer {
     static final int CLUSTER = 0;
     private static final int HTTP = 1;
     private static final String LEADS = "\"role\":\"leader\"";
 
-    /** The node answers it when it has restored its snapshot and applied its log. */
+    /** Succeeds once the node has restored its snapshot and applied its log. */
     private static final String LOCAL_READ = "/v1/registry/first?consistency=local";
 
     /** A clone whose jar is built. */
@@ -47,7 +47,7 @@ abstract class RingfenceNodes implements OperatedPeer {
                 "--data-dir=" + site.directory(index).resolve("data"));
     }
 
-    /** What trusts the nodes, if their HTTP has TLS. */
+    /** A context that trusts the nodes' certificates, if they use HTTPS. */
     Optional<SSLContext> tls(Site site) throws IOException {
         return Optional.empty();
     }
@@ -66,9 +66,9 @@ abstract class RingfenceNodes implements OperatedPeer {
     }
 
     /**
-     * Where the leader answers requests over HTTP.
+     * The leader's HTTP port.
      *
-     * @throws IOException when no node says that it leads
+     * @throws IOException if no node reports that it is the leader
      */
     final int leaderPort(Site site) throws IOException, InterruptedException {
         for (int server = 0; server < Site.SERVERS; server++) {

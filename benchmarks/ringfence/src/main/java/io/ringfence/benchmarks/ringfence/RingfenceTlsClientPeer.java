@@ -14,7 +14,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** As {@link RingfenceClientPeer}, with TLS between the client and the node. */
+/** Like {@link RingfenceClientPeer}, but with TLS between the client and the node. */
 public final class RingfenceTlsClientPeer extends RingfenceClientPeer {
     private static final String CERTIFICATE = "node.pem";
     private static final String KEY = "node.key";

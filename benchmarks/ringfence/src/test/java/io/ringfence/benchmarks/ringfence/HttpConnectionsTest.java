@@ -98,7 +98,7 @@ class HttpConnectionsTest {
         answer(exchange, 200, said.getBytes(UTF_8));
     }
 
-    /** Answers nobody before all are there. */
+    /** Responds only after all requests have arrived. */
     private void together(HttpExchange exchange) {
         all.countDown();
         try {

@@ -12,7 +12,7 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 
-/** Four sessions with the leader, in turn. */
+/** Four sessions with the leader, used round-robin. */
 final class ZookeeperClient implements Client {
     private static final int SESSIONS = 4;
     private static final int SESSION_MILLIS = 10_000;
@@ -47,7 +47,7 @@ final class ZookeeperClient implements Client {
                         Ids.OPEN_ACL_UNSAFE,
                         CreateMode.PERSISTENT,
                         (code, path, context, name) -> {
-                            // An attempt before this one may have made it.
+                            // An earlier attempt may have created the node.
                             boolean there = code == Code.NODEEXISTS.intValue();
                             end(done, there ? Code.OK.intValue() : code, value);
                         },

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
-/** ZooKeeper with the settings that it comes with; it syncs its log before it answers. */
+/** ZooKeeper with its default settings, which sync the log before each response. */
 public final class ZookeeperPeer implements Peer {
     private static final int CLIENTS = 0;
     private static final int QUORUM = 1;
@@ -58,7 +58,7 @@ public final class ZookeeperPeer implements Peer {
         return ZookeeperClient.connect(leader(site));
     }
 
-    /** Its address, as the servers themselves say who leads. */
+    /** The address of the server that reports being the leader. */
     private static String leader(Site site) throws IOException {
         for (int i = 0; i < Site.SERVERS; i++) {
             try (Socket socket = new Socket()) {
