@@ -10,15 +10,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Decides which leader a node gives to another one, when the nodes have several groups. Each node
- * decides for itself: only the one with the most leaders gives, one at a time, and to the one with
- * the fewest.
+ * Rebalances the leaders of several groups across the nodes. Each node decides locally. Only the
+ * node with the most leaders transfers one, one at a time, to the node with the fewest.
  */
 public final class Balance {
-    /** One leader more or less makes no difference: it would only move to and fro. */
+    /** A difference of one is tolerated, or a leader would move back and forth. */
     private static final int DIFFERENCE_MAX = 1;
 
-    /** The leader of that group moves to the node of that replica. */
+    /** Transfers the leadership of {@code group} to the node of replica {@code to}. */
     public record Move(String group, ReplicaId to) {}
 
     private Balance() {}
@@ -26,8 +25,8 @@ public final class Balance {
     /**
      * @param leaders the replica on the leader's node, for each group
      * @param nodes the replicas whose nodes can lead
-     * @param last the group that moved last, or was to: others have their turn first
-     * @return empty when this node keeps what it has
+     * @param last the group whose transfer was attempted last; the other groups go first
+     * @return empty if this node keeps its leaders
      */
     public static Optional<Move> next(
             ReplicaId here,
@@ -43,7 +42,7 @@ public final class Balance {
         return Optional.of(new Move(next, fewest(counts, nodes)));
     }
 
-    /** Whether all these nodes have about as many leaders, so that none moves. */
+    /** Whether the leaders are spread evenly enough that no transfer is needed. */
     public static boolean isEven(
             SortedMap<String, ReplicaId> leaders, Collection<ReplicaId> nodes) {
         SortedMap<ReplicaId, Integer> counts = counts(leaders, nodes);
@@ -67,7 +66,7 @@ public final class Balance {
                 .orElseThrow();
     }
 
-    /** The first of several that have as many. */
+    /** Ties go to the lowest replica id. */
     private static ReplicaId most(Map<ReplicaId, Integer> counts) {
         return counts.entrySet().stream()
                 .max(

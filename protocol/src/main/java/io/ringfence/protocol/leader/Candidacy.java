@@ -8,18 +8,19 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /**
- * Decides when a node starts a leader of its group. The node of each voter decides that by itself,
- * and the votes decide which leader serves. The nodes take turns, so that most often only one
- * starts: in the order of their replicas' names, with the lost leader's node last. No turn begins
- * while another node's candidate makes progress ({@link Candidates}).
+ * Decides when a node starts a leader for its group. Each voter's node decides locally, and the
+ * election determines which leader serves. Election timeouts are staggered, so that usually only
+ * one node campaigns: the nodes take turns in the order of their replica ids, with the lost
+ * leader's node last. No turn starts while another node's candidate makes progress ({@link
+ * Candidates}).
  *
- * @param lookedAtMillis when time passed last; much later means that the process was paused
- * @param awakeSinceMillis the end of the last pause, in which no leader could be heard
- * @param missingSinceMillis since when there is no leader; empty while one is heard
- * @param restsUntilMillis when this node may start another leader
- * @param attempts leaders that it started in vain, one after another
- * @param unfit whether the last leader here ended for its replica's sake, which has written no
- *     entry since
+ * @param lookedAtMillis the time of the last check; a long gap means that the process was paused
+ * @param awakeSinceMillis the end of the last pause, during which no heartbeat could arrive
+ * @param missingSinceMillis when the leader was found missing; empty while heartbeats arrive
+ * @param restsUntilMillis the end of the backoff before this node may start another leader
+ * @param attempts the number of consecutive failed attempts to start a leader
+ * @param unfit whether the last local leader stopped because of its replica, and that replica has
+ *     written no entry since
  */
 @RecordBuilder
 @RecordBuilder.Options(
@@ -34,31 +35,32 @@ public record Candidacy(
         int attempts,
         boolean unfit) {
     /**
-     * A group is founded by all voters, so the first one is there, and leads. Others that start a
-     * leader as well would only be in its way.
+     * Bootstrap needs all voters, so the first one is certain to be up. A turn then lasts this many
+     * election timeouts, because a second candidate would only disrupt the first.
      */
     private static final int FOUNDING_TURNS = 8;
 
     private static final int DOUBLINGS_MAX = 10;
 
     /**
-     * All in milliseconds.
+     * The timeouts, in milliseconds.
      *
-     * @param silence after which a leader counts as lost
-     * @param turn that each node has before the next one starts a leader too
-     * @param election that a candidate has for each step, and a successor for its first one
-     * @param backoff the shortest pause after a leader that was started in vain
+     * @param silence the time without heartbeats after which a leader is considered lost
+     * @param turn the head start that each node has over the next one
+     * @param election the time that a candidate has for each step, and a successor for its first
+     * @param backoff the shortest pause after a failed attempt
      */
     public record Times(long silence, long turn, long election, long backoff) {}
 
     /**
-     * What a node knows at a moment.
+     * A node's current view of its group.
      *
      * @param chance fresh random bits
-     * @param heardAtMillis when the replica last heard a leader that may be alive
+     * @param heardAtMillis when the replica last heard from a leader that may still be alive
      * @param awaitedUntilMillis see {@link Candidates#awaitedUntilMillis}
-     * @param before how many nodes have their turn before this one: see {@link #before}
-     * @param founded whether the replica belongs to a group; founding one needs all voters
+     * @param before the number of nodes whose turn precedes this node's: see {@link
+     *     Candidacy#before}
+     * @param founded whether the replica belongs to a bootstrapped group
      */
     public record Sight(
             long nowMillis,
@@ -68,13 +70,13 @@ public record Candidacy(
             int before,
             boolean founded) {}
 
-    /** When the replica has recovered. */
+    /** The initial state, once the replica has recovered from its journal. */
     public static Candidacy begin(Times times, Sight sight) {
         long now = sight.nowMillis();
         return new Candidacy(times, now, now, OptionalLong.empty(), 0, 0, false);
     }
 
-    /** As time passes, while this node has no leader. */
+    /** Updates leader failure detection. Called periodically while this node runs no leader. */
     public Candidacy on(Sight sight) {
         CandidacyBuilder draft = CandidacyBuilder.builder(this);
         long now = sight.nowMillis();
@@ -101,13 +103,13 @@ public record Candidacy(
     public boolean isDue(Sight sight) {
         if (missingSinceMillis.isEmpty() || sight.nowMillis() < restsUntilMillis) return false;
         long turn = sight.founded() ? times.turn() : FOUNDING_TURNS * times.election();
-        // What a node does that is not fit to lead is of use only when nobody else does it.
+        // A node whose replica is unfit to lead campaigns only if no other node does.
         long others = unfit ? times.election() : 0;
         long since = Math.max(missingSinceMillis.getAsLong(), sight.awaitedUntilMillis());
         return sight.nowMillis() >= since + sight.before() * turn + others;
     }
 
-    /** The leader's process has ended, or the cluster took its node out. */
+    /** The leader's process has exited, or the cluster has removed its node. */
     public Candidacy lost(long nowMillis) {
         CandidacyBuilder draft = CandidacyBuilder.builder(this);
         long since = missingSinceMillis.orElse(nowMillis);
@@ -116,17 +118,14 @@ public record Candidacy(
         return draft.build();
     }
 
-    /**
-     * The leader has stopped. Most often it asked a node to take over, and that node may be slow to
-     * start.
-     */
+    /** The leader has stopped. Its successor, if any, gets one election timeout to start. */
     public Candidacy stopped(long nowMillis) {
         return missingSinceMillis.isPresent() ? this : lost(nowMillis + times.election());
     }
 
     /**
-     * A leader that this node started has ended, because another one is alive. The pause doubles
-     * with each attempt, and half of it is chance.
+     * The local leader has stopped because another leader is alive. The backoff doubles with each
+     * attempt, and half of it is random jitter.
      */
     public Candidacy endedInVain(Sight sight) {
         long doubled = times.backoff() << Math.min(attempts, DOUBLINGS_MAX);
@@ -142,34 +141,33 @@ public record Candidacy(
                 .build();
     }
 
-    /** This node's leader has led, and has stopped. If another voter runs, it is the successor. */
+    /** The local leader has led and then stopped. Leaves time for a successor, if one is up. */
     public Candidacy resigned(Sight sight) {
         return sight.before() > 0 ? stopped(sight.nowMillis()) : this;
     }
 
-    /** A leader that this node started has ended, because its replica is not fit for one. */
+    /** The local leader has stopped because its replica is unfit to lead. */
     public Candidacy endedUnfit(Sight sight) {
         return CandidacyBuilder.builder(endedInVain(sight)).unfit(true).build();
     }
 
-    /** The replica has written entries: a leader here would do as well as any. */
+    /** The replica has written entries again, so it is no longer considered unfit. */
     public Candidacy wrote() {
         return CandidacyBuilder.builder(this).unfit(false).build();
     }
 
-    /** A voter's node joined the cluster, so that a majority may be there now. */
+    /** A voter's node has joined the cluster. Cancels the backoff, as a quorum may now be up. */
     public Candidacy joined() {
         return CandidacyBuilder.builder(this).restsUntilMillis(0).build();
     }
 
     /**
-     * How many nodes have their turn before that of {@code replica}.
+     * The number of nodes whose turn precedes that of {@code replica}.
      *
-     * @param voters of the group
-     * @param away those whose nodes cannot start a leader, as far as is known
-     * @param lost whose node had the last leader
-     * @param founded whether there is a group; to found one, nodes that are still to come are
-     *     needed as well, and so they keep their turns
+     * @param away the replicas whose nodes are known to be unable to start a leader
+     * @param lost the replica whose node ran the last leader
+     * @param founded whether the group is bootstrapped. Until then, nodes that are not up yet keep
+     *     their turns, because bootstrap needs them too
      */
     public static int before(
             ReplicaId replica,

@@ -14,15 +14,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The progress of the candidates that a replica has answered since it last acknowledged a leader. A
- * node leaves a candidate alone for an election timeout after each new step. A step that the same
- * node has reached before does not count, so a candidate that is stuck, or starts again and again,
- * delays the others for a bounded time.
+ * The progress of the candidates that a replica has responded to since it last acknowledged a
+ * leader. A node does not campaign for one election timeout after each new step of another
+ * candidate. A step that the same node has reached before does not count, so a candidate that is
+ * stuck or keeps restarting delays the others only for a bounded time.
  *
  * <p>This is only a hint about when to campaign. Votes decide who leads.
  *
- * @param term of the replica's last answer
- * @param led whose node had the leader that the replica acknowledged last
+ * @param term the term of the replica's last response
+ * @param led the replica whose node ran the leader that was acknowledged last
  * @param steps the furthest step of each node's candidates
  */
 public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId, Step> steps) {
@@ -34,7 +34,7 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
     private static final long VOTE = 1;
     private static final long BOOTSTRAP = 2;
 
-    /** The index of the entries that are fetched is added. */
+    /** The index of the fetched entries is added to this stage. */
     private static final long FETCH = 3;
 
     /**
@@ -45,8 +45,8 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
     public record Step(long rank, long untilMillis) {}
 
     /**
-     * The replica has decided on an answer. The write that precedes the answer may take long, so
-     * its start and its end are two steps.
+     * Records a response of the replica. The write that precedes a response can be slow, so its
+     * start and its end count as two steps.
      *
      * @param sent false before that write, true after it
      * @param timeoutMillis the election timeout
@@ -68,8 +68,8 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
 
     private static long stage(Response answer) {
         if (answer instanceof Response.ProbeAnswer m) {
-            // A probe that is told of a live leader leads to no campaign. The local one may be
-            // repeated until a lease is over, and keeps its place meanwhile.
+            // A pre-vote that finds a live leader does not lead to a campaign. The local candidate
+            // may repeat its pre-vote until a read lease expires, and keeps its place meanwhile.
             boolean local = m.leader().replica().equals(m.from().replica());
             return local || m.hears().isEmpty() ? PRE_VOTE : NO_STEP;
         }
@@ -79,7 +79,7 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
         return NO_STEP;
     }
 
-    /** Allocates nothing on the way of a write. */
+    /** On the write path: allocates nothing unless the state changes. */
     private Candidates ledBy(ReplicaId replica, Term now) {
         boolean known = steps.isEmpty() && now.equals(term) && hasLed(replica);
         return known ? this : new Candidates(now, Optional.of(replica), NONE.steps);
@@ -90,9 +90,9 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
     }
 
     /**
-     * Of two candidates that probe at the same time, the first by name continues: replicas may
-     * disagree on who led last, but not on names. The lost leader's node is not awaited until it
-     * gets a vote, because it may be cut off in one direction.
+     * Of two concurrent pre-votes, the one with the lower replica id continues: replicas may
+     * disagree on who led last, but not on ids. The lost leader's node is not waited for until it
+     * gets a vote, because it may be partitioned in one direction.
      */
     private boolean hasToYield(ReplicaId candidate, ReplicaId here, long nowMillis) {
         if (candidate.equals(here)) return false;
@@ -103,9 +103,9 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
     }
 
     /**
-     * Until when the node of {@code here} leaves other candidates alone; 0 if there was none.
+     * The time until which {@code here} defers to other candidates; 0 if there are none.
      *
-     * @param alive the replicas whose processes are not known to have ended
+     * @param alive the replicas whose processes are not known to have exited
      */
     public long awaitedUntilMillis(ReplicaId here, Collection<ReplicaId> alive) {
         long until = 0;
@@ -117,8 +117,8 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
     }
 
     /**
-     * Ends the leader on the replica's node before it handles the message, if its campaign would
-     * supersede another candidate. A leader that has asked for votes continues.
+     * Stops the local leader before it handles {@code next}, if its campaign would supersede
+     * another candidate. A leader that has already requested votes continues.
      */
     public Optional<LeaderAction.End> end(LeaderState leader, Message next) {
         if (!isAboutToCampaign(leader, next)) return Optional.empty();

@@ -10,7 +10,7 @@ import org.pcollections.TreePMap;
  * then decides on the requests that had arrived when it started. So no decision sees an overdue
  * timer, and no timer can starve a request.
  *
- * @param all by a number that grows with each request
+ * @param all the requests, keyed by an increasing sequence number
  * @param roundEnd the number of the last request of the current round
  * @param roundMillis the replicated time of the current round
  */
@@ -47,7 +47,7 @@ public record DeferredRequests(
                 all.minusFirstEntry(), bytes - first().bytes(), roundEnd, roundMillis);
     }
 
-    /** The numbers by which the leader's actor knows the requests. */
+    /** The request ids that the leader's actor assigned. */
     public List<Long> numbers() {
         return all.values().stream().map(Request::number).toList();
     }

@@ -14,17 +14,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The state of an election: answers to probes, grants, accepted foundings, and the log that is
- * being read.
+ * The state of an election: pre-vote responses, votes, bootstrap acknowledgements, and the log that
+ * is being fetched.
  *
- * @param probed by replica
- * @param grants of the present term, by replica
- * @param refusals why a replica would not, as sentences for people
- * @param taken the votes of the present term that went to others
- * @param founding what is being founded, or was
- * @param accepted who agreed to it, and the version of the rules and the data format that each
- *     knows
- * @param recovery what is being read
+ * @param probed the pre-vote responses
+ * @param grants the votes granted in the current term
+ * @param refusals the human-readable reason of each replica that rejected a request
+ * @param taken the votes of the current term that went to other candidates
+ * @param founding the bootstrap record that is being proposed, or that of the existing group
+ * @param accepted the replicas that accepted the bootstrap, with the state machine version and the
+ *     data format that each supports
  */
 @RecordBuilder
 @RecordBuilder.Options(
@@ -41,12 +40,12 @@ public record Election(
         Optional<Recovery> recovery,
         long askedAtMillis) {
     /**
-     * The leader adopts the best log. It reads the local replica's log first, and then what the
-     * source has beyond it.
+     * The progress of adopting the best log. The leader fetches the local replica's log first, and
+     * then the entries that the source has beyond it.
      *
      * @param source the vote with the best log
-     * @param reading the log that is being read
-     * @param log what was read so far
+     * @param reading the vote of the replica whose log is being fetched
+     * @param log the entries fetched so far
      */
     record Recovery(Response.Granted source, Response.Granted reading, Log log) {}
 
@@ -86,7 +85,7 @@ public record Election(
         return ElectionBuilder.builder(this).taken(put(taken, by, leader)).build();
     }
 
-    /** For another campaign after the same probe. */
+    /** Clears the votes for another campaign, and keeps the pre-vote responses. */
     Election anew() {
         return ElectionBuilder.builder(this).grants(new TreeMap<>()).taken(new TreeMap<>()).build();
     }

@@ -16,12 +16,12 @@ import java.util.TreeSet;
 /**
  * The digests and snapshots that the replicas reported to their leader.
  *
- * @param positions by index, then by replica; equal indexes only are ever compared
- * @param held the newest snapshot of each
- * @param restored whose machine has its state, as they said on the stream that is open
- * @param overrun how often the log was cut before a replica had what it was to go on with, since it
- *     last had all that is committed
- * @param acknowledged what each voter had acknowledged when its last stream was given up
+ * @param positions the digests by index, then by replica; only digests at the same index are
+ *     compared
+ * @param held the newest snapshot of each replica
+ * @param restored the replicas that reported a restored state machine on their current stream
+ * @param overrun how often log compaction has overtaken each replica since it was last caught up
+ * @param acknowledged each voter's match index when its last stream was closed
  */
 public record History(
         SortedMap<Index, SortedMap<ReplicaId, Fingerprint>> positions,
@@ -39,7 +39,7 @@ public record History(
 
     private static final int POSITIONS_MAX = 32;
 
-    /** All up to that index was durable, in that life of the replica. */
+    /** This incarnation of the replica had stored all entries up to {@code match} durably. */
     record Acknowledged(Incarnation life, Index match) {}
 
     /** Adds a report of {@code by}. It completes an earlier report about the same position. */
@@ -95,7 +95,7 @@ public record History(
                 Collections.unmodifiableSortedMap(others));
     }
 
-    /** Records whether the replica's state machine has its state. */
+    /** Records whether the replica's state machine is restored. */
     History restored(ReplicaId replica, boolean has) {
         SortedSet<ReplicaId> now = new TreeSet<>(restored);
         if (has) now.add(replica);
@@ -104,7 +104,7 @@ public record History(
                 positions, held, Collections.unmodifiableSortedSet(now), overrun, acknowledged);
     }
 
-    /** After the log was cut too early for that replica, once more. */
+    /** Records that log compaction has overtaken the replica once more. */
     History overrun(ReplicaId replica) {
         SortedMap<ReplicaId, Integer> more = new TreeMap<>(overrun);
         more.merge(replica, 1, Integer::sum);
@@ -112,7 +112,7 @@ public record History(
                 positions, held, restored, Collections.unmodifiableSortedMap(more), acknowledged);
     }
 
-    /** After that replica had all that is committed. */
+    /** Records that the replica has all committed entries. */
     History caughtUp(ReplicaId replica) {
         SortedMap<ReplicaId, Integer> fewer = new TreeMap<>(overrun);
         fewer.remove(replica);
@@ -120,7 +120,7 @@ public record History(
                 positions, held, restored, Collections.unmodifiableSortedMap(fewer), acknowledged);
     }
 
-    /** After the stream to a voter was given up, on which it had acknowledged so much. */
+    /** Records a voter's match index when its stream is closed. */
     History acknowledged(ReplicaId by, Incarnation life, Index match) {
         if (hadAcknowledged(by, life).isAfter(match)) return this;
         SortedMap<ReplicaId, Acknowledged> more = new TreeMap<>(acknowledged);
@@ -129,9 +129,7 @@ public record History(
                 positions, held, restored, overrun, Collections.unmodifiableSortedMap(more));
     }
 
-    /**
-     * The last entry that this incarnation of the replica had acknowledged on an earlier stream.
-     */
+    /** The last index that this incarnation acknowledged on an earlier stream. */
     Index hadAcknowledged(ReplicaId replica, Incarnation life) {
         Acknowledged last = acknowledged.get(replica);
         return last != null && last.life().equals(life) ? last.match() : Index.ZERO;
@@ -141,7 +139,6 @@ public record History(
         return Optional.ofNullable(positions.get(index)).orElseGet(TreeMap::new);
     }
 
-    /** Whether the report has anything new. */
     boolean isNews(ReplicaId by, Fingerprint fingerprint) {
         Fingerprint known = at(fingerprint.index()).get(by);
         return known == null || !fingerprint.or(known).equals(known);

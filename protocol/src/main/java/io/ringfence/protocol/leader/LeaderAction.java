@@ -10,45 +10,42 @@ import io.ringfence.protocol.message.Message;
 
 /** An instruction to the leader's actor. A leader writes nothing itself. */
 public sealed interface LeaderAction {
-    /** Send to a replica; may be lost. */
+    /** Send a message to a replica. Delivery is not guaranteed. */
     record Send(ReplicaId to, Message message) implements LeaderAction {}
 
-    /** Tell this node and its subscribers whether the group serves. */
+    /** Notify this node and its subscribers of the group's serving state. */
     record Publish(ServingState state) implements LeaderAction {}
 
-    /** The request is the entry with that id: answer it when the local replica applied that. */
+    /** The request was appended as {@code entry}. Respond once the local replica has applied it. */
     record Accept(long request, EntryId entry) implements LeaderAction {}
 
-    /** The request is certainly not applied: answer it so. */
+    /** Reject the request, which is certainly not applied. */
     record Reject(long request, Rejection rejection) implements LeaderAction {}
 
-    /** The read may run once the local replica applied all up to {@code at}. */
+    /** The read may run once the local replica has applied all entries up to {@code at}. */
     record AnswerRead(long request, Index at) implements LeaderAction {}
 
-    /** The members were changed as the request wanted, by that entry, or had been before. */
+    /** The membership is as requested, since entry {@code at}, which may predate the request. */
     record AnswerMembers(long request, Members members, EntryId at) implements LeaderAction {}
 
-    /** Nobody here will learn any more what became of the request. */
+    /** Respond that the outcome of the request is unknown. */
     record Doubt(long request, String reason) implements LeaderAction {}
 
     /**
-     * Leadership ended: what was accepted from {@code unsentFrom} on never left and is rejected;
-     * all before it is unknown.
+     * Leadership has ended. Pending entries from {@code unsentFrom} on were never sent, and are
+     * rejected. The outcome of earlier ones is unknown.
      */
     record Abandon(Index unsentFrom, String reason) implements LeaderAction {}
 
-    /** The replica on this node cannot serve a leader now, though others could lead: move. */
+    /** Transfer leadership: the local replica cannot support a leader, but another one could. */
     record HandOver(String reason) implements LeaderAction {}
 
-    /** Another leader is alive: this one ends. */
+    /** Stop this leader, because another one is alive. */
     record End(String reason) implements LeaderAction {}
 
-    /**
-     * Have the local replica's machine hand over its state, once that entry is applied: {@code
-     * MachineMessage.StateTaken} brings it.
-     */
+    /** Request a {@code StateTaken} from the local state machine, once that entry is applied. */
     record TakeState(EntryId fence) implements LeaderAction {}
 
-    /** Report a sentence for the operator. */
+    /** Log a message for the operator. */
     record Report(String sentence) implements LeaderAction {}
 }

@@ -28,7 +28,7 @@ final class LeaderAdmission {
         propose(step, m.request(), new Content.CloseSession(m.session()));
     }
 
-    /** All replicas have this entry at one index, so they take their snapshots at the same. */
+    /** The marker makes all replicas take a snapshot at the same index. */
     void onMark(LeaderStep step, MarkSnapshot m) {
         propose(step, m.request(), new Content.SnapshotMarker());
     }
@@ -50,7 +50,7 @@ final class LeaderAdmission {
         return members.isLeaving(step);
     }
 
-    /** Over a limit is an answer, and nothing is appended. */
+    /** Applies backpressure: a request that exceeds a limit is rejected, not queued. */
     private Optional<Rejection> rejection(LeaderStep step, int bytes) {
         LeaderSettings settings = step.settings();
         if (bytes > settings.commandBytesMax()) {

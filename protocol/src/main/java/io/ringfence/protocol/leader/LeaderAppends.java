@@ -13,10 +13,11 @@ final class LeaderAppends {
     private LeaderAppends() {}
 
     /**
-     * Sends what the replica lacks, as far as its window allows. An append that is not full usually
-     * waits until the one before is answered, because a round costs the same with more entries.
+     * Sends the missing entries, as far as the replica's window allows. A partial batch usually
+     * waits until the previous append is acknowledged, because a round trip costs the same with
+     * more entries.
      */
-    @SuppressWarnings("ReferenceEquality") // the very same object is meant
+    @SuppressWarnings("ReferenceEquality") // compares identity on purpose
     static void fill(LeaderStep step, Progress p) {
         LeaderSettings settings = step.settings();
         Log log = step.replication().log();
@@ -55,7 +56,7 @@ final class LeaderAppends {
         return p.inFlight().size() < step.settings().windowMax() / 2 && !local.isBefore(p.next());
     }
 
-    /** After the local replica has written entries. */
+    /** Called after the local replica has written entries. */
     static void fillDistant(LeaderStep step) {
         for (Progress p : step.replication().progress().values()) {
             if (!p.inFlight().isEmpty() && isDistant(step, p)) fill(step, p);
@@ -83,7 +84,7 @@ final class LeaderAppends {
                         quiet));
     }
 
-    /** An append without entries: a heartbeat, or a round to confirm. */
+    /** Sends an empty append, as a heartbeat or to confirm a read round. */
     static void beat(LeaderStep step, Progress p) {
         if (!p.open()) return;
         append(step, p, List.of());
@@ -91,14 +92,14 @@ final class LeaderAppends {
         step.become(r.with(p.spoken(r.commitIndex(), step.now())));
     }
 
-    /** Tells the commit index alone, which wants no answer. */
+    /** Sends only the commit index. The replica does not respond. */
     static void tellCommit(LeaderStep step, Progress p) {
         append(step, p, List.of(), true);
         Replication r = step.replication();
         step.become(r.with(p.told(r.commitIndex())));
     }
 
-    /** Whether a replica should learn the commit index soon, unless entries bring it. */
+    /** Whether some replica lacks the commit index, with no append in flight to carry it. */
     static boolean owesCommit(LeaderState s) {
         if (!s.phase().replicates()) return false;
         Replication r = s.replication().orElseThrow();

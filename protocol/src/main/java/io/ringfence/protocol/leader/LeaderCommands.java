@@ -17,11 +17,9 @@ import io.ringfence.protocol.session.DecidingState.Acknowledged;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * The rules of deciding: on commands, on timers that are due, and on acknowledgements (ADR 0056).
- */
+/** Decides on commands, due timers and outbox acknowledgements (ADR 0056). */
 final class LeaderCommands {
-    /** Timers and deferred requests in one step, so that the leader keeps responding. */
+    /** Limits the timers and deferred requests per step, so that the leader stays responsive. */
     private static final int STEP_ENTRIES_MAX = 256;
 
     private final LeaderAdmission admission;
@@ -61,7 +59,7 @@ final class LeaderCommands {
         }
     }
 
-    /** At the end of each step. Timers fire after a tick, and while requests wait for them. */
+    /** Runs at the end of each step. Timers fire after a tick, and while requests are deferred. */
     void proceed(LeaderStep step, boolean ticked) {
         if (step.state().phase() != LeaderPhase.SERVING) return;
         if (!ticked && step.replication().deferred().isEmpty()) return;
@@ -75,7 +73,7 @@ final class LeaderCommands {
         if (ticked) catchUpWithWallClock(step);
     }
 
-    /** False when nothing is due. */
+    /** Returns false if nothing is due. */
     private boolean appendNext(LeaderStep step) {
         Replication r = step.replication();
         DeferredRequests deferred = r.deferred();
@@ -121,7 +119,7 @@ final class LeaderCommands {
                 r.ahead().orElseThrow().decide(command, r.log().version(), r.log().format());
         if (r.log().format() < EntryEffects.FORMAT && hasEffects(decided.entry())) {
             if (entries.activateEffects(step)) {
-                // The command has another entry id now.
+                // Activating the data format took the command's entry id, so decide again.
                 propose(step, m, now(step));
                 return;
             }

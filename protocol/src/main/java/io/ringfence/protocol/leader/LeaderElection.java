@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 
-/** The rules of probing and of campaigning for votes. */
+/** The rules of the pre-vote and of the campaign for votes. */
 final class LeaderElection {
     private final SafetyRules rules;
     private final LeaderRecovery recovery;
@@ -47,12 +47,12 @@ final class LeaderElection {
             return;
         }
         if (step.now() - s.election().askedAtMillis() < againMillis(step)) return;
-        // Who is silent for so long may vote for nobody.
+        // A replica that has not responded by now may never vote, so stop counting on it.
         if (s.phase() == LeaderPhase.CAMPAIGNING) giveUpIfLost(step, Collections.emptySortedSet());
         if (step.state().phase() == s.phase() && step.state().id().equals(s.id())) ask(step);
     }
 
-    /** Nodes that just start may not have been there for a probe, which costs them nothing. */
+    /** Pre-votes are resent sooner: they are cheap, and a starting node may have missed one. */
     private static long againMillis(LeaderStep step) {
         long retransmit = step.settings().retransmitMillis();
         return step.state().phase() == LeaderPhase.PROBING
@@ -61,10 +61,10 @@ final class LeaderElection {
     }
 
     /**
-     * An operator wants a new epoch: this leadership ends, and the next tick, which brings what a
-     * fresh leader's id is made of, probes without a pause. That the replicas hear a live leader,
-     * this one, is no hindrance: its local replica is ours. Who does not serve is on its way to a
-     * new epoch.
+     * Forces a new epoch at an operator's request. The leader steps down, and starts a pre-vote
+     * without backoff at the next tick, which supplies the random bits for a new leader id. Recent
+     * heartbeats do not block that pre-vote, because they came from this node. A leader that is not
+     * serving ignores the request, since it is already heading for a new epoch.
      */
     void onPromote(LeaderStep step) {
         if (step.state().phase() != LeaderPhase.SERVING) return;
@@ -84,7 +84,7 @@ final class LeaderElection {
         return new LeaderId(step.localReplica(), name);
     }
 
-    /** Asks every replica that has not answered. A repeated question is harmless. */
+    /** Sends the current phase's request to each replica that has not responded. Idempotent. */
     void ask(LeaderStep step) {
         step.become(step.election().askedAt(step.now()));
         LeaderState s = step.state();
@@ -105,8 +105,8 @@ final class LeaderElection {
     }
 
     /**
-     * Moves the leader when the local replica is silent in several attempts, while a majority of
-     * others answers. After a single attempt it may just be starting.
+     * Transfers leadership if the local replica is unresponsive in several attempts, while a
+     * majority of the others responds. After a single attempt, it may still be starting.
      */
     private void handOverIfSilent(LeaderStep step) {
         SortedMap<ReplicaId, ProbeAnswer> probed = step.election().probed();
@@ -128,7 +128,7 @@ final class LeaderElection {
         if (!probed.containsKey(step.localReplica())) {
             if (often) step.act(new LeaderAction.HandOver(replica + " does not answer"));
         } else if (choice.here().isEmpty()) {
-            // Others have a lower log, which names voters that do answer.
+            // Other replicas have a less up-to-date log, whose voters do respond.
             String reason = replica + " has a log whose new voters do not answer";
             step.act(new LeaderAction.HandOver(reason));
         }
@@ -143,7 +143,7 @@ final class LeaderElection {
         if (!m.nonce().equals(step.election().nonce())) return;
         Optional<LeaderId> heard = other(step, m);
         if (heard.filter(leader -> isGone(step, leader)).isPresent()) {
-            // That replica finds out in a moment, and is asked again at the next tick.
+            // That replica will soon learn that its leader is gone. Retry at the next tick.
             askSoon(step);
             return;
         }
@@ -154,7 +154,7 @@ final class LeaderElection {
         boolean quorum = electorate(step, choice).isMetBy(e.probed().keySet());
         if (!quorum && choice.anywhere().isEmpty()) return;
         for (ProbeAnswer answer : e.probed().values()) {
-            // Leader stickiness: who hears a live leader is not to be disturbed.
+            // Leader stickiness: do not disrupt a replica that has a live leader.
             Optional<LeaderId> other = other(step, answer);
             if (other.isPresent()) {
                 step.standBy(other.get(), answer.from().replica());
@@ -165,14 +165,17 @@ final class LeaderElection {
         else handOverIfUnfit(step, choice);
     }
 
-    /** The leader elsewhere that the replica hears, unless that one made room for this. */
+    /** The remote leader that the replica follows, unless it has resigned in favour of this one. */
     private static Optional<LeaderId> other(LeaderStep step, ProbeAnswer answer) {
         return answer.hears()
                 .filter(leader -> !leader.replica().equals(step.localReplica()))
                 .filter(leader -> !step.state().resigned().equals(Optional.of(leader)));
     }
 
-    /** Who is heard for longer than news may take is there, whatever this node was told. */
+    /**
+     * Whether the leader's node has left the cluster. A leader that replicas still report after
+     * half an election timeout is assumed alive, whatever the cluster membership says.
+     */
     private static boolean isGone(LeaderStep step, LeaderId leader) {
         long probesFor = step.now() - step.state().sinceMillis();
         return !leader.equals(LeaderId.SPENT)
@@ -184,12 +187,12 @@ final class LeaderElection {
         step.become(step.election().askedAt(step.now() - step.settings().retransmitMillis()));
     }
 
-    /** The voters of the highest log that is known; those configured while there is no group. */
+    /** The quorum of the best known log, or of the configured voters before bootstrap. */
     private Quorum electorate(LeaderStep step, LogChoice choice) {
         return choice.members().map(rules::quorum).orElseGet(() -> step.roster().majority());
     }
 
-    /** Whether enough voters answered. A campaign without them would only use up a term. */
+    /** Whether enough voters responded. A campaign without them would only waste a term. */
     private static boolean mayWin(LeaderStep step, LogChoice choice) {
         if (choice.whole().isPresent()) return true;
         SortedMap<ReplicaId, ProbeAnswer> probed = step.election().probed();
@@ -198,7 +201,7 @@ final class LeaderElection {
                 && LogSummary.origin(LogSummary.ofAll(probed)).isPresent();
     }
 
-    /** Moves the leader when the local replica cannot lead, while a majority of others could. */
+    /** Transfers leadership if the local replica is not a voter, while another node could lead. */
     private static void handOverIfUnfit(LeaderStep step, LogChoice choice) {
         Optional<LogSummary> log = choice.anywhere();
         if (log.isEmpty() || choice.isVoterHere(log.get())) return;
@@ -236,11 +239,11 @@ final class LeaderElection {
     }
 
     /**
-     * Once others have too many votes for this candidate to win. If none of them can win either,
-     * the first in the order of names campaigns again at once. Who gives up leaves the others the
-     * time to serve.
+     * Handles a campaign that can no longer win, because too many votes went to rivals. If no rival
+     * can win either (a split vote), the candidate with the lowest replica id campaigns again at
+     * once. A candidate that gives up backs off, so that the winner has time to start serving.
      *
-     * @param open who may still vote for any of them
+     * @param open the replicas that may still vote for any candidate
      */
     private void giveUpIfLost(LeaderStep step, Set<ReplicaId> open) {
         SortedMap<ReplicaId, LeaderId> taken = step.election().taken();
@@ -250,7 +253,7 @@ final class LeaderElection {
         Set<ReplicaId> own = new TreeSet<>(open);
         own.addAll(granted);
         if (needed.isMetBy(own)) {
-            // Only the vote of its own replica is missing, and nobody else can win.
+            // If only the local replica's vote is missing, no rival can win either.
             boolean missed = taken.containsKey(step.localReplica()) && needed.isMetBy(granted);
             if (missed) campaignAgain(step);
             return;
@@ -276,7 +279,7 @@ final class LeaderElection {
         step.makeWay("epoch " + step.state().term() + " went to " + names);
     }
 
-    /** In the next term, and as another leader: no vote of this term counts there. */
+    /** Campaigns in the next term under a new leader id, so that no earlier vote counts. */
     private void campaignAgain(LeaderStep step) {
         LeaderState s = step.state();
         LeaderId fresh = fresh(step, s.clock().chance() + s.term().value());
@@ -284,7 +287,7 @@ final class LeaderElection {
         campaign(step);
     }
 
-    /** Founding a group needs all votes. */
+    /** Bootstrap needs the votes of all initial voters. */
     private Quorum needed(LeaderStep step) {
         List<ReplicaId> founders = step.roster().voters();
         return choice(step)
@@ -293,13 +296,13 @@ final class LeaderElection {
                 .orElseGet(() -> new Quorum(founders, founders.size()));
     }
 
-    /** Noted for people; only a fetch refused ends the attempt. */
+    /** Records the reason for diagnostics. Only a rejected log fetch aborts the attempt. */
     void onRefused(LeaderStep step, Refused m) {
         step.become(step.election().refused(m.from().replica(), m.reason()));
         if (m.boundary() == Boundary.FETCH && step.state().phase() == LeaderPhase.RECOVERING) {
             step.stepDown("the log of " + m.from().replica() + " changed while it was read");
         }
-        // The vote may still be held for the lease of the leader that made room.
+        // The vote may still be held for the read lease of the leader that resigned.
         boolean campaigns = step.state().phase() == LeaderPhase.CAMPAIGNING;
         if (campaigns && step.state().resigned().isPresent()) askSoon(step);
     }

@@ -22,7 +22,7 @@ final class LeaderEntries {
         this.snapshots = snapshots;
     }
 
-    /** Activates the version and the data format that all members know by now. */
+    /** Activates the highest state machine version and data format that all members support. */
     void raiseVersion(LeaderStep step) {
         raiseVersion(step, LeaderVersions.wantedFormat(step.replication()));
     }
@@ -40,8 +40,8 @@ final class LeaderEntries {
         Log before = step.replication().log();
         boolean first = before.version() == 0 && before.lastId().index().isAfter(Index.of(1));
         append(step, raised.get());
-        // A command before the first version that nobody could read has failed. A later release may
-        // read it: its replicas begin behind it.
+        // A command that could not be decoded before the first version was activated has failed. A
+        // later release might decode it, so force a snapshot, after which its replicas start.
         if (first) append(step, new Content.SnapshotMarker());
         step.appended();
     }
@@ -54,13 +54,12 @@ final class LeaderEntries {
         return entry.id();
     }
 
-    /** The entry that would follow the last one. */
     private static Entry following(LeaderStep step, Content content) {
         Index index = step.replication().log().lastId().index().next();
         return Entry.of(new EntryId(step.state().term(), index), timeMillis(step.state()), content);
     }
 
-    /** An entry that says who votes counts from now on. */
+    /** Recomputes the membership. A membership entry takes effect as soon as it is appended. */
     void onNamed(LeaderStep step) {
         Replication r = step.replication();
         Members members = rules.members(r.log(), r.founding(), r.commitIndex());
@@ -76,8 +75,9 @@ final class LeaderEntries {
     }
 
     /**
-     * The replicated clock never falls. It goes at the speed of time, also where it is ahead of the
-     * leader's wall clock; where that is ahead, one entry moves it only so far.
+     * The replicated clock, which never goes back. It advances with the monotonic clock, even while
+     * it is ahead of the leader's wall clock. If the wall clock is ahead, each entry catches up by
+     * at most {@code clockJumpMaxMillis}.
      */
     static long timeMillis(LeaderState s) {
         long wall = s.clock().wallMillis();

@@ -7,13 +7,12 @@ import io.ringfence.protocol.message.Response;
 import java.util.Optional;
 
 /**
- * Decides what a leader does about an error. A transient error of its local replica is retried,
- * with a pause that doubles and is partly random, for {@value #BUDGET_MILLIS} ms at most and never
- * longer than a leader may be without a quorum. After that it steps down, and at once if another
- * leader was elected. A permanent error ends it for good.
+ * Handles a leader's errors. A transient error of the local replica is retried with exponential
+ * backoff and jitter, for at most {@value #BUDGET_MILLIS} ms and never longer than the check-quorum
+ * interval. After that the leader steps down. It steps down at once if another leader was elected.
+ * A permanent error stops it for good.
  */
 final class LeaderFailures {
-    /** How long a local replica may fail. */
     static final long BUDGET_MILLIS = 1_400;
 
     private final LeaderElection election;
@@ -32,14 +31,14 @@ final class LeaderFailures {
         else react(step, failure);
     }
 
-    /** Reacts to a permanent failure. */
+    /** Handles a failure that is not retried. */
     static void react(LeaderStep step, Failure failure) {
         if (failure instanceof Failure.Superseded f) step.makeWay(f.reason());
         else if (failure instanceof Failure.Permanent f) step.poison(f.cause());
         else throw new AssertionError("no reaction to " + failure);
     }
 
-    /** A waiting leader probes anyway. Several failures lead to one retry. */
+    /** Schedules one retry for any number of failures. A waiting leader retries anyway. */
     private static void tryAgain(LeaderStep step, String reason) {
         if (step.state().phase() == LeaderPhase.WAITING) return;
         RetryState retryState = step.state().retryState();
@@ -54,9 +53,7 @@ final class LeaderFailures {
         step.become(step.state().with(retryState.due(next)));
     }
 
-    /**
-     * A local replica that can be read and not written is not well: only what it wrote shows that.
-     */
+    /** A replica may be readable but not writable, so only a write proves that it has recovered. */
     void onLocalReplicaAnswered(LeaderStep step, Response m) {
         RetryState retryState = step.state().retryState();
         boolean tried = retryState.retry().filter(RetryState.Retry::tried).isPresent();
@@ -87,7 +84,7 @@ final class LeaderFailures {
         }
     }
 
-    /** The step that the leader is at. */
+    /** Retries the request of the current phase. */
     private void repeat(LeaderStep step) {
         LeaderPhase phase = step.state().phase();
         if (phase.replicates()) replication.reopenLocalStream(step);

@@ -17,10 +17,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/**
- * Finds replicas whose digest contradicts a quorum's. Such a replica is damaged, and has to be
- * rebuilt.
- */
+/** Quarantines replicas whose digest contradicts a quorum's, so that they are rebuilt. */
 final class LeaderHistory {
     private final SafetyRules rules;
 
@@ -28,7 +25,7 @@ final class LeaderHistory {
         this.rules = rules;
     }
 
-    /** Takes what a voter reports into account, if that is news; may end the leadership. */
+    /** Records a report, and returns whether it was new. May make the leader step down. */
     boolean onReport(LeaderStep step, Standing from, Report report) {
         onMachine(step, from.replica(), !report.restoring());
         Replication r = step.replication();
@@ -56,7 +53,7 @@ final class LeaderHistory {
         return true;
     }
 
-    /** Learners are judged as well. What a quorum applied, only voters tell. */
+    /** Learners are checked for divergence too, but only voters determine the correct digest. */
     private boolean isJudged(Standing from, Members members) {
         boolean learns = from.isVoter() && members.learners().containsKey(from.replica());
         return learns || rules.acknowledgementCounts(from, members);
@@ -74,7 +71,7 @@ final class LeaderHistory {
         if (another) forget(step, replica);
     }
 
-    /** Remembers what a voter acknowledged, for when it is back. */
+    /** Remembers a voter's match index when its stream is closed, to detect lost writes later. */
     void onGivenUp(LeaderStep step, Progress known) {
         Standing by = known.standing().filter(Standing::isVoter).orElse(null);
         if (by == null || known.match().equals(Index.ZERO)) return;
@@ -84,9 +81,9 @@ final class LeaderHistory {
     }
 
     /**
-     * Whether a voter is back without what it had acknowledged in this very epoch: it was put back
-     * from a copy, or its disk lost writes that it had called durable. Its votes may be forgotten
-     * as well, so it becomes a recovering replica.
+     * Quarantines a voter, and returns true, if it has lost entries that it acknowledged in this
+     * epoch: its data was restored from a copy, or its disk lost writes that it reported as
+     * durable. It may have lost its votes too, so it has to become a recovering replica.
      */
     boolean isForgetful(LeaderStep step, Progress p, Standing from, EntryId last) {
         Index had = step.replication().history().hadAcknowledged(p.replica(), from.incarnation());
@@ -103,7 +100,7 @@ final class LeaderHistory {
         return true;
     }
 
-    /** Reports of an earlier incarnation do not count against it. */
+    /** Discards a replica's reports, so that they are not held against its next incarnation. */
     void forget(LeaderStep step, ReplicaId replica) {
         Replication r = step.replication();
         step.become(r.with(r.history().without(replica)));

@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The rules of reads by lease: while a quorum holds its votes for this leader, no other can be
- * elected, and it answers reads without asking anybody.
+ * The rules of lease reads. While a quorum holds its votes for this leader, no other leader can be
+ * elected, so reads are served without contacting the replicas.
  */
 final class LeaderLease {
-    /** So often is a lease renewed in its length. */
+    /** The number of renewals per lease duration. */
     private static final int RENEWALS = 4;
 
     private final SafetyRules rules;
@@ -28,7 +28,7 @@ final class LeaderLease {
     private final long leaseMillis;
 
     /**
-     * @param leaseMillis 0 for a group without lease reads: it asks for nothing
+     * @param leaseMillis 0 disables lease reads
      */
     LeaderLease(SafetyRules rules, LeaderReads reads, long leaseMillis) {
         this.rules = rules;
@@ -36,7 +36,7 @@ final class LeaderLease {
         this.leaseMillis = leaseMillis;
     }
 
-    /** Then time also passes while there are no reads. */
+    /** If so, the leader needs ticks for renewals even while the group is idle. */
     boolean isOffered() {
         return leaseMillis > 0;
     }
@@ -66,8 +66,8 @@ final class LeaderLease {
     }
 
     /**
-     * The vote was held when the answer was written, so from before the question arrived on. It is
-     * held whatever became of the stream since, because a replica that restarts holds its vote.
+     * The lease counts from when the request was sent, which precedes the replica's promise. The
+     * promise survives the stream, because a replica that restarts keeps holding its vote.
      */
     void onVoteHeld(LeaderStep step, VoteHeld m) {
         ReadLease lease = step.state().reads().lease();
@@ -81,8 +81,8 @@ final class LeaderLease {
     }
 
     /**
-     * The read brings the time at which it is looked at: the last tick may be from before a pause.
-     * Without a lease it is confirmed like any other.
+     * The read carries its own timestamp, because the last tick may predate a process pause.
+     * Without a valid lease, it falls back to a quorum read.
      */
     void onLeaseRead(LeaderStep step, LeaseRead m) {
         boolean leads = step.state().phase() == LeaderPhase.SERVING;
@@ -100,8 +100,8 @@ final class LeaderLease {
     }
 
     /**
-     * When a majority began to hold its votes. The local replica has to be among them, so that
-     * another process that becomes this replica waits for its lease too.
+     * The time since which a majority has held its votes. The majority must include the local
+     * replica, so that another process that takes over this replica also waits for the lease.
      */
     private Optional<Moment> begins(LeaderStep step) {
         Replication r = step.replication();
@@ -116,8 +116,8 @@ final class LeaderLease {
     }
 
     /**
-     * The next leader need not wait for this lease. Reads that it allowed stay right, because they
-     * saw the newest state at their time.
+     * Releases the lease, so that the next leader need not wait for it. Reads already allowed under
+     * it stay linearizable, because they saw the newest state at their time.
      */
     static void end(LeaderStep step) {
         if (!step.state().reads().lease().isAsked()) return;
@@ -125,7 +125,7 @@ final class LeaderLease {
         become(step, step.state().reads().lease().ended());
     }
 
-    /** The leader is moving, and continues without a lease until then. */
+    /** A leadership transfer has started. The leader continues without a lease. */
     void onEndLease(LeaderStep step) {
         if (!step.state().phase().replicates()) return;
         end(step);

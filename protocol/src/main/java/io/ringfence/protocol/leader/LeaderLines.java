@@ -4,11 +4,10 @@ import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.message.MessageLines;
 import java.util.Locale;
 
-/** The lines of {@link Describe} for a leader, and for what its rules decide. */
+/** Formats a leader's state and actions as single lines, like {@link Describe}. */
 public final class LeaderLines {
     private LeaderLines() {}
 
-    /** A leader: where it is on its way, and what it knows to be committed. */
     public static String leader(LeaderState s) {
         String tail =
                 s.replication()

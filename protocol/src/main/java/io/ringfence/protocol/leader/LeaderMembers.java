@@ -25,9 +25,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The rules of changing the members of a group, by joint consensus (Raft, dissertation §4.3). A
- * first entry names the new voters together with those before; a second one, appended as soon as
- * both majorities have the first, names the new ones alone.
+ * The rules of membership changes, by joint consensus (Raft dissertation §4.3). The first entry
+ * lists both the old and the new voters. The second, appended as soon as both majorities have the
+ * first, lists only the new voters.
  */
 final class LeaderMembers {
     private final SafetyRules rules;
@@ -40,7 +40,7 @@ final class LeaderMembers {
         this.reads = reads;
     }
 
-    /** What to append for that request, if anything. It is answered when the change is over. */
+    /** The membership to append, if any. The response follows when the change is complete. */
     Optional<Members> onChange(LeaderStep step, ChangeMembers m) {
         if (!step.state().phase().replicates() || !rules.mayChangeIn(step.state().phase())) {
             String reason = LeaderAdmission.notServing(step.state());
@@ -68,7 +68,7 @@ final class LeaderMembers {
                 now.plus(new Membership.Waiting(m.request(), m.change(), now.named(), step.now())));
         if (known) return next(step);
         Members changed = after(m.change(), now.members());
-        // Voters that leave do so once enough of the others have confirmed that they are there.
+        // Voters are removed only after enough of the remaining ones have confirmed a round.
         return changed.areChanging() ? next(step) : Optional.of(changed);
     }
 
@@ -93,7 +93,7 @@ final class LeaderMembers {
         throw new AssertionError("no such change: " + change);
     }
 
-    /** Whether it waits only for learners to have the whole log. */
+    /** Whether the change is already recorded, and only waits for learners to catch up. */
     private static boolean isMeant(MemberChange change, Members m) {
         if (change instanceof MemberChange.Promote c) {
             for (ReplicaId each : c.replicas()) {
@@ -129,13 +129,13 @@ final class LeaderMembers {
         return new Members(voters, before, learners);
     }
 
-    /** One voter has one successor: whoever else was to take its place stays a learner. */
+    /** A voter has one successor. Any other learner that was to replace it stays a learner. */
     private static void forgetSuccessors(SortedMap<ReplicaId, Aim> learners, ReplicaId voter) {
         Aim heir = Aim.toReplace(voter);
         learners.replaceAll((learner, aim) -> aim.equals(heir) ? Aim.NONE : aim);
     }
 
-    /** The members without the voters that are to leave. Empty when none is. */
+    /** The joint membership for a pending removal, if any. Rejects a removal that timed out. */
     private static Optional<Members> removed(LeaderStep step, Membership m) {
         Membership.Waiting removal = m.removal().orElse(null);
         if (removal == null) return Optional.empty();
@@ -158,13 +158,13 @@ final class LeaderMembers {
                 + (level.isEmpty() ? "none does" : "only " + level + " do");
     }
 
-    /** The members with those learners as voters that may vote now. Empty when none may. */
+    /** The joint membership that promotes the learners that are ready; empty if none is. */
     private static Optional<Members> promoted(LeaderStep step, Members now) {
         SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>(now.voters());
         SortedMap<ReplicaId, Aim> learners = new TreeMap<>(now.learners());
         for (ReplicaId each : promotable(step, now)) {
             Aim aim = learners.remove(each);
-            // Another one has just taken that place.
+            // Another learner has just replaced the same voter.
             if (!aim.votes()) {
                 learners.put(each, aim);
                 continue;
@@ -182,9 +182,10 @@ final class LeaderMembers {
     }
 
     /**
-     * The learners that are to vote and have the whole log. Who takes the place of a voter waits
-     * for nobody. The others wait for each other while they answer, as long as the number of voters
-     * would be even: one voter more than an odd number tolerates no further loss.
+     * The learners that are marked for promotion and have caught up. A learner that replaces a
+     * voter is promoted at once. The others wait for each other, while they respond, as long as the
+     * number of voters would be even: an even number tolerates no more failures than the odd number
+     * below it.
      */
     private static Set<ReplicaId> promotable(LeaderStep step, Members now) {
         Set<ReplicaId> successors = new TreeSet<>();
@@ -208,7 +209,8 @@ final class LeaderMembers {
     }
 
     /**
-     * Lets a change begin once a majority of the new voters, and who joins them, has just answered.
+     * Allows a change to start once a majority of the new voters, and every joining voter, has
+     * confirmed a fresh round.
      */
     private Optional<Members> confirmed(LeaderStep step, Optional<Members> joint) {
         Membership m = step.replication().membership();
@@ -227,9 +229,9 @@ final class LeaderMembers {
     }
 
     /**
-     * Those that answer, have read their state, and lack no more than what can be under way.
+     * The replicas that respond, have restored their state, and lag by at most one window.
      *
-     * @param asked the round that they have confirmed at least
+     * @param asked the round that they must have confirmed
      */
     private static Set<ReplicaId> level(
             LeaderStep step, Collection<ReplicaId> replicas, Round asked) {
@@ -243,7 +245,7 @@ final class LeaderMembers {
                     p.standing().filter(Standing::isVoter).isPresent() && !p.program().reader();
             boolean restored = r.history().restored().contains(replica) && p.catchUp().isEmpty();
             boolean near = r.log().lastId().index().minus(p.match()) <= window;
-            // Who is to vote knows that, and has read its disk since.
+            // A future voter must have the entry that marks it, and must have read its disk since.
             Index told = r.fence().max(r.membership().named().index());
             boolean whole = near && !p.match().isBefore(told);
             if (sound && restored && whole && !p.confirmed().isBefore(asked)) level.add(replica);
@@ -251,7 +253,7 @@ final class LeaderMembers {
         return level;
     }
 
-    /** What to append now that time passed, or something was committed; most often nothing. */
+    /** The next membership to append after a tick or a commit; usually empty. */
     Optional<Members> next(LeaderStep step) {
         if (!rules.mayChangeIn(step.state().phase())) return Optional.empty();
         Membership m = step.replication().membership();
@@ -270,8 +272,8 @@ final class LeaderMembers {
     }
 
     /**
-     * New voters that do not confirm their own change would stop everything, even what removes them
-     * again.
+     * Reverts a joint membership that the new voters do not acknowledge in time. They would
+     * otherwise block every commit, including their own removal.
      */
     private static Optional<Members> takenBack(LeaderStep step, Membership m) {
         if (step.now() - m.sinceMillis() < step.settings().checkQuorumMillis() / 2) {
@@ -307,7 +309,7 @@ final class LeaderMembers {
         if (left.size() < m.waiting().size()) step.become(m.with(left));
     }
 
-    /** The local replica was removed, as is committed: another one has to lead. */
+    /** Whether the local replica's removal is committed, so that another replica has to lead. */
     boolean isLeaving(LeaderStep step) {
         Replication r = step.replication();
         Membership m = r.membership();
@@ -315,7 +317,7 @@ final class LeaderMembers {
         return over && !m.members().voters().containsKey(step.localReplica());
     }
 
-    /** A removed replica receives the log until it is gone. */
+    /** A removed replica keeps receiving the log until it stops responding. */
     static void forgetRemoved(LeaderStep step) {
         SortedSet<ReplicaId> all = step.members().all();
         for (Progress p : step.replication().progress().values()) {

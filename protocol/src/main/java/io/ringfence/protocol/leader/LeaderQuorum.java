@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides whose answers count, and whether the leader has a quorum. It also tells whether there is
- * a quorum without a recovering replica, which may then drop its log ({@code docs/adr/0028}).
+ * Decides which acknowledgements count, and whether the leader has a quorum. Also decides whether a
+ * quorum exists without a recovering replica, which may then drop its log (ADR 0028).
  */
 final class LeaderQuorum {
     private final SafetyRules rules;
@@ -22,7 +22,7 @@ final class LeaderQuorum {
         this.rules = rules;
     }
 
-    /** Why the leader has to step down: it has no majority, or no local replica. */
+    /** Check-quorum: the reason to step down, if the quorum or the local replica is lost. */
     Optional<String> lost(LeaderStep step) {
         Replication r = step.replication();
         long limit = step.settings().checkQuorumMillis();
@@ -53,14 +53,14 @@ final class LeaderQuorum {
                 : Optional.empty();
     }
 
-    /** It leads on until everything that it accepted is answered. */
+    /** A removed leader keeps leading until it has responded to every accepted request. */
     private static boolean isRemoved(LeaderStep step) {
         return step.members().voter(step.localReplica()).isEmpty();
     }
 
     /**
-     * New voters that have not confirmed a change of this leader yet are no reason to step down:
-     * the change is taken back.
+     * The new voters of this leader's uncommitted membership change are not required. If they do
+     * not respond, the leader reverts the change instead of stepping down.
      */
     private Quorum needed(LeaderStep step) {
         Replication r = step.replication();
@@ -72,12 +72,12 @@ final class LeaderQuorum {
                 : rules.quorum(members);
     }
 
-    /** Whether it answered within the check-quorum interval. */
+    /** Whether the replica has responded within the check-quorum interval. */
     static boolean isRecent(LeaderStep step, Progress p) {
         return step.now() - p.heardAtMillis() < step.settings().checkQuorumMillis();
     }
 
-    /** Until a replica has answered, the opening of the stream counts as its answer. */
+    /** A replica is assumed to count until its first response. */
     private boolean mayCount(Replication r, Progress p) {
         return p.standing().isEmpty() || counts(r, p);
     }
@@ -88,9 +88,9 @@ final class LeaderQuorum {
     }
 
     /**
-     * The life of a recovering replica that can be rebuilt: a quorum of others holds all that is
-     * committed, in this very epoch, and the state that it makes. Empty while that is not known,
-     * and of a voter.
+     * The incarnation of a recovering replica that can safely be rebuilt, because a quorum of other
+     * replicas holds this epoch's no-op entry and the committed state. Empty until that is known,
+     * and for a voter.
      */
     Optional<Incarnation> rebuilds(LeaderStep step, Progress recovering) {
         Set<ReplicaId> sound = new TreeSet<>();
@@ -101,7 +101,7 @@ final class LeaderQuorum {
         return recovering.standing().filter(Standing::isRecovering).map(Standing::incarnation);
     }
 
-    /** It votes, answers, has the fence entry, and its machine has what its snapshot says. */
+    /** Whether the replica is a responsive voter with the no-op entry and a restored state. */
     boolean isSound(LeaderStep step, ReplicaId replica) {
         Replication r = step.replication();
         Progress p = r.progress().get(replica);

@@ -7,17 +7,14 @@ import io.ringfence.protocol.message.MachineMessage.StateTaken;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Optional;
 
-/**
- * Decides when a leader begins to serve: once its fence entry is committed, and its local replica,
- * which answers the clients, is able to.
- */
+/** Starts serving once the no-op entry is committed and the local replica can answer clients. */
 final class LeaderReadiness {
     private final SafetyRules rules;
     private final Optional<StateAhead> given;
 
     /**
-     * @param given what each leader decides by from its first entry on; empty when the local
-     *     replica's machine hands over its state
+     * @param given the speculative state that every leader starts with; empty if the leader gets it
+     *     from the local state machine
      */
     LeaderReadiness(SafetyRules rules, Optional<StateAhead> given) {
         this.rules = rules;
@@ -28,7 +25,7 @@ final class LeaderReadiness {
         return given;
     }
 
-    /** After the fence entry was appended. */
+    /** Called after the no-op entry is appended. */
     void begin(LeaderStep step) {
         Replication r = step.replication();
         if (given.isEmpty()) askForState(step);
@@ -43,9 +40,9 @@ final class LeaderReadiness {
     void onStateTaken(LeaderStep step, StateTaken m) {
         if (!step.state().phase().replicates()) return;
         Replication r = step.replication();
-        // A late one may be from before what other leaders decided.
+        // A stale state may predate the decisions of other leaders.
         if (r.ahead().isPresent() || m.at().index().isBefore(r.fence())) return;
-        // What follows it may have been cut off the log meanwhile.
+        // The entries after that state may have been compacted meanwhile.
         if (!r.log().holds(m.at())) {
             askForState(step);
             return;
@@ -55,8 +52,8 @@ final class LeaderReadiness {
     }
 
     /**
-     * The local replica answers the clients: one that cannot write, lacks a snapshot, or applies
-     * nothing more, never would.
+     * The local replica responds to the clients, so the leader does not serve while that replica
+     * cannot write, lacks a snapshot, or has halted.
      */
     void serveIfMay(LeaderStep step) {
         if (step.state().phase() != LeaderPhase.FENCING) return;
@@ -74,7 +71,7 @@ final class LeaderReadiness {
         }
     }
 
-    /** Where nobody else could serve either, it stays, and waits for a later release. */
+    /** If no other voter could serve either, the leader stays and waits for an upgrade. */
     private static void waitOrMove(LeaderStep step, String hindrance) {
         if (LeaderVersions.isAbleElsewhere(step)) step.makeRoom(hindrance);
         else waitFor(step, hindrance);
@@ -84,7 +81,7 @@ final class LeaderReadiness {
         step.publish(new ServingState.NotServing(what), step.state().retryState());
     }
 
-    /** The local replica may find out only now that it does not know an entry. */
+    /** The local replica may halt on an unsupported entry after the leader has started serving. */
     void onHalted(LeaderStep step) {
         if (step.state().phase() != LeaderPhase.SERVING) return;
         Progress here = step.replication().progress().get(step.localReplica());

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The rules of linearizable reads. One round of confirmation serves all reads that wait, and
- * nothing is written.
+ * The rules of linearizable reads (Raft's ReadIndex). One heartbeat round confirms all waiting
+ * reads, and nothing is written.
  */
 final class LeaderReads {
     private final SafetyRules rules;
@@ -35,8 +35,8 @@ final class LeaderReads {
     }
 
     /**
-     * A round that is allotted after now. It is to be asked for until it was: one that is under way
-     * is answered first.
+     * Requests a round that starts after the first call. Call again with the returned round until
+     * it has started, because a round in flight completes first.
      */
     Round ask(LeaderStep step, Optional<Round> asked) {
         Round round = asked.orElseGet(() -> step.state().reads().round().next());
@@ -45,7 +45,7 @@ final class LeaderReads {
         return round;
     }
 
-    /** The number is allotted after the reads arrived, so an answer to it is a fresh one. */
+    /** The round is numbered after the reads arrived, so no earlier response can confirm it. */
     private void start(LeaderStep step) {
         Index commit = step.replication().commitIndex();
         step.become(step.state().with(step.state().reads().started(commit)));
@@ -55,7 +55,7 @@ final class LeaderReads {
         confirm(step);
     }
 
-    /** A majority, including the local replica, confirmed that the epoch is still the newest. */
+    /** Releases the round's reads once a quorum has confirmed that the epoch is current. */
     void confirm(LeaderStep step) {
         Reads reads = step.state().reads();
         if (!reads.inFlight() || step.state().phase() != LeaderPhase.SERVING) return;

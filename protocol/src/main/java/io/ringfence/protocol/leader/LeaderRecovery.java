@@ -29,8 +29,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The rules between the vote and the first entry: founding a group, or adopting the best log among
- * the grants.
+ * The rules between the vote and the first entry: bootstrapping a group, or adopting the best log
+ * among the replicas that granted their vote.
  */
 final class LeaderRecovery {
     private final SafetyRules rules;
@@ -41,7 +41,7 @@ final class LeaderRecovery {
         this.replication = replication;
     }
 
-    /** Decides what the votes so far allow. */
+    /** Starts log recovery or bootstrap, if the votes so far allow it. */
     void judge(LeaderStep step) {
         SortedMap<ReplicaId, Granted> grants = step.election().grants();
         if (!grants.containsKey(step.localReplica())) return;
@@ -62,9 +62,9 @@ final class LeaderRecovery {
     }
 
     /**
-     * What all have told of their logs. Who is in the cluster beside the configured voters may be
-     * of a group already; its answer to the probe tells that as well. Its vote, which its disk
-     * would have to take, is not needed.
+     * The log summaries from all pre-vote responses and votes. A replica that is not a configured
+     * voter may already belong to a group. Its pre-vote response shows that, so its vote, which
+     * would require a disk write, is not needed.
      */
     private static SortedMap<ReplicaId, LogSummary> known(LeaderStep step) {
         SortedMap<ReplicaId, LogSummary> known = new TreeMap<>();
@@ -89,7 +89,7 @@ final class LeaderRecovery {
         }
     }
 
-    /** The first entry waits until every voter holds the founding durably. */
+    /** The first entry waits until every voter has stored the bootstrap record durably. */
     void onFoundAccepted(LeaderStep step, FoundAccepted m) {
         Program program = new Program(false, m.version(), m.format());
         step.become(step.election().accepted(m.from().replica(), program));
@@ -100,10 +100,7 @@ final class LeaderRecovery {
         else replication.begin(step, founding, Log.EMPTY, Index.ZERO, History.NONE);
     }
 
-    /**
-     * All replicas that voted are voters of the group now. One of them has the log that it begins
-     * with.
-     */
+    /** Disaster recovery: adopts the recovery source's log, which one of the new voters has. */
     private void recoverOrigin(LeaderStep step, Founding founding) {
         List<LogSummary> founded = new ArrayList<>();
         for (ReplicaId voter : founding.voters().keySet()) {
@@ -115,9 +112,7 @@ final class LeaderRecovery {
         recover(step, founding, step.election().grants().get(best));
     }
 
-    /**
-     * The local replica's own log is read first: it costs nothing, and is most often all there is.
-     */
+    /** Fetches the local replica's log first, which is cheap and usually complete. */
     private void recover(LeaderStep step, Founding group, Granted source) {
         Granted localReplica = step.election().grants().get(step.localReplica());
         Election e = step.election().founding(group);
@@ -178,12 +173,12 @@ final class LeaderRecovery {
                         && m.hint().value() > 0;
         if (!asked) return;
         if (m.after().index().isBefore(m.base().index())) {
-            // The source's log begins later. Continue from there. The local replica gets a snapshot
-            // if it is further behind.
+            // The source has compacted its log, so continue from its base. The local replica gets a
+            // snapshot if it is further behind.
             next(step, new Recovery(r.source(), r.reading(), Log.after(m.base())));
             return;
         }
-        // Every log holds what stands before its first entry: there is no way further back.
+        // All logs match up to the base, so there is nothing further back to try.
         if (m.after().equals(r.log().base())) return;
         Index last = Index.of(Math.min(m.hint().value(), m.after().index().value()) - 1);
         Index kept = last.max(r.log().base().index());
@@ -220,7 +215,7 @@ final class LeaderRecovery {
         return rules.members(r.log(), group, commit.min(r.log().lastId().index()));
     }
 
-    /** Grants of incarnations that the adopted log does not name count for nothing. */
+    /** Votes count only if the adopted log lists the voter with the same incarnation. */
     private void adopt(LeaderStep step, Recovery r) {
         Founding group = step.election().founding().orElseThrow();
         Set<ReplicaId> counted = new TreeSet<>();
@@ -246,9 +241,10 @@ final class LeaderRecovery {
     }
 
     /**
-     * Once, a vote may have been older than a rebuild, and the next campaign gets another one. When
-     * it happens again, the disk was replaced. If it is the local replica's, another node may lead.
-     * Otherwise the leader waits for slower replicas, and chooses the best log again.
+     * Handles too few valid votes. The first time, a vote may just predate a rebuild, and the next
+     * campaign gets a valid one. A second time means that a disk was replaced. If it is the local
+     * replica's disk, leadership is transferred. Otherwise the leader waits for slower replicas,
+     * and chooses the best log again.
      */
     private static void lack(LeaderStep step, boolean localReplica, int counted, int members) {
         Election e = step.election();

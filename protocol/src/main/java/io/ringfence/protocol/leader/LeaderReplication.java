@@ -28,10 +28,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * The rules of replication: opening streams to the replicas, appending entries, and advancing the
- * commit index.
- */
+/** The rules of log replication: opens streams, appends entries, and advances the commit index. */
 final class LeaderReplication {
     private final SafetyRules rules;
     private final LeaderReads reads;
@@ -61,7 +58,7 @@ final class LeaderReplication {
         this.readiness = readiness;
     }
 
-    /** Opens a stream to every replica and appends the fence entry (Raft §5.4.2). */
+    /** Opens a stream to every replica and appends the no-op entry (Raft §5.4.2). */
     void begin(LeaderStep step, Founding group, Log adopted, Index commit, History history) {
         LeaderState s = step.state();
         SortedMap<ReplicaId, Progress> progress = new TreeMap<>();
@@ -109,17 +106,13 @@ final class LeaderReplication {
         step.appended();
     }
 
-    /** Goes on with a change of the members, as far as it is due. */
     private void advanceMembers(LeaderStep step) {
         if (!step.state().phase().replicates()) return;
         members.next(step).ifPresent(next -> change(step, next));
         if (step.state().phase() == LeaderPhase.SERVING && members.isLeaving(step)) leave(step);
     }
 
-    /**
-     * The local replica votes no more. Another one leads as soon as this one has applied, and so
-     * answered, all that was accepted.
-     */
+    /** Transfers leadership once the removed local replica has applied all accepted requests. */
     private void leave(LeaderStep step) {
         Replication r = step.replication();
         if (!r.commitIndex().equals(r.log().lastId().index())) return;
@@ -131,7 +124,7 @@ final class LeaderReplication {
         }
     }
 
-    /** Entries of messages that arrived together are sent together. */
+    /** Sends the entries appended in this step as one batch. */
     void onAppendedAll(LeaderStep step) {
         if (!step.state().phase().replicates()) return;
         for (Progress p : step.replication().progress().values()) LeaderAppends.fill(step, p);
@@ -143,7 +136,7 @@ final class LeaderReplication {
             step.become(step.state().late());
             return;
         }
-        // The stream stays closed, and the replica is asked again until it is recovering.
+        // The stream stays closed, and the handshake is retried until the replica is recovering.
         if (history.isForgetful(step, p, m.from(), m.last())) return;
         Log log = step.replication().log();
         Index held = rules.matchAtOpening(log, m.last());
@@ -160,12 +153,12 @@ final class LeaderReplication {
         if (!step.state().phase().replicates()) return;
         entries.raiseVersion(step);
         replicateTo(step, m.from().replica());
-        // A replica that was sent nothing may still have a different end of its log.
+        // Even with nothing to send, the replica's log may end in conflicting entries.
         Progress current = step.replication().progress().get(m.from().replica());
         if (current.inFlight().isEmpty()) LeaderAppends.beat(step, current);
     }
 
-    /** The replica restarted, or is another incarnation: begin again with it. */
+    /** The replica has restarted, or is another incarnation, so it needs a new stream. */
     void onStreamUnknown(LeaderStep step, StreamUnknown m) {
         Progress p = step.replication().progress().get(m.from().replica());
         if (p.open() && m.stream().equals(p.stream())) streams.reopen(step, p, m.from());
@@ -193,14 +186,14 @@ final class LeaderReplication {
         advanceMembers(step);
     }
 
-    /** Replicas that kept their logs may learn at once that they can drop them. */
+    /** Retries the handshake at once for recovering replicas that may now drop their logs. */
     private void openToRecovering(LeaderStep step) {
         for (Progress p : step.replication().progress().values()) {
             if (!p.open() && quorum.rebuilds(step, p).isPresent()) streams.openAgain(step, p);
         }
     }
 
-    /** A recovering replica keeps its log, and is asked again. */
+    /** A recovering replica rejects the stream until it may drop its log. */
     void onRefused(LeaderStep step, Refused m) {
         Progress p = step.replication().progress().get(m.from().replica());
         Progress recovering = p.asRecovering(m.from());
@@ -216,7 +209,7 @@ final class LeaderReplication {
         Progress rewound = sender.get().rewound(m.from(), m.hint().min(end), m.round(), step.now());
         step.become(step.replication().with(rewound));
         Index base = step.replication().log().base().index();
-        // An old answer may come late, when it has long matched what is cut.
+        // A delayed response may arrive after the replica has already matched the compacted part.
         if (!m.hint().isAfter(base) && rewound.match().isBefore(base)) {
             snapshots.fallBehind(step, m.from().replica());
         }
@@ -224,7 +217,7 @@ final class LeaderReplication {
         replicateTo(step, m.from().replica());
     }
 
-    /** Nodes came to the cluster, or left it. */
+    /** Called when nodes have joined or left the cluster. */
     void onPresent(LeaderStep step) {
         if (step.state().phase().replicates()) snapshots.offerWaiting(step);
     }
@@ -234,15 +227,15 @@ final class LeaderReplication {
         sender.ifPresent(p -> snapshots.onProgress(step, p, m));
     }
 
-    /** The progress that the answer belongs to. Empty for an older stream or incarnation. */
+    /** The progress of the response's sender. Empty for an older stream or incarnation. */
     private Optional<Progress> progressOf(LeaderStep step, Standing from, StreamId stream) {
         Progress p = step.replication().progress().get(from.replica());
         if (!p.open() || !stream.equals(p.stream())) {
             step.become(step.state().late());
             return Optional.empty();
         }
-        // A late copy of a handshake may open the same stream to the next life of a wiped or
-        // damaged replica: what the life before matched is gone, so begin again with it.
+        // A delayed duplicate of the handshake may open the same stream to the next incarnation of
+        // a wiped or damaged replica. The old match index is then invalid, so open a new stream.
         if (isSameIncarnation(p, from)) return Optional.of(p);
         streams.reopen(step, p, from);
         return Optional.empty();
@@ -258,9 +251,9 @@ final class LeaderReplication {
     }
 
     /**
-     * When a recovering voter has all committed entries, and has read what is on its disk, an entry
-     * names it as the voter. It counts after it confirmed that this entry is committed, so a
-     * majority without it committed the entry.
+     * Appends an entry that readmits a recovering voter, once that replica has all committed
+     * entries and has restored its state. The replica counts only after it confirms that this entry
+     * is committed, so a majority without it has committed the entry.
      */
     private void readmit(LeaderStep step, ReplicaId replica) {
         Replication r = step.replication();
@@ -269,7 +262,7 @@ final class LeaderReplication {
         boolean serving = step.state().phase() == LeaderPhase.SERVING;
         if (!serving || standing == null || !standing.isRecovering()) return;
         if (step.members().voter(replica).isEmpty()) {
-            // Nobody needs its log or its vote, so it joins instead.
+            // Its log and its vote are not needed, so it joins instead of being readmitted.
             if (p.open() && LeaderStreams.joins(step, replica).isPresent()) {
                 streams.reopen(step, p, standing);
             }
@@ -317,7 +310,7 @@ final class LeaderReplication {
         if (localReplica.open()) LeaderAppends.tellCommit(step, localReplica);
     }
 
-    /** Begins again with the local replica, which failed and forgot its stream. */
+    /** Reopens the stream to the local replica, which has failed and lost it. */
     void reopenLocalStream(LeaderStep step) {
         Progress localReplica = step.replication().progress().get(step.localReplica());
         if (localReplica.open()) {
@@ -347,10 +340,10 @@ final class LeaderReplication {
         boolean unanswered = now - p.askedAtMillis() >= settings.retransmitMillis();
         boolean silent = now - p.heardAtMillis() >= settings.checkQuorumMillis();
         if (!p.open()) {
-            // The same stream again: however slow the answer is, it is to a question that stands.
+            // Reuse the stream id, so that a slow response is still valid when it arrives.
             if (unanswered) streams.openAgain(step, p);
         } else if (silent && unanswered) {
-            // Whatever happened, the replica gets one small message at a time from now on.
+            // Fall back to the handshake, so that the replica gets one small message at a time.
             streams.reopen(step, p, p.standing().orElseThrow());
         } else if (unanswered && !p.inFlight().isEmpty()) {
             step.become(step.replication().with(p.lost(now)));

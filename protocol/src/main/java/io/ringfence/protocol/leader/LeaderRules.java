@@ -63,8 +63,8 @@ public final class LeaderRules {
     }
 
     /**
-     * @param ahead what each leader decides on commands by; empty when that is a state, which the
-     *     local replica's machine hands over
+     * @param ahead the speculative state that every leader starts with; empty if the leader gets it
+     *     from the local state machine
      */
     public LeaderRules(
             SafetyRules rules,
@@ -87,17 +87,11 @@ public final class LeaderRules {
         this.failures = new LeaderFailures(election, recovery, replication);
     }
 
-    /**
-     * @param settings the same as the replicas of the group have
-     * @param times the same as the replicas of the group have
-     */
+    /** The arguments must equal those of the group's replicas. */
     public static LeaderRules of(SnapshotSettings settings, Follower.Times times) {
         return new LeaderRules(SafetyRules.ALL, settings, times.leaseMillis());
     }
 
-    /**
-     * @param ahead as in the constructor
-     */
     public static LeaderRules of(
             SnapshotSettings settings,
             SnapshotSkipping skipping,
@@ -147,7 +141,7 @@ public final class LeaderRules {
         return LeaderCommands.wakeAtMillis(state);
     }
 
-    /** Whether time should pass for that leader soon: it has something to say that can wait. */
+    /** Whether the leader needs a tick soon, to send the commit index to a replica. */
     public static boolean hasMoreToSay(LeaderState state) {
         return LeaderAppends.owesCommit(state);
     }
@@ -187,7 +181,7 @@ public final class LeaderRules {
     private void onPresent(LeaderStep step, ReplicasPresent m) {
         boolean news = !step.state().present().equals(m.replicas());
         step.become(step.state().with(m.replicas()));
-        // Whoever came or went may be what this one waited for.
+        // The node that joined or left may be the one that this leader was waiting for.
         if (news && step.state().phase() == LeaderPhase.WAITING) {
             step.become(step.state().waiting(step.now(), step.state().retryState()));
         }
@@ -208,9 +202,9 @@ public final class LeaderRules {
         lease.onTick(step);
     }
 
-    /** An answer with a newer term ends a leader of an older one. */
+    /** A response with a newer term makes the leader step down. */
     private void onAnswer(LeaderStep step, Response m) {
-        // Ignores answers of replicas that are not part of the group.
+        // Ignores responses from replicas outside the group.
         boolean known =
                 step.state().phase().replicates()
                         ? step.replication().progress().containsKey(m.from().replica())
@@ -227,7 +221,7 @@ public final class LeaderRules {
             LeaderFailures.react(step, new Failure.Superseded(reason));
             return;
         }
-        // A mailbox outlives a campaign: what answers an older one says nothing of this one.
+        // The mailbox outlives a campaign, so it may hold responses to an earlier one.
         if (!m.leader().equals(step.state().id())) {
             step.become(step.state().late());
             return;
@@ -268,7 +262,7 @@ public final class LeaderRules {
         } else if (phase.replicates() && m instanceof VoteHeld a) {
             lease.onVoteHeld(step, a);
         } else {
-            // An answer for an earlier phase, such as a late vote. It changes nothing.
+            // A response for an earlier phase, such as a late vote, changes nothing.
             step.become(step.state().late());
         }
     }

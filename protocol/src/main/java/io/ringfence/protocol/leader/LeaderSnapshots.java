@@ -17,11 +17,11 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 
 /**
- * The rules of snapshots on the leader's side. It offers a snapshot that one replica holds to
- * another that needs it, and cuts its own log behind the snapshots of all.
+ * The leader's rules for snapshots. The leader offers one replica's snapshot to another replica
+ * that needs it, and compacts its own log behind the replicas' snapshots.
  */
 final class LeaderSnapshots {
-    /** A snapshot waits for the reports of all voters for this many check-quorum intervals. */
+    /** The check-quorum intervals to wait for the voters' digests, or for a stalled transfer. */
     private static final int PATIENCE = 2;
 
     private static final int DOUBLINGS_MAX = 20;
@@ -44,7 +44,7 @@ final class LeaderSnapshots {
         return newest.isAfter(Index.ZERO) || !step.replication().history().held().isEmpty();
     }
 
-    /** The replica needs what is cut: it is offered a snapshot instead of entries. */
+    /** The replica needs compacted entries, so it is offered a snapshot instead. */
     void fallBehind(LeaderStep step, ReplicaId replica) {
         Progress p = step.replication().progress().get(replica);
         if (p.catchUp().isPresent()) return;
@@ -53,7 +53,7 @@ final class LeaderSnapshots {
         offer(step, behind);
     }
 
-    /** The newest that somebody else holds, and that is not in doubt. */
+    /** Offers the best trusted snapshot that another replica holds. */
     private void offer(LeaderStep step, Progress p) {
         SnapshotCatchUp catchUp = p.catchUp().orElseThrow();
         Holder best = null;
@@ -74,8 +74,8 @@ final class LeaderSnapshots {
     private record Holder(ReplicaId replica, Snapshot snapshot) {}
 
     /**
-     * Prefers the transfer that has begun, then the newest snapshot, and other nodes to the
-     * leader's, which has enough to do.
+     * Prefers the snapshot that is partly transferred, then the newest one, then a source other
+     * than the leader's node, which is the busiest.
      */
     private static boolean isBetter(LeaderStep step, SnapshotCatchUp catchUp, Holder a, Holder b) {
         boolean begun = catchUp.begun().equals(Optional.of(a.snapshot.id()));
@@ -99,7 +99,7 @@ final class LeaderSnapshots {
         return useful && isTrusted(step, h.snapshot, recovering);
     }
 
-    /** Whether another replica may take over a state, by what the voters reported. */
+    /** Whether the voters' digests allow another replica to install the snapshot. */
     private boolean isTrusted(LeaderStep step, Snapshot snapshot, boolean recovering) {
         Replication r = step.replication();
         SortedMap<ReplicaId, Fingerprint> here = r.history().at(snapshot.index());
@@ -119,8 +119,9 @@ final class LeaderSnapshots {
     }
 
     /**
-     * True of a voter that has applied that much, and of who may turn out to be one. Who has not
-     * answered this leader at all, or has left the cluster, is most often dead.
+     * Whether the replica may still report a digest at that index: it is, or may turn out to be, a
+     * voter that has the entry. A replica that has never responded to this leader, or has left the
+     * cluster, is assumed to be down.
      */
     private boolean mayYetSpeak(LeaderStep step, Progress p, Index at) {
         if (!LeaderQuorum.isRecent(step, p) || step.isGone(p.replica())) return false;
@@ -143,7 +144,7 @@ final class LeaderSnapshots {
                         s.term(), s.id(), to.stream(), offer.snapshot(), offer.source()));
     }
 
-    /** Says the offer again; a source that gives nothing more is replaced by another. */
+    /** Resends the offer, or switches to another source if the transfer has stalled. */
     void onTick(LeaderStep step, ReplicaId replica) {
         Progress p = step.replication().progress().get(replica);
         if (p.catchUp().isEmpty() || !p.open()) return;
@@ -178,7 +179,7 @@ final class LeaderSnapshots {
                                 .map(o -> o.snapshot().id())
                                 .equals(Optional.of(m.snapshot()));
         if (!of) return;
-        // The report is about a source that was replaced meanwhile.
+        // Ignore a problem with a source that has since been replaced.
         boolean useless =
                 m.trouble().isPresent()
                         && catchUp.offer().orElseThrow().source().equals(m.source());
@@ -205,19 +206,19 @@ final class LeaderSnapshots {
         if (!p.match().isBefore(r.log().base().index())) {
             step.become(r.with(p.caughtUp()));
         } else if (offer != null && !p.match().isBefore(offer.snapshot().index())) {
-            // It has what it was offered, and the log was cut further meanwhile.
+            // The replica has installed the snapshot, but the log was compacted further meanwhile.
             overrun(step, p);
             offer(step, p.behind(p.catchUp().get().anew(step.now())));
         }
     }
 
-    /** A replica reported what it holds. */
+    /** Called after a replica has reported a new snapshot or digest. */
     void onHeld(LeaderStep step) {
         compact(step);
         offerWaiting(step);
     }
 
-    /** There may be something to offer now to those that had to wait. */
+    /** Retries for the replicas for which no snapshot was available. */
     void offerWaiting(LeaderStep step) {
         for (Progress p : step.replication().progress().values()) {
             boolean waiting = p.catchUp().isPresent() && p.catchUp().get().offer().isEmpty();
@@ -232,8 +233,8 @@ final class LeaderSnapshots {
     }
 
     /**
-     * Whether more is held than for who lags may be. The bound doubles each time that a replica was
-     * overrun, so that a resynchronisation ends, however much is written meanwhile.
+     * Whether the log retained for lagging replicas exceeds its limit. The limit doubles each time
+     * compaction overtakes a replica, so that a resync finishes at any write rate.
      */
     private boolean isFull(Replication r) {
         long stateBytes =
@@ -245,9 +246,7 @@ final class LeaderSnapshots {
         return held >> Math.min(times, DOUBLINGS_MAX) > settings.heldBytesMax();
     }
 
-    /**
-     * Removes entries from the leader's memory that are in snapshots, and that no replica lacks.
-     */
+    /** Drops the in-memory entries that are in snapshots, and that no replica lacks. */
     private void compact(LeaderStep step) {
         Replication r = step.replication();
         Index cut = r.log().base().index();
@@ -267,7 +266,7 @@ final class LeaderSnapshots {
         }
     }
 
-    /** The last index that every replica which answers has, or will have with what it receives. */
+    /** The highest index that every responsive replica has, or will have after its snapshot. */
     private static Index needed(LeaderStep step) {
         Replication r = step.replication();
         Index needed = r.log().lastId().index();
@@ -280,7 +279,7 @@ final class LeaderSnapshots {
         return needed;
     }
 
-    /** Cuts behind snapshots that can be offered, and behind any when memory runs short. */
+    /** Compacts behind snapshots that can be offered, and behind any when memory runs short. */
     private boolean isCut(LeaderStep step, Snapshot s) {
         Replication r = step.replication();
         boolean committed = r.log().holds(s.at()) && !s.index().isAfter(r.commitIndex());

@@ -19,19 +19,15 @@ import java.util.TreeSet;
 /**
  * The state of a leader. It is lost with the process, and rebuilt from the replicas.
  *
- * @param seat where it sits; never changes
- * @param clock as the last tick brought it
- * @param phase on the way to serve
- * @param sinceMillis when the phase began, or last made progress
- * @param wakeAtMillis when it probes again, while it waits
- * @param retryState what was tried in vain
- * @param term of its campaign, then its epoch
- * @param id fresh for each campaign
- * @param highest the highest term that any answer said
- * @param serving as published
- * @param present the replicas whose nodes are in the cluster, as the node last said
- * @param resigned the leader that made room for this one, if one did
- * @param lateAnswers how many answers to an older campaign, stream or epoch it ignored
+ * @param sinceMillis when the phase started, or last made progress
+ * @param wakeAtMillis when a waiting leader starts its next pre-vote
+ * @param term the term of the campaign, which becomes the leader's epoch
+ * @param id a new one for each campaign
+ * @param highest the highest term seen in any response
+ * @param serving the last published serving state
+ * @param present the replicas whose nodes are in the cluster, as last reported by this node
+ * @param resigned the leader that stepped down in favour of this one, if any
+ * @param lateAnswers the number of ignored responses to an older campaign, stream or epoch
  */
 @RecordBuilder
 @RecordBuilder.Options(
@@ -54,10 +50,10 @@ public record LeaderState(
         SortedSet<ReplicaId> present,
         Optional<LeaderId> resigned,
         long lateAnswers) {
-    /** The node and group of a leader. */
+    /** The leader's group, local replica and settings, which never change. */
     public record Seat(Roster roster, ReplicaId localReplica, LeaderSettings settings) {}
 
-    /** Time and chance as the last tick brought them. */
+    /** The time and the random bits of the last tick. */
     public record Clock(long nowMillis, long wallMillis, long chance) {
         Moment moment() {
             return new Moment(nowMillis, wallMillis);
@@ -86,25 +82,25 @@ public record LeaderState(
                 0);
     }
 
-    /** All replicas that may vote, wherever their names are from. */
+    /** The configured voters, and all replicas whose nodes are in the cluster. */
     SortedSet<ReplicaId> everybody() {
         SortedSet<ReplicaId> all = new TreeSet<>(seat.roster().voters());
         all.addAll(present);
         return all;
     }
 
-    /** Whether it may be about to replace the leader of that term, or has done so. */
+    /** Whether this leader's term is newer than {@code other}, whose leader it may supersede. */
     public boolean isAheadOf(Term other) {
         return other.isBefore(term);
     }
 
-    /** The entry that its epoch began with; empty while it does not serve. */
+    /** The id of this epoch's no-op entry; empty unless the leader is serving. */
     public Optional<EntryId> fence() {
         if (phase != LeaderPhase.SERVING) return Optional.empty();
         return replication.map(r -> new EntryId(term, r.fence()));
     }
 
-    /** The number of reads that it answered by its lease in its current epoch. */
+    /** The number of lease reads served in the current epoch. */
     public long readsByLease() {
         return reads.lease().answered();
     }

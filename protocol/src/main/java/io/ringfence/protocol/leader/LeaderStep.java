@@ -67,7 +67,7 @@ final class LeaderStep {
         return state.clock().nowMillis();
     }
 
-    /** An entry was proposed that is to leave when this turn is over. */
+    /** Notes that an entry was appended, to be sent at the end of this step. */
     void appended() {
         appended = true;
     }
@@ -91,19 +91,19 @@ final class LeaderStep {
         if (news) actions.add(new LeaderAction.Publish(serving));
     }
 
-    /** Ends whatever this leader was: all that waits is answered, exactly once. */
+    /** Ends the leadership or the campaign. Every pending request gets exactly one response. */
     void stepDown(String reason) {
         end(new ServingState.NotServing(reason), reason, state.retryState().failed());
     }
 
-    /** Another node is to lead: this one leaves it the time to, and then asks who does. */
+    /** Steps down for a leadership transfer, and waits one election timeout before a pre-vote. */
     void makeRoom(String reason) {
         act(new LeaderAction.HandOver(reason));
         stepDown(reason);
         become(state.waiting(now() + settings().electionTimeoutMillis(), state.retryState()));
     }
 
-    /** Another candidate was faster. It is given the time to serve. */
+    /** Steps down for a faster candidate, and backs off so that it has time to start serving. */
     void makeWay(String reason) {
         stepDown(reason);
         long pause = settings().electionTimeoutMillis() / 2;
@@ -111,15 +111,15 @@ final class LeaderStep {
         become(state.waiting(now() + pause, state.retryState()));
     }
 
-    /** Waiting for a live leader is not a failure, so the pause does not grow. */
+    /** Steps down without counting a failure, so the backoff does not grow. */
     void standBy(String reason) {
         end(new ServingState.NotServing(reason), reason, state.retryState().over());
     }
 
     /**
-     * Another leader is alive, as {@code hearing} says, or has its vote. The history of earlier
-     * failures stays for a replica that only restarted. Otherwise the leader of a full disk, whose
-     * replica restarts again and again, would never move.
+     * Steps down because {@code hearing} follows a live leader, or holds its vote. If that replica
+     * has only restarted, the failure count is kept. Otherwise a leader whose replica keeps
+     * restarting on a full disk would never transfer its leadership.
      */
     void standBy(LeaderId other, ReplicaId hearing) {
         String reason = NotServingReasons.disturbed(hearing, other);
@@ -129,7 +129,7 @@ final class LeaderStep {
         end(new ServingState.NotServing(reason), reason, then);
     }
 
-    /** Like {@link #stepDown}, for ever. */
+    /** Steps down permanently. */
     void poison(String cause) {
         end(new ServingState.Poisoned(cause), cause, state.retryState().failed());
     }
@@ -161,22 +161,21 @@ final class LeaderStep {
         }
     }
 
-    /** The members as the leader's log names them. */
+    /** The membership according to the leader's log, committed or not. */
     Members members() {
         return replication().membership().members();
     }
 
-    /** All replicas that may vote, wherever their names are from. */
     SortedSet<ReplicaId> present() {
         return state.everybody();
     }
 
-    /** Whether the node of that replica is not in the cluster, as the node of this leader said. */
+    /** Whether this node has reported that the replica's node is not in the cluster. */
     boolean isGone(ReplicaId replica) {
         return !state.present().isEmpty() && !state.present().contains(replica);
     }
 
-    /** Doubles each time up to the election timeout; half of it is chance. */
+    /** Exponential backoff, capped at the election timeout. Half of it is random jitter. */
     long pauseMillis(int times) {
         LeaderSettings settings = settings();
         int doublings = Math.min(times, 10);

@@ -11,7 +11,7 @@ import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.message.Message.OpenStream;
 import java.util.Optional;
 
-/** The rules of opening streams to the replicas, and of what each is told with it. */
+/** Opens replication streams to the replicas, and builds the handshake for each. */
 final class LeaderStreams {
     private final LeaderQuorum quorum;
     private final LeaderHistory history;
@@ -21,7 +21,7 @@ final class LeaderStreams {
         this.history = history;
     }
 
-    /** To a replica that has none yet. */
+    /** Opens a stream to a replica that has none yet. */
     void openFirst(LeaderStep step, ReplicaId replica) {
         StreamId fresh = step.replication().lastStream().next();
         Progress opening = Progress.opening(replica, fresh, step.now());
@@ -40,8 +40,9 @@ final class LeaderStreams {
     }
 
     /**
-     * The last entry up to which it is committed that nobody votes under that id. What a leader
-     * inherited as committed says nothing about that until it serves.
+     * The last committed entry, if that replica id is a voter in neither the committed nor the
+     * latest membership. Empty until the leader serves, because an inherited commit index may be
+     * stale.
      */
     static Optional<EntryId> joins(LeaderStep step, ReplicaId replica) {
         if (step.state().phase() != LeaderPhase.SERVING) return Optional.empty();

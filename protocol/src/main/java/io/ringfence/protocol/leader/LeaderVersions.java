@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /**
- * The rules of releases. Commands count by a version of the state machine's rules, which rises once
- * every member has told a higher one. Who does not know the version, or met an entry that its
- * release does not know, applies nothing more, and cannot serve. The data format rises in the same
- * way, and in the same kind of entry (ADR 0049).
+ * The rules of rolling upgrades. Commands are applied under the active state machine version, which
+ * rises once every member has reported a higher one. A replica that does not support the active
+ * version or an entry halts, and cannot serve. The data format rises in the same way, and in the
+ * same kind of entry (ADR 0049).
  */
 final class LeaderVersions {
     private LeaderVersions() {}
@@ -64,7 +64,7 @@ final class LeaderVersions {
                 + String.join(", ", missing);
     }
 
-    /** A member whose stream was closed may be on its way back to the earlier build. */
+    /** A member whose stream was closed may be rolling back to an earlier release. */
     private static int knownFormat(Progress p) {
         boolean closed = !p.open() && p.standing().isPresent();
         return closed ? 0 : p.program().format();
@@ -79,12 +79,12 @@ final class LeaderVersions {
         return common;
     }
 
-    /** Why nobody could serve from that replica; empty when one could, as far as is known. */
+    /** Why a leader could not serve from that replica; empty if no obstacle is known. */
     static Optional<String> hindrance(LeaderStep step, Progress p) {
         if (p.halted().isPresent()) return p.halted();
         int version = step.replication().log().version();
         Program program = p.program();
-        // Who is not there yet tells nothing.
+        // A replica without an open stream has not reported its version yet.
         if (!p.open()) return Optional.empty();
         if (program.version() >= version) return unknownFormat(step.replication().log(), p);
         return Optional.of(
@@ -111,7 +111,7 @@ final class LeaderVersions {
                         + ": upgrade Ringfence on that node");
     }
 
-    /** Who holds up the first version, for people. */
+    /** A status message that lists the members that block the first version. */
     static String untold(LeaderStep step) {
         List<String> silent = new ArrayList<>();
         for (ReplicaId member : step.members().all()) {
@@ -123,7 +123,7 @@ final class LeaderVersions {
                 + String.join(", ", silent);
     }
 
-    /** Whether another voter that answers could serve. Otherwise it is of no use to move. */
+    /** Whether another responsive voter could serve, so that a leadership transfer would help. */
     static boolean isAbleElsewhere(LeaderStep step) {
         Replication r = step.replication();
         for (Progress p : r.progress().values()) {

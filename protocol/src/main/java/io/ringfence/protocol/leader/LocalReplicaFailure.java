@@ -14,17 +14,17 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 
 /**
- * Decides when a leader whose local replica cannot write moves to another node: once a quorum of
- * the others has written what it has not. If that never happens, one other replica is enough after
- * several attempts, as long as a quorum answers. If nobody can write, for example because all share
- * a full disk, the leader stays, since no other node would do better.
+ * Decides when to transfer leadership because the local replica cannot write: once a quorum of the
+ * other replicas has written an entry that it lacks. After several attempts one other replica is
+ * enough, as long as a quorum responds. If no replica can write, for example because all share a
+ * full disk, the leader stays, since no other node would do better.
  */
 final class LocalReplicaFailure {
     static final int ATTEMPTS = 2;
 
     private LocalReplicaFailure() {}
 
-    /** Ends this leadership; another node is to lead at once, if its replica can. */
+    /** Steps down, and transfers leadership if other replicas can write. */
     static void stepDown(LeaderStep step, String reason) {
         if (othersWrite(step)) step.makeRoom(reason);
         else step.stepDown(reason);
@@ -48,12 +48,12 @@ final class LocalReplicaFailure {
         return enough && majority.isMetBy(answering);
     }
 
-    /** Learners cannot do without the voters. */
+    /** Learners do not count, because they cannot form a quorum. */
     private static boolean isVoter(LeaderStep step, Standing by) {
         return SafetyRules.ALL.acknowledgementCounts(by, step.members());
     }
 
-    /** They granted the term, and the local replica did not. */
+    /** Whether a quorum of other replicas has voted, while the local replica has not. */
     static boolean othersVote(LeaderStep step) {
         if (step.state().phase() != LeaderPhase.CAMPAIGNING) return false;
         SortedMap<ReplicaId, Response.Granted> grants = step.election().grants();

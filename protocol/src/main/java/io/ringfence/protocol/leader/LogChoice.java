@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds the log that a leader may adopt: the highest one that a quorum of its own voters elects. So
- * a log that names new voters who are dead stops nobody, as long as others have a lower one.
+ * Finds the log that a leader may adopt: the most up-to-date one that a quorum of its own voters
+ * elects. A log whose new voters are down therefore does not block an election, as long as other
+ * replicas have an older one.
  */
 final class LogChoice {
     private final SafetyRules rules;
@@ -24,7 +25,8 @@ final class LogChoice {
     private final List<LogSummary> votes;
 
     /**
-     * @param answers what replicas tell of their logs; those that lost something do not count
+     * @param answers the replicas' log summaries; those of recovering and empty replicas are
+     *     ignored
      */
     LogChoice(SafetyRules rules, ReplicaId localReplica, Collection<LogSummary> answers) {
         this.rules = rules;
@@ -45,8 +47,8 @@ final class LogChoice {
     }
 
     /**
-     * The group of the best log. While all logs are empty, the founding with the highest term,
-     * because a founding is provisional until then.
+     * The group of the best log. While all logs are empty, a bootstrap is provisional, and the one
+     * with the highest term wins.
      */
     private Optional<Founding> groupOf(List<LogSummary> founded) {
         LogSummary best = rules.best(founded, localReplica);
@@ -59,29 +61,29 @@ final class LogChoice {
         return Optional.of(newest);
     }
 
-    /** A vote of another founding is void: provisional, or of another group of that name. */
+    /** Votes from another bootstrap do not count: it was provisional, or is a namesake group. */
     private static boolean isOf(LogSummary vote, Founding group, boolean blank) {
         boolean same = vote.founding().equals(Optional.of(group));
         boolean named = group.names(vote.from().replica(), vote.from().incarnation());
         return same && (!blank || named);
     }
 
-    /** The group that these replicas are of; empty when none of them is of any. */
+    /** The group that the replicas belong to; empty if none belongs to a group. */
     Optional<Founding> group() {
         return group;
     }
 
-    /** The choice of a leader here, whose local replica has to be among those who elect. */
+    /** The log that a leader on this node may adopt. The local replica must be an elector. */
     Optional<LogSummary> here() {
         return choose(true);
     }
 
-    /** The same, unless the group was founded anew from a log that this one does not hold. */
+    /** Like {@link #here}, but empty if the log lacks the recovery source's entries. */
     Optional<LogSummary> whole() {
         return here().filter(log -> rules.holdsOrigin(group.orElseThrow(), log.last()));
     }
 
-    /** The choice of a leader on any node. */
+    /** The log that a leader on any node may adopt. */
     Optional<LogSummary> anywhere() {
         return choose(false);
     }
@@ -111,8 +113,8 @@ final class LogChoice {
     }
 
     /**
-     * Until a change of members, an answer does not say who was readmitted. The log does, once it
-     * is read. Who joined later says that it does not vote yet.
+     * Before the first membership change, a summary does not show readmissions, which are checked
+     * once the log is fetched. A replica that joined later reports that it is not a voter yet.
      */
     private boolean isVoter(LogSummary vote, LogSummary log) {
         if (log.members().isPresent()) return rules.grantCounts(vote.from(), log.members().get());
@@ -121,7 +123,7 @@ final class LogChoice {
         return !joined && members(log).voters().containsKey(vote.from().replica());
     }
 
-    /** Whether the local replica answered, and is a voter by that log. */
+    /** Whether the local replica has responded, and is a voter according to {@code log}. */
     boolean isVoterHere(LogSummary log) {
         for (LogSummary vote : votes) {
             if (vote.from().replica().equals(localReplica)) return isVoter(vote, log);
@@ -129,12 +131,12 @@ final class LogChoice {
         return false;
     }
 
-    /** Whether the highest log names the local replica as a voter, be it as another life. */
+    /** Whether the best log lists the local replica as a voter, in any incarnation. */
     boolean mayVoteHere() {
         return members().filter(m -> m.voter(localReplica).isPresent()).isPresent();
     }
 
-    /** The members as the highest log names them; empty when nobody is of any group. */
+    /** The membership according to the best log; empty if no replica belongs to a group. */
     Optional<Members> members() {
         if (votes.isEmpty()) return Optional.empty();
         return Optional.of(members(rules.best(votes, localReplica)));

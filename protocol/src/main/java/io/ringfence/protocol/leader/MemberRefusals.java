@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Says why the members cannot change as an operator asks for it. */
+/** Validates the membership changes that operators request. */
 final class MemberRefusals {
     private final SafetyRules rules;
 
@@ -19,7 +19,7 @@ final class MemberRefusals {
         this.rules = rules;
     }
 
-    /** A sentence; empty when the change can be. */
+    /** The reason to reject the change; empty if it is valid. */
     Optional<String> refusal(LeaderStep step, MemberChange change) {
         Replication r = step.replication();
         Members now = r.membership().members();
@@ -73,10 +73,7 @@ final class MemberRefusals {
         return Optional.empty();
     }
 
-    /**
-     * A name that nobody has is most often misspelled. A member may be away, and one that was added
-     * may start later.
-     */
+    /** An unknown id is usually a typo. Members pass even if they are down or not started yet. */
     private static Optional<String> unknown(LeaderStep step, ReplicaId replica) {
         Set<ReplicaId> known = new TreeSet<>(step.members().all());
         known.addAll(step.state().present());

@@ -11,12 +11,12 @@ import java.util.Optional;
 /**
  * The members of a leader's log, and the requests to change them.
  *
- * @param members as its last entries name them, committed or not
- * @param named the entry that changed them last; zero while the founding counts
+ * @param members the latest membership in the log, committed or not
+ * @param named the entry that last changed the membership; zero for the initial one
  * @param sinceMillis when that entry was appended, or was found in the log
  * @param waiting requests that have no outcome yet
- * @param asked the round that replicas have to confirm before the next step is taken, so that
- *     nothing is begun that only the dead could finish
+ * @param asked the round that replicas must confirm before the next step, so that no change starts
+ *     that depends on replicas that are down
  */
 public record Membership(
         Members members,
@@ -25,9 +25,9 @@ public record Membership(
         List<Waiting> waiting,
         Optional<Round> asked) {
     /**
-     * A request whose change is not over.
+     * A request whose change is not complete.
      *
-     * @param at the entry that had changed the members last when it came
+     * @param at the last membership entry when the request arrived
      */
     record Waiting(long request, MemberChange change, EntryId at, long sinceMillis) {}
 
@@ -59,7 +59,7 @@ public record Membership(
         return new Membership(members, named, sinceMillis, waiting, round);
     }
 
-    /** The voters that are to leave as soon as enough others confirm that they are there. */
+    /** The pending request to remove voters, which waits for the others to confirm a round. */
     Optional<Waiting> removal() {
         for (Waiting each : waiting) {
             boolean removes = each.change() instanceof MemberChange.Remove;
@@ -73,7 +73,7 @@ public record Membership(
         return waiting.stream().map(Waiting::request).toList();
     }
 
-    /** Whether anything is to be done about the members. */
+    /** Whether a membership change or a promotion is pending. */
     boolean isBusy() {
         if (members.areChanging() || !waiting.isEmpty() || asked.isPresent()) return true;
         for (Members.Aim aim : members.learners().values()) if (aim.votes()) return true;

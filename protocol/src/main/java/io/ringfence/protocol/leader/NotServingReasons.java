@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 
-/** Explains in sentences why a leader does not serve. */
+/** Builds the status messages that explain why a leader is not serving. */
 final class NotServingReasons {
     private NotServingReasons() {}
 
@@ -74,7 +74,7 @@ final class NotServingReasons {
                 + refused;
     }
 
-    /** Who has said nothing; no words when all have. */
+    /** Lists the replicas that have not responded; an empty string if all have. */
     private static String silent(
             Election e, Collection<ReplicaId> asked, SortedMap<ReplicaId, ?> answers) {
         Set<ReplicaId> silent = new TreeSet<>(asked);
@@ -87,12 +87,12 @@ final class NotServingReasons {
                         + String.join(", ", silent.stream().map(ReplicaId::name).toList());
     }
 
-    /** How many of these are voters. */
+    /** The number of responses that came from voters. */
     private static long counted(Quorum quorum, SortedMap<ReplicaId, ?> answers) {
         return answers.keySet().stream().filter(quorum.all()::contains).count();
     }
 
-    /** Why nobody campaigns while that replica hears that leader. */
+    /** Explains why a replica's pre-vote response prevents a campaign. */
     static String disturbed(ReplicaId by, LeaderId leader) {
         return leader.equals(LeaderId.SPENT)
                 ? by + " restarted, and may hold its vote for a lease"
@@ -119,7 +119,7 @@ final class NotServingReasons {
                 : "no quorum: too few responding replicas hold this group's data";
     }
 
-    /** Whom an operator has to empty, and how, before a group can be founded anew. */
+    /** Tells the operator which replicas to wipe, and how, to unblock a disaster recovery. */
     private static String remedy(Election e) {
         List<LogSummary> all = LogSummary.ofAll(e.probed());
         List<LogSummary> apart = all.stream().filter(LogSummary::isApart).toList();
@@ -140,7 +140,7 @@ final class NotServingReasons {
                 + " that is elsewhere, and start it";
     }
 
-    /** The origin of the newest group, while no replica has more than that. */
+    /** The entry that the newest group was recovered from, while no replica has a later one. */
     private static Optional<EntryId> lacking(List<LogSummary> all) {
         Optional<Founding> newest = Optional.empty();
         for (LogSummary h : all) {

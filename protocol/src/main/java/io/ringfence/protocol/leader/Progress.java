@@ -15,20 +15,20 @@ import java.util.Optional;
  * The replication progress of one replica, as the leader knows it. Each replica has its own, so a
  * slow one does not delay the others.
  *
- * @param standing as its last answer said; empty until it answered
- * @param stream the one last opened, or being opened
+ * @param standing the replica's status in its last response; empty before the first
+ * @param stream the stream that is open, or being opened
  * @param open whether the replica accepted that stream
- * @param match durable there, as the leader has it
+ * @param match the highest index known to be durable on the replica and to match the leader's log
  * @param next the first index not yet sent
- * @param inFlight the last indices of appends sent and not yet answered, oldest first
+ * @param inFlight the last index of each unacknowledged append, oldest first
  * @param sentAtMillis when anything was last sent
- * @param askedAtMillis when what is unanswered was sent; meaningless when nothing is
- * @param heardAtMillis when it last answered
- * @param confirmed the newest round that it confirmed
- * @param catchUp that it needs a snapshot, if it does
- * @param told the commit index that it was told last
- * @param program what its process was started as, as it told when the stream was opened
- * @param halted why its state machine applies nothing more, if so; a sentence for people
+ * @param askedAtMillis when the retransmission timer started; meaningless with nothing in flight
+ * @param heardAtMillis when the replica last responded
+ * @param confirmed the newest round that the replica confirmed
+ * @param catchUp present while the replica needs a snapshot
+ * @param told the commit index that was last sent
+ * @param program the mode and the versions that the replica reported in the handshake
+ * @param halted the human-readable reason why its state machine has halted, if it has
  */
 @RecordBuilder
 @RecordBuilder.Options(
@@ -96,7 +96,7 @@ public record Progress(
                 .build();
     }
 
-    /** Its process may be another one than before. */
+    /** Clears {@code halted}, because the replica's process may have restarted. */
     Progress running(Program program) {
         return ProgressBuilder.builder(this).program(program).halted(Optional.empty()).build();
     }
@@ -132,7 +132,7 @@ public record Progress(
                 .build();
     }
 
-    /** Entries up to {@code end}, and with them that commit index. */
+    /** Records an append that ends at {@code end} and carries the commit index. */
     Progress sent(Index end, Index commit, long now) {
         List<Index> more = new ArrayList<>(inFlight);
         more.add(end);
@@ -154,17 +154,17 @@ public record Progress(
         return ProgressBuilder.builder(this).sentAtMillis(now).told(commit).build();
     }
 
-    /** The replica was sent the commit index. It does not answer that. */
+    /** Records that the commit index was sent alone, which is not acknowledged. */
     Progress told(Index commit) {
         return ProgressBuilder.builder(this).told(commit).build();
     }
 
-    /** Whether nothing on its way tells it that much of the commit index. */
+    /** Whether the replica lacks that commit index, with no append in flight to carry it. */
     boolean lacks(Index commit) {
         return open && inFlight.isEmpty() && catchUp.isEmpty() && told.isBefore(commit);
     }
 
-    /** Whether it has, and knows as committed, everything up to there. */
+    /** Whether the replica has all entries up to {@code last}, and knows them as committed. */
     boolean isLevelWith(Index last) {
         return open && inFlight.isEmpty() && match.equals(last) && told.equals(last);
     }
@@ -184,7 +184,7 @@ public record Progress(
         return ProgressBuilder.builder(this).standing(Optional.of(by)).build();
     }
 
-    /** It answered, though no append. */
+    /** Records a response that does not acknowledge an append. */
     Progress heard(Standing by, long now) {
         return ProgressBuilder.builder(this)
                 .standing(Optional.of(by))
@@ -202,7 +202,7 @@ public record Progress(
         return with(next, Optional.of(now));
     }
 
-    /** Forgets when it was sent entries before it fell behind. */
+    /** Resumes log replication after a snapshot, and forgets the appends sent before it. */
     Progress caughtUp() {
         return ProgressBuilder.builder(this)
                 .next(match.next())

@@ -12,11 +12,10 @@ import java.util.TreeMap;
 /**
  * The votes that replicas hold for this leader, and until when.
  *
- * @param round the newest that it asked with; {@link Round#ZERO} when it never did
+ * @param round the newest renewal round; {@link Round#ZERO} before the first
  * @param sent when the newest rounds were sent
- * @param held the votes, by replica
- * @param over true once it gave its lease up: it asks for no other
- * @param answered how many reads it answered by it
+ * @param over true once the leader has released the lease, which it then never renews
+ * @param answered the number of reads served under the lease
  */
 record ReadLease(
         Round round,
@@ -24,7 +23,7 @@ record ReadLease(
         SortedMap<ReplicaId, Held> held,
         boolean over,
         long answered) {
-    /** A vote that is held, at least for the length of a lease from that moment on. */
+    /** A vote that is held for at least one lease duration, starting at {@code from}. */
     record Held(Standing by, Moment from) {}
 
     static final ReadLease NONE =
@@ -43,7 +42,7 @@ record ReadLease(
         return Optional.ofNullable(sent.get(round));
     }
 
-    /** A round that is sent now; of those before, answers to the last {@code kept} still count. */
+    /** Starts a renewal round. Only responses to the last {@code kept} rounds count. */
     ReadLease asking(Moment now, int kept) {
         SortedMap<Round, Moment> more = new TreeMap<>(sent);
         more.put(round.next(), now);
@@ -52,7 +51,7 @@ record ReadLease(
                 round.next(), Collections.unmodifiableSortedMap(more), held, over, answered);
     }
 
-    /** An answer that comes late never takes back what a newer one gave. */
+    /** Records a held vote. A delayed response never shortens the lease. */
     ReadLease holding(Held vote) {
         ReplicaId by = vote.by().replica();
         Held before = held.get(by);

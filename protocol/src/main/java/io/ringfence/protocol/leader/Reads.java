@@ -9,11 +9,11 @@ import java.util.List;
  * Reads that wait for a confirmation round. One round runs at a time, and the next serves all reads
  * that arrived meanwhile.
  *
- * @param round the round last allotted
- * @param asked the reads that wait for that round; none when it is confirmed
- * @param at the commit index when that round was allotted
- * @param waiting the reads that came after it was
- * @param lease by which reads are answered without a round
+ * @param round the round that started last
+ * @param asked the reads that wait for that round; null once it is confirmed
+ * @param at the commit index when that round started
+ * @param waiting the reads that arrived after it started; null if none
+ * @param lease allows reads without a round
  */
 public record Reads(Round round, Chain asked, Index at, Chain waiting, ReadLease lease) {
     /** A list that grows at its head. */

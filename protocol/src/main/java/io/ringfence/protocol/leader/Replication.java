@@ -18,17 +18,16 @@ import java.util.TreeMap;
 /**
  * The state of replication: the log, the commit index, and the progress of each replica.
  *
- * @param log the log it adopted, and its own entries
+ * @param log the adopted log, followed by this leader's entries
  * @param commitIndex the highest index known to be on a quorum
- * @param fence the index of its no-op entry
- * @param unsent the first index that never left to anyone, on whatever stream; never falls
- * @param lastStream the stream allotted last
- * @param pendingBytes of the entries above the commit index
- * @param history what the voters reported of theirs
- * @param stampedAtMillis when the log had its last stamp, on the monotonic clock
- * @param membership who the members are, as the log says
- * @param ahead what commands are decided by; empty until the local replica's machine handed over
- *     its state
+ * @param fence the index of this epoch's no-op entry
+ * @param unsent the first index that was never sent on any stream; never decreases
+ * @param lastStream the stream id allocated last
+ * @param pendingBytes the size of the uncommitted entries
+ * @param history the digests and snapshots that the replicas reported
+ * @param stampedAtMillis when the last entry was timestamped, on the monotonic clock
+ * @param ahead the speculative state that commands are decided on; empty until the local state
+ *     machine has provided its state
  * @param deferred the requests that wait for timers
  */
 @RecordBuilder
@@ -49,7 +48,7 @@ public record Replication(
         Membership membership,
         Optional<StateAhead> ahead,
         DeferredRequests deferred) {
-    /** Nothing that the log holds no more is ever sent. */
+    /** Keeps the replica's next index above the compacted part of the log. */
     Replication with(Progress one) {
         SortedMap<ReplicaId, Progress> copy = new TreeMap<>(progress);
         copy.put(one.replica(), one.notBelow(log.base().index().next()));
@@ -58,7 +57,7 @@ public record Replication(
                 .build();
     }
 
-    /** Appends an entry on which nothing was decided. */
+    /** Appends an entry that carries no decision of the state machine. */
     Replication append(Entry entry, long nowMillis) {
         return append(entry, ahead.map(state -> state.after(entry)), nowMillis);
     }
@@ -76,9 +75,7 @@ public record Replication(
                 .build();
     }
 
-    /**
-     * After the local replica's machine handed over its state, right after the entry {@code at}.
-     */
+    /** Builds the speculative state from the local state machine's state after entry {@code at}. */
     Replication ahead(EntryId at, StateAhead state) {
         StateAhead now = state;
         for (Entry entry : log.range(at.index().next(), log.lastId().index())) {
@@ -99,7 +96,7 @@ public record Replication(
         return ReplicationBuilder.builder(this).lastStream(stream).build();
     }
 
-    /** After all below {@code next} left to a replica: it may be there, whatever becomes of it. */
+    /** Records that the entries below {@code next} were sent, so a replica may have stored them. */
     Replication sent(Index next) {
         return ReplicationBuilder.builder(this).unsent(unsent.max(next)).build();
     }
@@ -108,7 +105,7 @@ public record Replication(
         return with(log, history);
     }
 
-    /** Without the entries up to {@code last}, all of which are in a snapshot. */
+    /** Compacts the entries up to {@code last}, all of which are in a snapshot. */
     Replication cutBefore(Index last) {
         return with(log.cutBefore(last), history);
     }
@@ -121,7 +118,7 @@ public record Replication(
         return ReplicationBuilder.builder(this).membership(membership).build();
     }
 
-    /** Without a replica that is no member any more. */
+    /** Forgets a replica that is no longer a member. */
     Replication without(ReplicaId replica) {
         SortedMap<ReplicaId, Progress> fewer = new TreeMap<>(progress);
         fewer.remove(replica);

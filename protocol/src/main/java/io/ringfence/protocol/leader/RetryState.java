@@ -6,9 +6,9 @@ import java.util.Optional;
 /**
  * Retries of a leader's steps after errors.
  *
- * @param failures in a row without having served
- * @param retry what its local replica failed at; empty while that is well
- * @param retries how often a step was tried again, in all
+ * @param failures the number of consecutive attempts that ended without serving
+ * @param retry the local replica's current failure; empty while it is healthy
+ * @param retries the total number of retries
  */
 public record RetryState(int failures, Optional<Retry> retry, long retries) {
     /**
@@ -17,10 +17,10 @@ public record RetryState(int failures, Optional<Retry> retry, long retries) {
      * @param sinceMillis when the first one was reported
      * @param attempts how many were reported since
      * @param dueAtMillis when to try again
-     * @param tried whether that was done, without an answer yet
+     * @param tried whether a retry was sent, and awaits its response
      * @param lacking the first entry of the leader's epoch that the replica was not known to have;
      *     zero without one
-     * @param reason of the last failure, a sentence
+     * @param reason the human-readable reason of the last failure
      */
     public record Retry(
             long sinceMillis,
@@ -36,7 +36,7 @@ public record RetryState(int failures, Optional<Retry> retry, long retries) {
         return new RetryState(failures + 1, Optional.empty(), retries);
     }
 
-    /** The leader serves, or waits for another one. */
+    /** Resets the failures, because the leader is serving or waits for another leader. */
     RetryState over() {
         return new RetryState(0, Optional.empty(), retries);
     }

@@ -12,11 +12,11 @@ import java.util.TreeSet;
  * A replica that needs entries which its leader's log no longer has, and so has to receive a
  * snapshot.
  *
- * @param sinceMillis when that was found
- * @param triedAtMillis when something to offer was last looked for, and not found
- * @param offer what it was offered last; empty while there is nothing to offer
- * @param unfit who turned out to be of no use as a source
- * @param begun the snapshot that it has pieces of; another source of the same is to be preferred
+ * @param sinceMillis when the replica was found to need a snapshot
+ * @param triedAtMillis when the leader last found no snapshot to offer
+ * @param offer the current offer; empty while there is nothing to offer
+ * @param unfit the replicas that failed as a source
+ * @param begun the snapshot that is partly transferred; another source of it is preferred
  */
 public record SnapshotCatchUp(
         long sinceMillis,
@@ -63,14 +63,14 @@ public record SnapshotCatchUp(
         return with(Optional.of(more), unfit);
     }
 
-    /** The offer came to nothing because of its source. */
+    /** Withdraws the offer, and excludes its failed source. */
     SnapshotCatchUp without(ReplicaId source) {
         SortedSet<ReplicaId> more = new TreeSet<>(unfit);
         more.add(source);
         return with(Optional.empty(), Collections.unmodifiableSortedSet(more));
     }
 
-    /** Nothing is on offer, and everybody may be asked again, in a while. */
+    /** Withdraws the offer, and allows all sources again at the next attempt. */
     SnapshotCatchUp anew(long now) {
         return new SnapshotCatchUp(
                 sinceMillis, now, Optional.empty(), new TreeSet<>(), Optional.empty());

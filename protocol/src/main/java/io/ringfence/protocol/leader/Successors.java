@@ -7,14 +7,14 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 
-/** Tells to which replicas' nodes a leader can move. */
+/** Finds the replicas that leadership can be transferred to. */
 public final class Successors {
-    /** A replica catches up with this many entries in a moment. */
+    /** A replica that lags by at most this many entries catches up quickly. */
     private static final long LAG_MAX = 1_000;
 
     private Successors() {}
 
-    /** The other one among them that lacks the least; empty when none of them could lead now. */
+    /** The most up-to-date other replica in {@code among} that could lead now, if any. */
     public static Optional<ReplicaId> best(LeaderState state, Set<ReplicaId> among) {
         if (!state.phase().replicates()) return Optional.empty();
         ReplicaId here = state.seat().localReplica();
@@ -27,7 +27,7 @@ public final class Successors {
                 .map(Progress::replica);
     }
 
-    /** Why that replica's node could not lead now, in a sentence; empty when it could. */
+    /** The human-readable reason why that replica's node cannot lead now; empty if it can. */
     public static Optional<String> hindrance(LeaderState state, ReplicaId replica) {
         if (!state.phase().replicates()) return Optional.of("the leader does not serve yet");
         LeaderStep step = new LeaderStep(state);

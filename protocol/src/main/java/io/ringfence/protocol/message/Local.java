@@ -12,24 +12,24 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Snapshot;
 import java.util.Optional;
 
-/** A message of an actor on the same node. */
+/** A message from an actor on the same node. */
 public sealed interface Local extends Message {
 
     /** To a replica: its journal was empty. {@code nonce} is random. */
     record Start(String nonce) implements Local {}
 
-    /** To a stopped replica, even a quarantined one: the group is recovered from it, then. */
+    /** To a stopped replica, even a quarantined one: become the group's recovery source. */
     record FoundAnew(String nonce, boolean quarantined, long wallMillis) implements Local {
         public FoundAnew(String nonce) {
             this(nonce, false, 0);
         }
     }
 
-    /** To an empty replica: a group begins with the state of a backup. {@code nonce} is random. */
+    /** To an empty replica: start a group from a backup. {@code nonce} is random. */
     record RestoreBackup(String nonce, Founding founding, Snapshot snapshot) implements Local {}
 
     /**
-     * Time and chance, to replica and leader alike.
+     * To a replica or a leader: the current time and random bits.
      *
      * @param nowMillis on this process's monotonic clock
      * @param wallMillis since the Unix epoch; may jump
@@ -47,7 +47,7 @@ public sealed interface Local extends Message {
     /**
      * To a leader: append the opening of a session with those limits.
      *
-     * @param takesRoom see {@link Content.OpenSession}. Only when every replica knows that
+     * @param takesRoom see {@link Content.OpenSession}. Set only if every replica supports it
      */
     record OpenSession(long request, SessionLimits limits, boolean takesRoom) implements Local {
         public OpenSession(long request, SessionLimits limits) {
@@ -55,7 +55,7 @@ public sealed interface Local extends Message {
         }
     }
 
-    /** To a leader: append the end of a session. Only when every replica knows such entries. */
+    /** To a leader: close a session. Sent only if every replica supports such entries. */
     record CloseSession(long request, EntryId session) implements Local {}
 
     /** To a leader: append a snapshot marker, at which every replica takes a snapshot. */
@@ -78,19 +78,19 @@ public sealed interface Local extends Message {
      */
     record LeaseRead(long request, long nowMillis, long wallMillis) implements Local {}
 
-    /** To a leader: it moves to another node. The next leader should not wait for its lease. */
+    /** To a leader: release the read lease, so that a successor need not wait for it. */
     record EndLease() implements Local {}
 
     /** To a replica: its journal was read, and its state machine is empty. */
     record Recovered() implements Local {}
 
-    /** To a replica: the digest that it was told to take. */
+    /** To a replica: the digest that it requested. */
     record FingerprintTaken(Fingerprint fingerprint) implements Local {}
 
-    /** To a replica: the snapshot that it was told to take is complete and durable. */
+    /** To a replica: the snapshot that it requested is complete and durable. */
     record SnapshotWritten(Snapshot snapshot) implements Local {}
 
-    /** To a replica: the store has this many chunks, from the first on without a gap. */
+    /** To a replica: the store has the first {@code stored} chunks, without a gap. */
     record ChunksFound(SnapshotId snapshot, int stored) implements Local {}
 
     /** To a replica: that chunk is durable in its store. */

@@ -14,9 +14,9 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 
 /**
- * The end of a replica's log and the group that it belongs to, as it tells a candidate.
+ * A replica's last log entry and its group, as reported to a candidate.
  *
- * @param members as that log names them; empty in a group whose members never changed
+ * @param members the membership according to that log; empty if it never changed
  */
 public record LogSummary(
         Standing from, EntryId last, Optional<Founding> founding, Optional<Members> members) {
@@ -41,22 +41,22 @@ public record LogSummary(
     }
 
     /**
-     * Its log is what a group may be founded from: all of a group that is given up, and nothing of
-     * one that was founded from it since.
+     * Whether a group can be recovered from this log: it is the recovery source's log, and no group
+     * recovered from it has appended to it yet.
      */
     public boolean isOrigin() {
         if (isBlank() || from.isRecovering()) return false;
         return founding.isEmpty() || founding.get().origin().equals(last);
     }
 
-    /** Chosen by its operator, and of no group since. */
+    /** Whether this replica is the recovery source, and has not joined the new group yet. */
     public boolean isApart() {
         return isOrigin() && founding.isEmpty();
     }
 
     /**
-     * The last entry from which these replicas can found a group: zero when all logs are empty, or
-     * the last entry of the only log that is not. Empty when neither is the case.
+     * The entry from which these replicas can bootstrap a group: zero if all logs are empty, or the
+     * last entry of the only non-empty log, if that is a recovery source. Empty otherwise.
      */
     public static Optional<EntryId> origin(Collection<LogSummary> all) {
         List<LogSummary> origins = new ArrayList<>();
@@ -67,22 +67,22 @@ public record LogSummary(
             if (!h.isBlank()) origins.add(h);
             anew |= h.founding().isPresent() && h.founding().get().isAnew();
         }
-        // A replica that was to receive the chosen log does not start without it.
+        // Replicas that were to receive the recovery source's log must not start without it.
         if (origins.isEmpty()) return anew ? Optional.empty() : Optional.of(EntryId.ZERO);
         LogSummary origin = origins.get(0);
         boolean one = origins.size() == 1 && origin.isIntact(all);
         return one ? Optional.of(origin.last()) : Optional.empty();
     }
 
-    /** It was told of a group that exists, and has received nothing of it yet. */
+    /** Whether the replica joined an existing group, and is not an initial voter. */
     private boolean hasJoined() {
         return founding.isPresent() && !founding.get().names(from.replica(), from.incarnation());
     }
 
     /**
-     * A founding that all accepted may have entries, which a disk lost since held: then it is given
-     * up by its operator, and never by itself. All that it names have to be there. Who else is has
-     * no say: it only waits to join.
+     * Whether all initial voters of this replica's group are present in their original
+     * incarnations. If one has lost its disk, that disk may have held entries, so only an operator
+     * may abandon the group. Other replicas do not matter: they only wait to join.
      */
     private boolean isIntact(Collection<LogSummary> all) {
         if (founding.isEmpty()) return true;

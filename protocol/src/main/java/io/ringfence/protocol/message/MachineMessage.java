@@ -6,22 +6,22 @@ import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.log.StateAhead;
 import java.util.Optional;
 
-/** What the state machine of a replica tells the rules on the same node. */
+/** A message from a replica's state machine to the rules on the same node. */
 public sealed interface MachineMessage extends Message {
     /** To a leader: the state of the local replica's machine, right after that entry. */
     record StateTaken(EntryId at, StateAhead state) implements MachineMessage {}
 
     /**
-     * To a replica: its machine applies nothing from that entry on, because the process does not
-     * know the entry, or the version by which it counts. A sentence for people says so.
+     * To a replica: its state machine has halted at that entry, because this release does not
+     * support the entry or its state machine version. The reason is human-readable.
      */
     record Halted(EntryId at, String reason) implements MachineMessage {}
 
     /**
      * To a leader: events of an outbox were delivered, or an operator skips them.
      *
-     * @param command is decided in the same entry, unless the last event has left the outbox
-     *     already
+     * @param command decided in the same entry, unless the last event has already been removed from
+     *     the outbox
      */
     record Acknowledge(long request, Acknowledgement acknowledgement, Optional<Payload> command)
             implements MachineMessage {}

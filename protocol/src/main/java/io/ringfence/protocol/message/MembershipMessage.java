@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What a node tells its leader and its replica of others that come and go. */
+/** A node's notifications to its leader and its replica about cluster and group membership. */
 public sealed interface MembershipMessage extends Message {
     /** The replicas whose nodes are in the cluster. The leader asks all of them for votes. */
     record ReplicasPresent(SortedSet<ReplicaId> replicas) implements MembershipMessage {
@@ -22,15 +22,16 @@ public sealed interface MembershipMessage extends Message {
     record LeaderNodeLost(ReplicaId localReplica) implements MembershipMessage {}
 
     /**
-     * To a leader: that one made room for it, and is no hindrance, whoever heard it a moment ago.
+     * To a leader: {@code leader} has stepped down in its favour, so pre-vote responses that still
+     * report that leader do not block a campaign.
      */
     record LeaderResigned(LeaderId leader) implements MembershipMessage {}
 
     /**
-     * An operator changes the members of the group.
+     * To a leader: an operator requests a membership change.
      *
-     * @param ifAt only if this entry named the present members; zero while only the founding did,
-     *     empty for any
+     * @param ifAt a precondition: the entry that last changed the membership, or zero for the
+     *     initial one. Empty for an unconditional change
      */
     record ChangeMembers(long request, MemberChange change, Optional<EntryId> ifAt)
             implements MembershipMessage {}

@@ -32,7 +32,7 @@ public sealed interface Message
                 MembershipMessage,
                 MachineMessage,
                 Local {
-    /** A message of a leader or candidate to a replica. Old ones are refused. */
+    /** A message from a leader or candidate to a replica, which rejects it if the term is stale. */
     sealed interface FromLeader extends Message {
         Term term();
 
@@ -42,9 +42,9 @@ public sealed interface Message
     }
 
     /**
-     * Asks a replica for what it knows; writes nothing and changes no term.
+     * A pre-vote request. The replica reports its status, writes nothing and keeps its term.
      *
-     * @param changes whether the asker knows that members can change; false for older versions
+     * @param changes whether the sender supports membership changes; false for older releases
      */
     record Probe(Nonce nonce, LeaderId asker, Roster roster, boolean changes) implements Message {
         public Probe(Nonce nonce, LeaderId asker, Roster roster) {
@@ -53,7 +53,7 @@ public sealed interface Message
     }
 
     /**
-     * Asks for the vote of a term.
+     * Requests the replica's vote in a term.
      *
      * @param changes as in {@link Probe}
      */
@@ -69,7 +69,7 @@ public sealed interface Message
         }
     }
 
-    /** Founds a group: all voters granted this term, and all logs were empty. */
+    /** Bootstraps a group. All initial voters have granted their vote in this term. */
     record Found(Term term, LeaderId leader, Founding founding) implements FromLeader {
         @Override
         public Boundary boundary() {
@@ -78,8 +78,8 @@ public sealed interface Message
     }
 
     /**
-     * Asks the replica that granted {@code term} with {@code incarnation} and {@code last} for the
-     * entries after {@code after}.
+     * Requests the entries after {@code after}, from a replica whose vote in {@code term} reported
+     * {@code incarnation} and {@code last}.
      */
     record FetchLog(
             Term term,
@@ -97,12 +97,12 @@ public sealed interface Message
     }
 
     /**
-     * Opens a stream; appends of any other stream are refused from then on.
+     * Opens a replication stream. From then on the replica rejects appends of any other stream.
      *
-     * @param rebuilds the life of a recovering replica that may drop its log, for a quorum of
-     *     others is known to hold all that is committed; empty for anyone else
-     * @param joins nobody votes under the id of this replica, as is committed up to that entry.
-     *     Only a leader that serves says so. Then the replica need not be rebuilt to count
+     * @param rebuilds the incarnation of a recovering replica that may drop its log, because a
+     *     quorum of other replicas is known to hold all committed entries; otherwise empty
+     * @param joins a committed entry as of which this replica id is not a voter, so that the
+     *     replica can join without a rebuild. Only a serving leader sets it
      */
     record OpenStream(
             Term term,
@@ -126,8 +126,8 @@ public sealed interface Message
      * Entries that follow {@code previous}. Without entries, a heartbeat that may raise the commit
      * index.
      *
-     * @param quiet whether the replica need not answer if it accepts this. Older versions answer
-     *     all the same
+     * @param quiet whether the replica need not respond if it accepts the append. Older releases
+     *     respond anyway
      */
     record Append(
             Term term,
@@ -159,16 +159,13 @@ public sealed interface Message
             return Boundary.APPLY;
         }
 
-        /** The last index that the replica has after this append; never the end of its log. */
+        /** The match index after this append. The replica's log may extend beyond it. */
         public Index match() {
             return previous.index().plus(entries.size());
         }
     }
 
-    /**
-     * Offers a snapshot to a replica that needs what the leader's log no longer holds: its pieces
-     * are to be had from {@code source}.
-     */
+    /** Offers a snapshot in place of compacted entries. Its chunks come from {@code source}. */
     record InstallSnapshot(
             Term term, LeaderId leader, StreamId stream, Snapshot snapshot, ReplicaId source)
             implements FromLeader {
@@ -178,7 +175,7 @@ public sealed interface Message
         }
     }
 
-    /** The replica applied something else than a majority. It is damaged, and must not vote. */
+    /** The replica's state has diverged from the majority's. It is damaged, and must not vote. */
     record Quarantine(Term term, LeaderId leader, StreamId stream, String reason)
             implements FromLeader {
         @Override
@@ -188,9 +185,9 @@ public sealed interface Message
     }
 
     /**
-     * Asks for the next vote to be held for this leader, so that it may answer reads by lease.
+     * Asks the replica to withhold its next vote, so that this leader can serve lease reads.
      *
-     * @param millis for how long, at most; 0 when it needs that no more
+     * @param millis the maximum duration; 0 releases the lease
      */
     record HoldVote(Term term, LeaderId leader, StreamId stream, Round round, long millis)
             implements FromLeader {

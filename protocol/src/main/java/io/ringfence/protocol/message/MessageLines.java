@@ -11,7 +11,7 @@ import io.ringfence.protocol.log.LogPosition;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The lines of {@link Describe} for messages. */
+/** Formats messages as single lines, like {@link Describe}. */
 public final class MessageLines {
     private MessageLines() {}
 

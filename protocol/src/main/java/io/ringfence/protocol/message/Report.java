@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A replica's digests and snapshot, as part of its answers to the leader. A lost report is made up
- * for by the next one.
+ * A replica's digests and snapshot, piggybacked on its responses to the leader. The next report
+ * makes up for a lost one.
  *
- * @param fingerprints taken since the last report
- * @param snapshot the newest held
- * @param restoring true until its machine has the state that its snapshot says: it may turn out to
- *     be damaged
- * @param halted why its machine applies nothing more, if so; a sentence for people
+ * @param fingerprints the digests taken since the last report
+ * @param snapshot the replica's newest snapshot
+ * @param restoring true until the state machine is restored from its snapshot, which may turn out
+ *     to be damaged
+ * @param halted the human-readable reason why the state machine has halted, if it has
  */
 public record Report(
         List<Fingerprint> fingerprints,
@@ -26,7 +26,7 @@ public record Report(
         fingerprints = List.copyOf(fingerprints);
     }
 
-    /** For a replica whose state machine has its state. */
+    /** For a replica whose state machine is restored. */
     public Report(List<Fingerprint> fingerprints, Optional<Snapshot> snapshot) {
         this(fingerprints, snapshot, false);
     }

@@ -26,19 +26,19 @@ import java.util.Optional;
 public sealed interface Response extends Message {
     Standing from();
 
-    /** The replica's term when it answered. */
+    /** The replica's term when it responded. */
     Term term();
 
-    /** The leader that asked. */
+    /** The leader or candidate that sent the request. */
     LeaderId leader();
 
     /**
-     * The answer to a probe.
+     * The response to a pre-vote.
      *
-     * @param hears the leader that the replica heard within the election timeout
+     * @param hears the leader that the replica heard from within the election timeout
      * @param founding empty when the replica is in no group
-     * @param members as the replica's log names them, committed or not; empty in a group whose
-     *     members never changed
+     * @param members the latest membership in the replica's log, committed or not; empty if it
+     *     never changed
      */
     record ProbeAnswer(
             Standing from,
@@ -63,7 +63,7 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * The vote of {@code term} is this leader's, durably.
+     * The replica has durably granted its vote in {@code term} to this leader.
      *
      * @param members as in {@link ProbeAnswer}
      */
@@ -88,7 +88,7 @@ public sealed interface Response extends Message {
             this(from, term, leader, last, snapshot, commitIndex, founding, Optional.empty());
         }
 
-        /** The same grant of a replica that accepted that founding since. */
+        /** Returns this vote as of a replica that has since accepted the bootstrap. */
         public Granted of(Founding accepted) {
             Standing voter = new Standing(from.replica(), from.incarnation(), Standing.Kind.VOTER);
             return new Granted(
@@ -96,19 +96,19 @@ public sealed interface Response extends Message {
         }
     }
 
-    /** The vote of this very term is another's: neither stale nor a violation. */
+    /** The replica voted for another candidate in this term. The request was not stale. */
     record VoteTaken(Standing from, Term term, LeaderId leader, LeaderId takenBy)
             implements Response {}
 
-    /** The term was older than ours; nothing changed. */
+    /** The request's term was older than the replica's, so nothing changed. */
     record Fenced(Standing from, Term term, LeaderId leader, Boundary boundary, Term stale)
             implements Response {}
 
-    /** Not done, for a reason that is no matter of terms; a sentence for people. */
+    /** The request was rejected for a human-readable reason that is unrelated to terms. */
     record Refused(Standing from, Term term, LeaderId leader, Boundary boundary, String reason)
             implements Response {}
 
-    /** The founding is durable here. The version and the format are those of {@link Program}. */
+    /** The bootstrap record is durable. The version and the format are those of {@link Program}. */
     record FoundAccepted(
             Standing from, Term term, LeaderId leader, GroupId group, int version, int format)
             implements Response {
@@ -117,7 +117,7 @@ public sealed interface Response extends Message {
         }
     }
 
-    /** Entries after {@code after}, of the log asked for. */
+    /** The requested entries, which follow {@code after}. */
     record LogFetched(Standing from, Term term, LeaderId leader, EntryId after, List<Entry> entries)
             implements Response {
         public LogFetched {
@@ -126,8 +126,8 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * The log asked for does not hold {@code after}; ask after an index below {@code hint}, or
-     * after {@code base}, where the log begins.
+     * The replica's log does not contain {@code after}. Retry after an index below {@code hint}, or
+     * after {@code base}, where the log starts.
      */
     record FetchMismatch(
             Standing from, Term term, LeaderId leader, EntryId after, Index hint, LogPosition base)
@@ -137,7 +137,7 @@ public sealed interface Response extends Message {
         }
     }
 
-    /** The stream is open, in a process that was started as that program. */
+    /** The stream is open. {@code program} describes the replica's mode and versions. */
     record StreamOpened(
             Standing from,
             Term term,
@@ -162,7 +162,7 @@ public sealed interface Response extends Message {
     record StreamUnknown(Standing from, Term term, LeaderId leader, StreamId stream)
             implements Response {}
 
-    /** All up to {@code match} is durable here, as the leader has it. */
+    /** The replica's log is durable, and matches the leader's, up to {@code match}. */
     record Appended(
             Standing from,
             Term term,
@@ -183,21 +183,21 @@ public sealed interface Response extends Message {
         }
     }
 
-    /** The log here does not hold what the entries follow; send from {@code hint} on. */
+    /** The replica's log lacks the append's previous entry. Resend from {@code hint}. */
     record Mismatch(
             Standing from, Term term, LeaderId leader, StreamId stream, Index hint, Round round)
             implements Response {}
 
-    /** The next vote here is held for that leader, for as long as that round asked for. */
+    /** The replica withholds its next vote for the duration requested in that round. */
     record VoteHeld(Standing from, Term term, LeaderId leader, StreamId stream, Round round)
             implements Response {}
 
     /**
      * How much of the offered snapshot is stored.
      *
-     * @param source the replica that is being asked
-     * @param stored chunks, from the first on without a gap
-     * @param trouble why the source cannot be used, if so; a sentence for people
+     * @param source the replica that the chunks are fetched from
+     * @param stored the number of chunks stored, from the first one without a gap
+     * @param trouble the human-readable reason why the source cannot be used, if any
      */
     record SnapshotProgress(
             Standing from,

@@ -6,10 +6,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Term;
 
-/**
- * A chunk of a snapshot on its way between two replicas, or the request for one. Chunks are named
- * by their content.
- */
+/** A request or response between replicas, for a chunk of a content-addressed snapshot. */
 public sealed interface SnapshotChunkMessage extends Message {
     ReplicaId from();
 
@@ -21,11 +18,10 @@ public sealed interface SnapshotChunkMessage extends Message {
 
     int chunk();
 
-    /** Asks the source of an offer for a piece. */
+    /** Requests a chunk from the source of an offered snapshot. */
     record FetchChunk(ReplicaId from, Term term, LeaderId leader, SnapshotId snapshot, int chunk)
             implements SnapshotChunkMessage {}
 
-    /** The piece asked for. */
     record ChunkFetched(
             ReplicaId from,
             Term term,
@@ -35,7 +31,7 @@ public sealed interface SnapshotChunkMessage extends Message {
             Payload bytes)
             implements SnapshotChunkMessage {}
 
-    /** The piece asked for is not to be had here; a sentence for people. */
+    /** The source cannot provide the chunk, for a human-readable reason. */
     record ChunkRefused(
             ReplicaId from,
             Term term,

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the committed entries make, one after another: the measure of every snapshot. */
+/** The reference model: the state after each committed entry, to check replicas against. */
 final class HistoryModel {
     private final List<Long> digests = new ArrayList<>();
     private final List<LogPosition> positions = new ArrayList<>();
@@ -31,7 +31,7 @@ final class HistoryModel {
     private int version;
     private int format;
 
-    /** What follows is given up, for the group goes on from there. */
+    /** Discards the entries after {@code index}, from which the group was recovered. */
     void cutAfter(int index) {
         digests.subList(index, digests.size()).clear();
         chains.subList(index, chains.size()).clear();
@@ -88,7 +88,7 @@ final class HistoryModel {
                         format));
     }
 
-    /** The state of a timestamp oracle once so many entries were applied. */
+    /** The timestamp oracle's state after {@code applied} entries. */
     long nextTimestamp(long applied) {
         return applied == 0 ? 0 : timestamps.get((int) applied - 1);
     }
@@ -101,17 +101,17 @@ final class HistoryModel {
         return decisions;
     }
 
-    /** The machine's state once all up to there was applied. */
+    /** The state machine's state after that index. */
     long digest(Index at) {
         return digests.get((int) at.value() - 1);
     }
 
-    /** The digest of what was applied up to there. */
+    /** The hash chain of the entries up to that index. */
     long chain(Index at) {
         return chains.get((int) at.value() - 1);
     }
 
-    /** Whether snapshots are taken there, for whoever applied all from the first entry on. */
+    /** Whether a replica that has applied the log from the start takes a snapshot at that index. */
     boolean isPosition(SnapshotSettings settings, Index at) {
         if (marks.contains(at)) return true;
         if (settings.everyEntries() == 0) return false;

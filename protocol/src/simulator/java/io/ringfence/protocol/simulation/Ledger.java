@@ -35,11 +35,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Watches a simulated world from outside and checks the safety properties, each by its name, after
- * every step. It remembers what processes forget.
+ * Checks the named safety properties of a simulation run after every step. It observes from
+ * outside, and so remembers what crashed processes forget.
  */
 final class Ledger {
-    /** A life of a replica's disk. */
+    /** One incarnation of a replica's disk. */
     private record Life(ReplicaId replica, String nonce) {}
 
     private record Ballot(Life life, Term term) {}
@@ -84,7 +84,7 @@ final class Ledger {
         return new Life(s.replica(), s.standing().incarnation().nonce());
     }
 
-    /** After a write. */
+    /** Called after a replica has written an event. */
     void onEvent(ReplicaState before, Event event, ReplicaState after) {
         Life life = life(after);
         Term fence = fences.getOrDefault(life, Term.ZERO);
@@ -114,7 +114,7 @@ final class Ledger {
         }
     }
 
-    /** Before a decision is carried out. */
+    /** Called before a replica's decision is carried out. */
     void onDecision(ReplicaState before, Decision decision) {
         if (decision.events().stream().noneMatch(e -> mayDrop(before.log(), e))) return;
         List<EntryId> told = new ArrayList<>();
@@ -145,7 +145,7 @@ final class Ledger {
         return index <= committed.size() && committed.get((int) index - 1).equals(id);
     }
 
-    /** A choice of its own, even where an earlier one began with the same log. */
+    /** Each recovery counts separately, even if an earlier one started from the same log. */
     private void onSetApart(Log log) {
         apart.put(log.lastId(), log);
         origin = EntryId.ZERO;
@@ -162,7 +162,7 @@ final class Ledger {
         while (kept < committed.size() && holds(log, kept + 1, committed.get(kept))) kept++;
         committed.subList(kept, committed.size()).clear();
         model.cutAfter(kept);
-        // All that was chosen stands for ever from now on, whether it was committed before or not.
+        // The recovery source's entire log counts as committed from now on.
         for (Entry entry : log.range(Index.of(kept + 1), log.lastId().index())) {
             committed.add(entry.id());
             model.commit(entry);
@@ -190,7 +190,7 @@ final class Ledger {
         }
     }
 
-    /** When a client is told that its accepted entry is certainly not applied, now or ever. */
+    /** Called when a client learns that its accepted entry is certainly never applied. */
     void onRejected(EntryId id) {
         rejected.add(id);
         checkNotRejected(id, placed.containsKey(id));
@@ -200,7 +200,7 @@ final class Ledger {
         check(!written, "what is rejected was never written", id.toString());
     }
 
-    /** After a replica answered what a leader said. */
+    /** Called after a replica has responded to a leader. */
     void onAnswer(ReplicaState before, Message.FromLeader asked, Response answer) {
         Term fence = fences.getOrDefault(life(before), Term.ZERO);
         boolean stale = asked.term().isBefore(fence);
@@ -212,9 +212,9 @@ final class Ledger {
                 MessageLines.message(answer));
     }
 
-    /** After a step of a leader. */
+    /** Called after each step of a leader. */
     void onLeader(LeaderState before, LeaderState after) {
-        // Only now has it judged its grants: one that it was told may be of a life that ended.
+        // Votes are validated only at this point: some may come from an earlier incarnation.
         if (!before.phase().replicates() && after.phase().replicates()) {
             LeaderId first = epochs.putIfAbsent(after.term(), after.id());
             check(
@@ -232,7 +232,7 @@ final class Ledger {
         boolean began = !before.phase().replicates();
         if (began && !committed.isEmpty()) {
             EntryId last = committed.get(committed.size() - 1);
-            // A leader that was elected before that entry's may still be catching up with itself.
+            // A leader of an epoch before that entry's may only now be finishing its log recovery.
             boolean newer = !after.term().isBefore(last.epoch());
             check(
                     !newer || r.log().holds(last),
@@ -244,7 +244,7 @@ final class Ledger {
         Index from =
                 began ? r.log().base().index() : before.replication().orElseThrow().commitIndex();
         for (long i = from.value() + 1; i <= r.commitIndex().value(); i++) {
-            // What was committed may be cut in the same step.
+            // An entry may be committed and compacted in the same step.
             boolean cut = i <= r.log().base().index().value();
             onCommitted((cut ? older : r.log()).entry(Index.of(i)));
         }
@@ -270,12 +270,12 @@ final class Ledger {
         model.commit(entry);
     }
 
-    /** The machine of this world: its state is a number that all entries went into, in order. */
+    /** The simulated state machine: its state is a hash of all applied entries, in order. */
     static long digest(long before, Entry entry) {
         return 31 * before + entry.hashCode();
     }
 
-    /** When a leader publishes that it serves. */
+    /** Called when a leader publishes that it is serving. */
     void onServing(LeaderState s, Term epoch) {
         check(
                 !s.highest().isAfter(epoch),
@@ -283,7 +283,7 @@ final class Ledger {
                 s.id() + " serves " + epoch + " and has seen " + s.highest());
     }
 
-    /** When a replica's state machine applied an entry. */
+    /** Called when a replica's state machine has applied an entry. */
     void onApplied(SimNode node, long before, Entry entry, long digest) {
         check(
                 entry.index().value() == before + 1,
@@ -298,7 +298,7 @@ final class Ledger {
         machines.accept(new SimulatedGroup.Apply(node.id, entry));
     }
 
-    /** Tells from now on what replicas do with their state machines. */
+    /** Reports every later step of the replicas' state machines to {@code steps}. */
     void tellMachines(Consumer<SimulatedGroup.Step> steps) {
         machines = steps;
     }
@@ -307,7 +307,7 @@ final class Ledger {
         return machines;
     }
 
-    /** What was applied, in whatever way it came. */
+    /** Checks a replica's hash chain, whether it came from entries or from a snapshot. */
     void checkChain(SimNode node, Index at) {
         check(
                 node.altered || model.chain(at) == node.chain,
@@ -319,7 +319,7 @@ final class Ledger {
         return 31 * before + entry.id().hashCode() + entry.content().hashCode();
     }
 
-    /** A client asks; what completed before is a floor to what it may see. */
+    /** Registers a client request, which must observe everything that completed before it. */
     long onInvoked() {
         requests++;
         floors.put(requests, observed);
@@ -358,7 +358,7 @@ final class Ledger {
                 "request " + request + " got " + first + ", then " + outcome);
     }
 
-    /** At the very end, when nothing is pending any more. */
+    /** Called at the end of a run, when no request is pending. */
     void onEnd() {
         for (long request = 1; request <= requests; request++) {
             check(
@@ -368,13 +368,13 @@ final class Ledger {
         }
     }
 
-    /** The members of that group, as all that is committed names them. */
+    /** The committed membership. */
     Members members(Founding group) {
         if (committed.isEmpty()) return Members.of(group);
         return Log.after(model.position(Index.of(committed.size()))).memberHistory().members(group);
     }
 
-    /** Whether another life of that replica was named a voter since it joined. */
+    /** Whether another incarnation of the replica has become a voter since this one joined. */
     boolean isSucceeded(ReplicaState s) {
         for (int i = committed.size(); i > 0; i--) {
             Optional<NamedMembers> named = model.position(Index.of(i)).members();
@@ -387,7 +387,7 @@ final class Ledger {
         return false;
     }
 
-    /** When a client is told that its change of the members is done. */
+    /** Called when a client learns that its membership change is done. */
     void onMembers(LeaderAction.AnswerMembers answer) {
         onOutcome(answer.request(), "done");
         check(
@@ -397,17 +397,15 @@ final class Ledger {
         changes++;
     }
 
-    /** How many changes of the members were answered as done. */
+    /** The number of membership changes that were reported as done. */
     long changes() {
         return changes;
     }
 
-    /** What it sees of timestamps. */
     SimTimestamps timestamps() {
         return timestamps;
     }
 
-    /** What it sees of sessions. */
     SimDecisions decisions() {
         return model.decisions();
     }
@@ -416,12 +414,11 @@ final class Ledger {
         return model.sessions();
     }
 
-    /** What it sees of snapshots. */
     SnapshotLedger snapshots() {
         return snapshots;
     }
 
-    /** How often the group was founded anew from a replica that was set apart. */
+    /** The number of disaster recoveries. */
     long anew() {
         return anew;
     }

@@ -1,6 +1,6 @@
 package io.ringfence.protocol.simulation;
 
-/** A safety property does not hold in a simulated world. */
+/** A safety or liveness property was violated in a simulation run. */
 final class PropertyViolation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The end of some worlds: all processes stop, and when they start again some of them, or all, can
- * read no snapshot. If a quorum can, the others are rebuilt; else everybody keeps what it has.
+ * The last phase of some runs: all processes crash, and restart with corrupt snapshots on some or
+ * all disks. If a quorum is intact, the others must be rebuilt. Otherwise no replica may drop its
+ * log.
  */
 final class SimBlackout {
     private static final int ROUNDS = 3_000;
@@ -35,7 +36,7 @@ final class SimBlackout {
         long sound = nodes.stream().filter(successors::isSound).count();
         for (SimNode n : nodes) simulation.start(n);
         simulation.lead(nodes.get(chance.nextInt(nodes.size())));
-        // Snapshots take their time to be read: a leader may be there before.
+        // Reading a snapshot takes time, so a leader may be elected first.
         int rounds = chance.nextInt(200);
         for (int i = 0; i < rounds; i++) simulation.talkingRound();
         if (sound >= simulation.world().roster().quorum()) recover();

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/** What becomes of the requests that wait on a simulated node; each gets one outcome. */
+/** Completes the pending requests of a simulated node, each with exactly one outcome. */
 final class SimClients {
     private final Ledger ledger;
     private final Consumer<String> say;
@@ -18,7 +18,7 @@ final class SimClients {
         this.say = say;
     }
 
-    /** From now on they are told of a decision before it is committed. */
+    /** Injects a bug: from now on, clients get their response before the commit. */
     void hearAtOnce() {
         hasty = true;
     }
@@ -46,7 +46,7 @@ final class SimClients {
         }
     }
 
-    /** Whoever waits for an entry that a snapshot stands for is never told its result. */
+    /** A request whose entry is covered by a restored snapshot has an unknown outcome. */
     void onRestored(SimNode n) {
         SortedMap<Long, LeaderAction.Accept> below = n.pending.headMap(n.applied + 1);
         for (LeaderAction.Accept a : below.values()) {
@@ -66,7 +66,7 @@ final class SimClients {
         }
     }
 
-    /** The leader's process or actor ended. */
+    /** The leader's process or actor has stopped. */
     void onLeaderEnded(SimNode n, String why) {
         for (LeaderAction.Accept a : n.pending.values()) outcome(a.request(), "unknown: " + why);
         for (SimNode.WaitingRead r : n.reads) outcome(r.request(), "rejected: " + why);

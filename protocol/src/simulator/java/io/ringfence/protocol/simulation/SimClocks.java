@@ -6,12 +6,11 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Time in a world whose leaders answer reads by lease: it passes for all nodes alike, though their
- * clocks differ in speed, wall clocks are set, and a machine may be suspended, which its monotonic
- * clock does not notice.
+ * The clocks of a run with lease reads. Real time is shared by all nodes, but their clocks drift,
+ * wall clocks are stepped, and a machine may be suspended without its monotonic clock noticing.
  */
 final class SimClocks {
-    /** Two clocks differ by less than a tenth, which is what the rules allow for. */
+    /** Keeps the drift between two clocks below the 10% that the rules tolerate. */
     private static final int SPEED_PERCENT = 4;
 
     private static final class Clock {
@@ -39,14 +38,14 @@ final class SimClocks {
         millis += more;
     }
 
-    /** Mostly a little; now and then one machine stops, or a wall clock is set. */
+    /** Advances time a little. Occasionally suspends the machine, or steps its wall clock. */
     void passAny(SimNode n) {
         pass(chance.nextInt(6));
         int dice = chance.nextInt(400);
         if (dice > 0) return;
         long much = 200L + chance.nextInt(2_000);
         if (suspends) {
-            // No wall clock is set back while a machine sleeps, or nothing would tell.
+            // Never step a wall clock back during a suspend, which would make it undetectable.
             clocks.get(n).suspendedMillis += much;
             clocks.get(n).wallAheadMillis += much;
             pass(much);
@@ -55,19 +54,19 @@ final class SimClocks {
         }
     }
 
-    /** How much the monotonic clock shows since the last tick. */
+    /** The time since the node's last tick, on its monotonic clock. */
     long since(SimNode n) {
         Clock clock = clocks.get(n);
         long shown = (long) (millis * clock.speed) - clock.suspendedMillis;
         return Math.max(0, shown - n.nowMillis);
     }
 
-    /** How much more the wall clock shows. */
+    /** How much further the node's wall clock has moved than its monotonic clock. */
     long jump(SimNode n) {
         return clocks.get(n).wallAheadMillis;
     }
 
-    /** The node looked at its clocks. */
+    /** The node has read its clocks. */
     void ticked(SimNode n) {
         clocks.get(n).wallAheadMillis = 0;
     }

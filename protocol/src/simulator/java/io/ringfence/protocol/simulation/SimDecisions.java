@@ -20,18 +20,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A machine whose log has events, in a simulated world. Its state is the entry that changed it
- * last, and each decision says which state it was made in.
+ * A simulated event-sourced state machine. Its state is the id of the entry that changed it last,
+ * and each decision records the state that it was made in.
  */
 final class SimDecisions {
     private static final String MADE = "a decision is made on what is committed before it";
 
-    /**
-     * The state that a leader offers to the local replica's machine, and the entry that made it.
-     */
+    /** The speculative state that a leader offers to its local state machine, as of an entry. */
     private record Offered(EntryId at, StateAhead state) {}
 
-    /** After each entry of the log. */
+    /** The state after each entry of the log. */
     private final List<EntryId> states = new ArrayList<>();
 
     /** The data format after each entry of the log. */
@@ -62,14 +60,14 @@ final class SimDecisions {
     static Decision<EntryId> decide(EntryId state, Entry command, int version, int format) {
         Content.Command c = (Content.Command) command.content();
         String found = state.toString();
-        // A session's client takes a refusal for a lost answer.
+        // The session client would treat a rejection as a lost response.
         boolean refuses = c.session().isEmpty() && c.payload().hashCode() % 4 == 0;
         if (refuses) return Decision.refused(found, state);
         Payload event = Payload.utf8(found);
         return new Decision<>(List.of(event), event, Optional.empty(), command.id(), null);
     }
 
-    // What the log makes.
+    // The model of the committed log.
 
     void cutAfter(int index) {
         states.subList(index, states.size()).clear();
@@ -93,8 +91,7 @@ final class SimDecisions {
 
     private EntryId after(EntryId before, Entry entry) {
         if (!(entry.content() instanceof Content.Decided c)) return before;
-        // A repeated command, an acknowledgement, a postponed timer, or a refusal of the leader's
-        // own.
+        // A duplicate command, an acknowledgement, a postponed timer, or a rejection by the leader.
         boolean undecided =
                 c.events().isEmpty()
                         && (c.session().isPresent()
@@ -115,14 +112,14 @@ final class SimDecisions {
         return new DecidingState<>(decider, state, open, format(applied), effects.after(applied));
     }
 
-    // What a node does.
+    // The nodes.
 
-    /** The leader there wants the state, once that entry is applied. */
+    /** The node's leader requests the state, once {@code fence} is applied. */
     void want(SimNode n, EntryId fence) {
         wanted.put(n, fence);
     }
 
-    /** What the leader there waits for, if it is there. */
+    /** The state that the node's leader has requested, once it is available. */
     Optional<Message> handOver(SimNode n, Log log) {
         EntryId fence = wanted.get(n);
         if (fence == null || !n.leading || n.lost || n.applied < fence.index().value()) {
@@ -133,7 +130,7 @@ final class SimDecisions {
         return Optional.of(new MachineMessage.StateTaken(last, at(n.applied)));
     }
 
-    /** One at a time: the next one is offered when that was taken over, or is of no use. */
+    /** Offers one state at a time: the next only after the last was adopted or discarded. */
     void offer(SimNode n) {
         n.leader
                 .replication()
@@ -162,7 +159,7 @@ final class SimDecisions {
         offered.remove(n);
     }
 
-    /** How many commands were carried out and refused, and how often a state was taken over. */
+    /** The numbers of accepted commands, rejected commands and adopted speculative states. */
     long[] counts() {
         return new long[] {made, refused, takenOver};
     }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** All disks but one are lost, and the operator founds the group anew from that one. */
+/** Disaster recovery: all disks but one are lost, and the operator recovers the group from it. */
 final class SimDisaster {
     private static final int FOUNDING_STEPS_MAX = 2_000;
 
@@ -23,7 +23,7 @@ final class SimDisaster {
         this.nodes = new ArrayList<>(world.nodes().values());
     }
 
-    /** False when there is no disk to found anew from. */
+    /** Returns false if no disk can be the recovery source. */
     boolean strike() {
         // The settings name the voters of the new group.
         List<ReplicaId> founders = world.roster().voters();
@@ -31,7 +31,7 @@ final class SimDisaster {
         sound.removeIf(n -> !founders.contains(n.id));
         if (sound.isEmpty()) return false;
         SimNode chosen = sound.get(chance.nextInt(sound.size()));
-        // No process of the group runs any more, and so nothing of it is on its way.
+        // All processes stop, and no message of the old group stays in flight.
         for (SimNode n : nodes) if (n.up) simulation.crash(n);
         while (!world.network().isEmpty()) simulation.lose(0);
         for (SimNode n : nodes) if (n != chosen) simulation.erase(n);
@@ -43,7 +43,7 @@ final class SimDisaster {
         return true;
     }
 
-    /** The founder ends when only a part of the voters has accepted the founding. */
+    /** Crashes the leader when only some of the voters have accepted the bootstrap. */
     void interrupt() {
         for (int i = 0; i < FOUNDING_STEPS_MAX && !isHalfFounded(); i++) {
             if (world.network().isEmpty()) simulation.talkingRound();

@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Which disks of a simulated world may be lost, and which is one to found anew from. */
+/** Decides which simulated disks may be lost, and which can be a recovery source. */
 final class SimDisks {
     private final World world;
     private final List<SimNode> nodes;
@@ -29,7 +29,7 @@ final class SimDisks {
         this.nodes = nodes;
     }
 
-    /** Those of which an operator may choose one. */
+    /** The nodes that an operator could choose as the recovery source. */
     List<SimNode> sound() {
         List<SimNode> sound = new ArrayList<>();
         for (SimNode n : nodes) {
@@ -40,9 +40,9 @@ final class SimDisks {
     }
 
     /**
-     * Never more disks than the group can lose: the rest of its voters must be a quorum.
+     * Whether the group tolerates losing this disk: the remaining voters must form a quorum.
      *
-     * @param wipedBefore whether a disk was lost before there was a group
+     * @param wipedBefore whether a disk was already lost before bootstrap
      */
     boolean maySpare(SimNode n, boolean wipedBefore) {
         if (isAnew() && !originIsSpread()) return false;
@@ -61,7 +61,7 @@ final class SimDisks {
                 : empty == 0 && !wipedBefore;
     }
 
-    /** Whoever may lead next, by whatever log: the voters that it names have to be a quorum. */
+    /** With membership changes, a quorum must remain in every membership that may take effect. */
     private boolean mayChangingSpare(SimNode n) {
         if (!world.ledger().isFounded()) return false;
         List<Members> all = new ArrayList<>();
@@ -72,7 +72,7 @@ final class SimDisks {
             all.add(world.ledger().members(s.founding().get()));
             if (each.leader.replication().isEmpty()) continue;
             Membership m = each.leader.replication().get().membership();
-            // Whoever confirmed a change that is about to begin must be there for it.
+            // The replicas that confirmed an imminent change are needed to complete it.
             if (m.asked().isPresent()) return false;
             all.add(m.members());
         }
@@ -87,7 +87,7 @@ final class SimDisks {
         return all.stream().allMatch(members -> isMet(members, n) && isMet(promoted(members), n));
     }
 
-    /** Learners that have read their disks become voters at any moment. */
+    /** Learners that have checked their disks may be promoted at any moment. */
     private Members promoted(Members members) {
         SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>(members.voters());
         for (var learner : members.learners().entrySet()) {
@@ -105,7 +105,7 @@ final class SimDisks {
         Set<ReplicaId> sound = new TreeSet<>();
         Term newest = newestFounding();
         for (SimNode other : nodes) {
-            // It may have accepted only a founding that came to nothing.
+            // The replica may have accepted only a bootstrap that was abandoned.
             if (!foundingTerm(other).equals(newest)) continue;
             Standing standing = other.recovered().standing();
             Optional<Incarnation> voter = members.voter(other.id);
@@ -116,8 +116,8 @@ final class SimDisks {
     }
 
     /**
-     * Whether the disk that was taken out may be put in again. Not one with entries of a founding
-     * that came to nothing: a log of another group is left to the operator (V14).
+     * Whether the removed disk may be put back. Not if it has entries of an abandoned bootstrap: a
+     * log of another group is left to the operator (V14).
      */
     boolean mayReturn(SimNode n) {
         if (n.shelved == null || !world.ledger().isFounded()) return false;
@@ -126,8 +126,8 @@ final class SimDisks {
     }
 
     /**
-     * On an old disk that returned nobody may count until it was rebuilt: any log may name its
-     * successor by now, be that committed or not.
+     * A disk that was put back does not count until it is rebuilt, because any log, committed or
+     * not, may list its successor.
      */
     private static boolean isVoter(SimNode n) {
         return n.recovered().standing().isVoter() && !n.rotten && !n.returned;
@@ -147,7 +147,7 @@ final class SimDisks {
         return s.founding().map(Founding::term).orElse(Term.ZERO);
     }
 
-    /** Whether a founding anew that was begun is over, so that the others can go on without any. */
+    /** Whether no disaster recovery is in progress, so that the group tolerates a failure. */
     boolean isSettled() {
         return !isAnew() || originIsSpread();
     }
@@ -157,7 +157,7 @@ final class SimDisks {
         return nodes.stream().anyMatch(n -> n.recovered().isApart());
     }
 
-    /** While few disks hold what the group was founded anew from, none of them is to spare. */
+    /** Whether a quorum has the recovery source's log. Until then no disk may be lost. */
     private boolean originIsSpread() {
         int holders = 0;
         for (SimNode n : nodes) {

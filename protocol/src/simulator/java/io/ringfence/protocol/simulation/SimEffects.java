@@ -39,7 +39,7 @@ final class SimEffects {
         @Override
         public Decision<EntryId> decide(EntryId state, Entry command, int version, int format) {
             Decision<EntryId> plain = SimDecisions.decide(state, command, version, format);
-            // A session's client takes a refusal for a lost answer.
+            // The session client would treat a rejection as a lost response.
             boolean inSession = ((Content.Command) command.content()).session().isPresent();
             if (plain.refusal().isPresent() || (inSession && format < EntryEffects.FORMAT)) {
                 return plain;
@@ -186,9 +186,7 @@ final class SimEffects {
         return after;
     }
 
-    /**
-     * The tick of a leader. Now and then its node has also delivered an event, and acknowledges it.
-     */
+    /** The messages of a leader's tick. Sometimes also delivers an event, and acknowledges it. */
     List<Message> after(Local.Tick tick, SimNode n, Ledger ledger) {
         if (!n.serves()
                 || n.lost
@@ -223,7 +221,7 @@ final class SimEffects {
                         ledger.onInvoked(), new Acknowledgement(OUTBOX, event), command));
     }
 
-    /** Timers fired and postponed; acknowledgements that removed an event, and that came again. */
+    /** The numbers of fired and postponed timers, and of first and repeated acknowledgements. */
     long[] counts() {
         return new long[] {fired, postponed, acknowledged, repeated};
     }

@@ -9,9 +9,9 @@ import io.ringfence.protocol.replica.Event;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What is done to the disks and machines of simulated nodes, which no rule can see. */
+/** Injects faults into simulated disks and state machines, without the rules' knowledge. */
 final class SimFaults {
-    /** What was on a disk that was taken out of its node. */
+    /** The contents of a disk that was removed from its node. */
     record Shelved(List<Event> journal, SimStore.Content store, boolean rotten) {}
 
     private final Consumer<String> say;
@@ -20,7 +20,7 @@ final class SimFaults {
         this.say = say;
     }
 
-    /** The old disk stays on a shelf. */
+    /** Keeps the old contents, so that the disk can be put back later. */
     void wipe(SimNode n) {
         say.accept("! the disk of " + n + " is wiped");
         if (!n.journal.isEmpty()) {
@@ -33,7 +33,7 @@ final class SimFaults {
         n.altered = false;
     }
 
-    /** The disk that was wiped last is put in again, and the one that is there now is lost. */
+    /** Puts back the disk that was wiped last, in place of the current one. */
     void giveBack(SimNode n) {
         say.accept("! the old disk of " + n + " is back");
         n.journal.clear();
@@ -42,11 +42,11 @@ final class SimFaults {
         n.rotten = n.shelved.rotten();
         n.shelved = null;
         n.returned = true;
-        // The log may name another life by now, and then it is quarantined.
+        // The log may list another incarnation by now, and then the replica is quarantined.
         n.damaged = true;
     }
 
-    /** The machine's state is not what its entries make of it. */
+    /** Makes the state machine's state diverge from its entries. */
     void alter(SimNode n) {
         say.accept("! the state of " + n + " is altered");
         n.altered = true;
@@ -54,13 +54,16 @@ final class SimFaults {
         n.digest++;
     }
 
-    /** As {@link #alter}, because an entry was applied that is not in the log. */
+    /** Like {@link #alter}, as if an entry that is not in the log had been applied. */
     void misapply(SimNode n) {
         alter(n);
         n.chain++;
     }
 
-    /** A byte of that chunk of a snapshot that the replica names is turned: newest or before. */
+    /**
+     * Corrupts a byte in a chunk of the replica's {@code newest} snapshot, or the one {@code
+     * before}.
+     */
     void flip(SimNode n, int chunk, String which) {
         KeptSnapshots kept = n.recovered().snapshots();
         SnapshotId id = (which.equals("before") ? kept.before() : kept.newest()).orElseThrow().id();
@@ -70,13 +73,13 @@ final class SimFaults {
         n.store.flip(id, chunk);
     }
 
-    /** The next step of what the process does beside its messages fails for good, unsaid. */
+    /** Makes the process's next background job fail silently and permanently. */
     void fail(SimNode n) {
         SimStore.Job job = n.store.jobs.poll();
         say.accept("! " + n + " fails at " + (job == null ? "nothing" : job.line()));
     }
 
-    /** A byte of the piece of a snapshot that is on its way there is turned. */
+    /** Corrupts a byte in the snapshot chunk that is in flight at that position. */
     void garble(List<World.Packet> network, int position) {
         World.Packet p = network.get(position);
         SnapshotChunkMessage.ChunkFetched m = (SnapshotChunkMessage.ChunkFetched) p.message();

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Watches that nobody drops a log that a quorum of others could not go on without. */
+/** Checks that a replica drops its log only if a quorum of the others can continue without it. */
 final class SimHeirs {
     private final Collection<SimNode> nodes;
     private final Ledger ledger;
@@ -22,7 +22,7 @@ final class SimHeirs {
         this.ledger = ledger;
     }
 
-    /** After a write. */
+    /** Called after a replica has written an event. */
     void onEvent(SimNode n, ReplicaState before, Event event) {
         boolean drops = event instanceof Event.RebuildStarted || event instanceof Event.Joined;
         if (!drops || before.log().isEmpty()) return;
@@ -32,7 +32,9 @@ final class SimHeirs {
                 n + " drops " + before.log());
     }
 
-    /** Whether the voters of that group but {@code without}, which may be null, can go on. */
+    /**
+     * Whether a quorum of the voters is intact, not counting {@code without}, which may be null.
+     */
     boolean isQuorumSound(Founding group, SimNode without) {
         Set<ReplicaId> sound = new TreeSet<>();
         for (SimNode other : nodes) {
@@ -41,7 +43,7 @@ final class SimHeirs {
         return ledger.members(group).quorum().isMetBy(sound);
     }
 
-    /** A voter, as the life that it is, whose state is there or can be read. */
+    /** Whether the node is a voter in its current incarnation, with a loaded or readable state. */
     boolean isSound(SimNode n) {
         ReplicaState s = n.up ? n.state : n.recovered();
         boolean there = n.up && !n.lost;
@@ -56,7 +58,7 @@ final class SimHeirs {
         return false;
     }
 
-    /** It takes itself for a voter, and the group names another life of it as the one. */
+    /** Whether the replica believes that it is a voter, but the group lists another incarnation. */
     boolean isOutdated(SimNode n) {
         ReplicaState s = n.up ? n.state : n.recovered();
         if (!s.standing().isVoter()) return false;

@@ -4,9 +4,7 @@ import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import java.util.SplittableRandom;
 
-/**
- * Copies of messages that arrive very late, when those who sent and got them may be others by now.
- */
+/** Duplicates messages, and delivers them so late that either side may have restarted. */
 final class SimLateCopies {
     private static final int KEPT_MAX = 300;
 
@@ -18,9 +16,7 @@ final class SimLateCopies {
         this.chance = chance;
     }
 
-    /**
-     * Perhaps keeps a copy of what is about to be delivered; rarer messages are kept more often.
-     */
+    /** Randomly keeps a copy of a message that is about to be delivered; rare kinds more often. */
     void keepAny(int position) {
         World world = simulation.world();
         Message m = world.network().get(position).message();
@@ -34,7 +30,7 @@ final class SimLateCopies {
         world.kept().add(world.network().get(position));
     }
 
-    /** Perhaps delivers one; it may come again. */
+    /** Randomly delivers a copy, which stays available for another delivery. */
     void deliverAny() {
         World world = simulation.world();
         if (world.kept().isEmpty() || chance.nextInt(40) != 0) return;
@@ -45,7 +41,7 @@ final class SimLateCopies {
         world.deliver(old);
     }
 
-    /** Nothing of an earlier group is on its way any more. */
+    /** Drops all copies, so that no message of an earlier group can arrive. */
     void forget() {
         for (int left = simulation.world().kept().size(); left > 0; left--) {
             simulation.recorded("forget #0");

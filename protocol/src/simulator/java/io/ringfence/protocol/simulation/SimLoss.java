@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * One replica that the group can do without stays broken for good. The others go on, in bounded
- * time, and an operator may replace it.
+ * A minority failure: one replica fails permanently. The others must make progress in bounded time,
+ * and an operator must be able to replace it.
  */
 final class SimLoss {
     private static final int REPLACED_ROUNDS = 3_000;
@@ -57,7 +57,7 @@ final class SimLoss {
         if (kind == Kind.DEAD) replace();
     }
 
-    /** Its process lives, and may lead for itself. */
+    /** Partitions the node. Its process keeps running, and may start a leader of its own. */
     private void separate() {
         if (!lost.up) simulation.start(lost);
         for (SimNode other : others) {
@@ -71,14 +71,14 @@ final class SimLoss {
         return others.get(chance.nextInt(others.size()));
     }
 
-    /** The cluster places one leader among those that reach one another. */
+    /** Keeps exactly one leader among the connected nodes. */
     private void placeOne() {
         List<SimNode> placed = others.stream().filter(n -> n.leading).toList();
         if (placed.isEmpty()) simulation.lead(any());
         for (int i = 1; i < placed.size(); i++) simulation.unlead(placed.get(i));
     }
 
-    /** Where members change, a replica that lives takes its place. */
+    /** Replaces the lost voter, if the run has a spare replica. */
     private void replace() {
         Optional<MemberChange> change = Optional.empty();
         for (int round = 0; round < REPLACED_ROUNDS; round++) {

@@ -16,11 +16,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Starts, moves and ends the leader of a simulated node, as {@code LeaderManagerActor} and {@code
- * LeaderActor} do it on a real one.
+ * Starts, transfers and stops the leader of a simulated node, as {@code LeaderManagerActor} and
+ * {@code LeaderActor} do on a real one.
  */
 final class SimManager {
-    /** The leader that the replica follows, or did last: the how manieth of its node it is. */
+    /** The leader that the replica followed last. {@code run} numbers the leaders of its node. */
     private record Heard(LeaderId id, int run) {}
 
     private static final int LOOKS = 4;
@@ -50,7 +50,7 @@ final class SimManager {
         this.times = times;
     }
 
-    /** The process begins, and knows nothing. */
+    /** The process starts, without any knowledge of the cluster. */
     void begin() {
         gone.addAll(turns.world().roster().voters());
         gone.remove(node.id);
@@ -126,7 +126,6 @@ final class SimManager {
         turns.tellLost(lost, node);
     }
 
-    /** Whoever placed it there. */
     void start(Optional<LeaderId> resigned) {
         run++;
         unfit = false;
@@ -172,7 +171,7 @@ final class SimManager {
         candidacy = candidacy.map(Candidacy::joined);
     }
 
-    /** The process there had not ended, or not for long. */
+    /** The other process had not exited after all, or has restarted. */
     void onReturned(ReplicaId back) {
         gone.remove(back);
     }
@@ -190,7 +189,7 @@ final class SimManager {
         if (node.leading && !older) stop();
     }
 
-    /** A leader elsewhere has stopped. */
+    /** A leader on another node has stopped. */
     void onTerminated(ReplicaId replica, int which) {
         boolean ours =
                 heard.filter(h -> h.id().replica().equals(replica) && h.run() == which).isPresent();
@@ -218,7 +217,7 @@ final class SimManager {
         start(Optional.of(from));
     }
 
-    // The leader here.
+    // The local leader.
 
     void onHandOver() {
         unfit = true;
@@ -237,7 +236,7 @@ final class SimManager {
         return others;
     }
 
-    /** An operator wants it elsewhere, or just away. */
+    /** An operator requests a leadership transfer, to {@code to} or to any replica. */
     void move(Optional<ReplicaId> to) {
         if (drains || !node.leader.phase().replicates()) return;
         Optional<ReplicaId> next =
@@ -265,7 +264,7 @@ final class SimManager {
                 });
     }
 
-    /** After each message to the replica or the leader. */
+    /** Called after each message to the replica or the leader. */
     void onStep() {
         Optional<LeaderId> follows = node.volatileState.leader();
         if (follows.isPresent() && !follows.equals(heard.map(Heard::id))) onHeard(follows.get());

@@ -10,9 +10,9 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** The operator of a simulated world who changes the members of its group, at random. */
+/** A simulated operator who requests random membership changes. */
 final class SimMembers {
-    /** Without a voter nobody could go on; with all of them, hardly any quorum dies. */
+    /** With too many voters, faults would rarely take out a quorum. */
     private static final int VOTERS_MAX = 5;
 
     private final SplittableRandom chance;
@@ -24,7 +24,7 @@ final class SimMembers {
         this.nodes = nodes;
     }
 
-    /** A change of these members, or the one before again, as by who got no answer. */
+    /** A new change, or sometimes the last one again, like a client that retries. */
     MemberChange next(Members now) {
         if (last.isPresent() && chance.nextInt(6) == 0) return last.get();
         last = Optional.of(sensible(now));

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What befalls one replica of a group that has healed: the others go on, and it is rebuilt. */
+/** Faults on one replica of a healed group. The others must make progress, and it must recover. */
 final class SimMishaps {
     private static final int ROUNDS = 6_000;
 
@@ -20,7 +20,7 @@ final class SimMishaps {
         this.nodes = new ArrayList<>(world.nodes().values());
     }
 
-    /** The leader's disk is full, and nobody does anything about it: others write (L12). */
+    /** The leader's disk fills up, and writes must continue without an operator (L12). */
     void fillUp() {
         SimNode localReplica = nodes.stream().filter(n -> n.leading).findFirst().orElseThrow();
         simulation.fill(localReplica);
@@ -38,7 +38,7 @@ final class SimMishaps {
 
     /** The state of one replica is altered: it alone is quarantined, and then rebuilt (N11). */
     void diverge() {
-        // One that lags as well would leave no quorum that agrees on anything.
+        // If another replica lagged as well, no quorum could agree on a digest.
         for (int round = 0; round < ROUNDS && !isEven(); round++) simulation.stillRound();
         if (!isEven()) throw violated("all catch up when nobody writes");
         SimNode victim = nodes.get(chance.nextInt(nodes.size()));
@@ -51,7 +51,7 @@ final class SimMishaps {
         }
         for (int round = 0; round < ROUNDS; round++) {
             simulation.calmRound(round);
-            // A snapshot that was on its way to it anyhow has mended it as well.
+            // A snapshot that was already in flight may also have repaired the state.
             if (!victim.altered && simulation.isWhole()) return;
         }
         throw violated("divergence is found and rebuilt");

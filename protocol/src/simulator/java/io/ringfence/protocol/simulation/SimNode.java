@@ -19,14 +19,14 @@ import java.util.TreeMap;
 
 /** One simulated process: a replica with its disk, perhaps a leader, a clock, a state machine. */
 final class SimNode {
-    /** When the next write goes wrong. */
+    /** When the process crashes, relative to its next write. */
     enum Crash {
         NONE,
         /** Nothing was written. */
         BEFORE,
         /** A part was written. */
         IN,
-        /** All was written, and nothing done after. */
+        /** Everything was written, but no action followed. */
         AFTER
     }
 
@@ -35,7 +35,7 @@ final class SimNode {
 
     final ReplicaId id;
 
-    /** The disk: all that outlives the process. */
+    /** The disk, which survives a crash. */
     final List<Event> journal = new ArrayList<>();
 
     /** Forgotten when the replica restarts. */
@@ -52,7 +52,7 @@ final class SimNode {
     boolean up;
     Crash crash = Crash.NONE;
 
-    /** It was started to join a group that exists, and founds nothing. */
+    /** The process was started to join an existing group, and never bootstraps one. */
     boolean joins;
 
     boolean leading;
@@ -70,25 +70,25 @@ final class SimNode {
     /** The chain after each entry, because the rules may ask for one that was applied early. */
     final SortedMap<Long, Long> chains = new TreeMap<>();
 
-    /** Its state was altered on purpose, and it was not begun anew since. */
+    /** The state was altered on purpose, and has not been reset since. */
     boolean altered;
 
-    /** A byte of its snapshot was turned on its disk, and there is no newer one yet. */
+    /** The snapshot on disk was corrupted, and there is no newer one yet. */
     boolean rotten;
 
-    /** Its disk is one that it had before, and it was not rebuilt since. */
+    /** An old disk was put back, and the replica has not been rebuilt since. */
     boolean returned;
 
-    /** What goes wrong with its disk is expected. */
+    /** A fault was injected, so a quarantine or a critical report is expected. */
     boolean damaged;
 
-    /** Its disk takes votes, and no entries any more. */
+    /** The disk still accepts votes, but no entries. */
     boolean full;
 
-    /** Its database answers nobody, so the replica neither hears nor says anything. */
+    /** The database hangs, so the replica neither receives nor sends messages. */
     boolean hangs;
 
-    /** Its snapshot could not be restored, so it applies nothing. */
+    /** The snapshot could not be restored, so the replica applies nothing. */
     boolean lost;
 
     int starts;
@@ -98,7 +98,7 @@ final class SimNode {
         this.state = ReplicaState.blank(id);
     }
 
-    /** What the disk says, folded from its first event on. */
+    /** The state that replaying the journal gives. */
     ReplicaState recovered() {
         return recovered(journal);
     }
@@ -113,7 +113,7 @@ final class SimNode {
         return full && events.stream().anyMatch(Event.EntriesAppended.class::isInstance);
     }
 
-    /** The machine is as before its first entry. */
+    /** Resets the state machine to its initial state. */
     void reset() {
         applied = 0;
         digest = 0;
@@ -123,7 +123,7 @@ final class SimNode {
         altered = false;
     }
 
-    /** The replica, and the leader if one is there. */
+    /** Describes the replica, and the leader if there is one. */
     String line() {
         String replica = ReplicaLines.replica(state, volatileState);
         if (!leading) return replica;

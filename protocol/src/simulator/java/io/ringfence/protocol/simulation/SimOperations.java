@@ -13,19 +13,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** What can be done to a simulated world, each operation recorded as a command of a script. */
+/** The operations on a simulated cluster. Each is recorded as a script command. */
 abstract class SimOperations {
     private Consumer<String> recorder;
 
     abstract World world();
 
-    /** How a script creates this world. */
+    /** The script arguments that create this cluster. */
     abstract String setting();
 
-    /** How many steps were done. */
+    /** The number of steps so far. */
     abstract int step();
 
-    /** Gets each operation as a command of {@link Script}, before it is done. */
+    /** Passes each later operation to {@code commands} as a script command, before it runs. */
     final void record(Consumer<String> commands) {
         recorder = commands;
     }
@@ -87,19 +87,19 @@ abstract class SimOperations {
         world().lost(n);
     }
 
-    /** So says the cluster of one node. */
+    /** Only the node {@code at} learns that {@code n} was removed from the cluster. */
     final void lost(SimNode n, SimNode at) {
         recorded("lost", n, at);
         world().lost(n, at);
     }
 
-    /** The leader there is told whose nodes are in the cluster. */
+    /** Notifies the node's leader of the replicas in the cluster. */
     final void present(SimNode n, Set<ReplicaId> replicas) {
         recorded("present", n, replicas.stream().map(ReplicaId::name).collect(joining(",")));
         world().atLeader(n, new MembershipMessage.ReplicasPresent(new TreeSet<>(replicas)));
     }
 
-    /** The leader there is told which one made room for it. */
+    /** Notifies the node's leader that {@code by} has stepped down in its favour. */
     final void resign(SimNode n, LeaderId by) {
         recorded("resigned", n, by.replica(), by.name());
         world().atLeader(n, new MembershipMessage.LeaderResigned(by));
@@ -120,7 +120,7 @@ abstract class SimOperations {
         world().cut(from.id, to.id);
     }
 
-    /** Nobody reaches that node any more, the others say so, and another may lead beside it. */
+    /** Isolates {@code n}, reports it as lost to the others, and starts a rival leader. */
     final void usurp(SimNode n, SimNode next) {
         for (SimNode other : world().nodes().values()) {
             if (other == n) continue;
@@ -146,7 +146,7 @@ abstract class SimOperations {
         world().proposeInSession(n);
     }
 
-    /** Every other write is the session's. */
+    /** Every second write uses the session. */
     final void write(SimNode n, int step) {
         if (step % 2 == 0) proposeInSession(n);
         else propose(n);
@@ -177,7 +177,7 @@ abstract class SimOperations {
         readByLease(world(), n, sinceMillis, wallJumpMillis);
     }
 
-    /** A read that comes so long after the last tick there. */
+    /** A lease read that arrives {@code sinceMillis} after the node's last tick. */
     static void readByLease(World world, SimNode n, long sinceMillis, long wallJumpMillis) {
         long now = n.nowMillis + sinceMillis;
         long wall = n.wallMillis + sinceMillis + wallJumpMillis;
@@ -189,13 +189,13 @@ abstract class SimOperations {
         world().atLeader(n, new Local.EndLease());
     }
 
-    /** From its next start on it is one of those that found the group. */
+    /** From its next start, the node is one of the initial voters. */
     final void found(SimNode n) {
         recorded("founds", n);
         n.joins = false;
     }
 
-    /** From its next start on it joins a group that exists. */
+    /** From its next start, the node joins an existing group. */
     final void join(SimNode n) {
         recorded("joins", n);
         n.joins = true;

@@ -1,8 +1,8 @@
 package io.ringfence.protocol.simulation;
 
-/** What becomes of the leaders of a simulated world that give up their place. */
+/** Reacts to simulated leaders that stop, or that request a leadership transfer. */
 interface SimPlacement {
-    /** Nothing: whoever wants a leader there says so. */
+    /** Does nothing, so the test has to start each leader. */
     SimPlacement NOBODY =
             new SimPlacement() {
                 @Override
@@ -12,7 +12,7 @@ interface SimPlacement {
                 public void onEnd(SimNode n) {}
             };
 
-    /** The replica there is not fit for a leader. */
+    /** The node's replica is unfit to lead. */
     void onHandOver(SimNode n);
 
     /** Another leader is alive. */

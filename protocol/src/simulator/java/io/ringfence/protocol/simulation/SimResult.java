@@ -1,6 +1,6 @@
 package io.ringfence.protocol.simulation;
 
-/** What a simulation run did. */
+/** The statistics of a simulation run. */
 record SimResult(
         long ruleSteps,
         long committed,

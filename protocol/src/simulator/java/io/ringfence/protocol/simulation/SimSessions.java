@@ -16,21 +16,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The sessions of a simulated world, as its committed entries make them, and the client of one of
- * them, without a dice of its own. It sends each command to whoever leads until it knows what that
- * came to, and does not wait for an outcome before it sends again: several of one command stand in
- * the log. When its session has expired it opens another.
+ * The model of the sessions, derived from the committed entries, and a deterministic session
+ * client. The client resends each command to the current leader until it knows the result, without
+ * waiting for an outcome, so the log contains duplicates. When its session expires, it opens
+ * another.
  */
 final class SimSessions {
-    /** The replicated clock of a world passes that now and then between two commands. */
+    /** The timeout is short enough that sessions sometimes expire between two commands. */
     private static final SessionLimits LIMITS = new SessionLimits(5_000, 3, 4, 1_000);
 
-    /** So many of one session; then it is closed. */
+    /** The client closes a session after this many commands. */
     private static final int COMMANDS = 3;
 
     private static final String ONCE = "a command of a session is executed once";
 
-    /** What an entry did to the sessions, and those there are after it. */
+    /** The sessions after an entry, and their verdict on it. */
     private record Step(Sessions after, Optional<Sessions.Verdict> verdict) {}
 
     private final List<Step> steps = new ArrayList<>();
@@ -43,7 +43,7 @@ final class SimSessions {
     private long expired;
     private long closed;
 
-    // What the log makes.
+    // The model of the committed log.
 
     void cutAfter(int index) {
         steps.subList(index, steps.size()).clear();
@@ -86,13 +86,13 @@ final class SimSessions {
         return entry.content() instanceof Content.Command c ? c.session() : Optional.empty();
     }
 
-    /** Those there are once so many entries were applied. */
+    /** The sessions after {@code applied} entries. */
     Sessions after(long applied) {
         return applied == 0 ? Sessions.NONE : steps.get((int) applied - 1).after();
     }
 
     private static void onOnly(Map<InSession, EntryId> known, InSession command, EntryId at) {
-        // Whatever it acknowledges, it is the same command.
+        // Commands that differ only in what they acknowledge are the same command.
         InSession name = new InSession(command.session(), command.sequence(), 1);
         EntryId first = known.putIfAbsent(name, at);
         Ledger.check(
@@ -101,12 +101,12 @@ final class SimSessions {
                 "command " + name + " is that of " + first + " and of " + at);
     }
 
-    // What the client does.
+    // The client.
 
     /**
-     * What it sends next: for as long as it has no answer, the same command.
+     * The client's next request. A command is repeated until it has a response.
      *
-     * @param payload another each time, so that the machines of {@link SimulatedGroup} have more
+     * @param payload differs each time, to give the machines of {@link SimulatedGroup} more input
      */
     Local next(long request, Payload payload) {
         if (session.isEmpty()) return new Local.OpenSession(request, LIMITS, true);
@@ -115,7 +115,7 @@ final class SimSessions {
         return new Local.Propose(request, payload, Optional.of(command));
     }
 
-    /** When it, or another client of the world, is told that its entry was applied. */
+    /** Called when any client learns that its entry was applied. */
     void onWritten(Entry entry) {
         Sessions.Verdict verdict =
                 steps.get((int) entry.index().value() - 1).verdict().orElse(null);
@@ -157,10 +157,7 @@ final class SimSessions {
         sequence++;
     }
 
-    /**
-     * Commands answered, entries that repeated one, sessions that expired under the client, and
-     * that it closed.
-     */
+    /** The numbers of completed and duplicate commands, and of expired and closed sessions. */
     long[] counts() {
         return new long[] {answered, repeated, expired, closed};
     }

@@ -16,11 +16,11 @@ import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 
 /**
- * How the replicas and leaders of a simulated world are configured, in the words of a script.
+ * The configuration of the simulated replicas and leaders, as scripts express it.
  *
- * @param pace how long leaders and replicas wait
- * @param joiners how many replicas there are beside those that found the group
- * @param decides whether leaders decide on commands, and logs have events
+ * @param pace the timeouts
+ * @param joiners the number of replicas in addition to the initial voters
+ * @param decides whether the state machine is event-sourced
  * @param tuned whether replicas skip snapshots, and leaders have a window like the default one
  * @param effects whether decisions have timers and outboxes
  */
@@ -34,14 +34,12 @@ record SimSettings(
         boolean effects) {
     private static final int EVERY_BYTE = 1_000_000;
 
-    /** Times of leaders and replicas, in the word of a script. */
+    /** A set of timeouts, with its script keyword. */
     enum Pace {
         USUAL("", 1_000, 1_000, 100, 300, 50),
-        /**
-         * A leader holds on for long after others may already have another: safety needs no clock.
-         */
+        /** A leader stays long after a rival can be elected. Safety must not depend on timing. */
         HASTY("hasty", 200, 8_000, 100, 200, 20),
-        /** As released. */
+        /** The production defaults. */
         PATIENT("patient", 2_500, 3_000, 1_000, 1_000, 100);
 
         private final String word;
@@ -76,7 +74,7 @@ record SimSettings(
         }
     }
 
-    /** Logs are whole. */
+    /** Without snapshots or log compaction. */
     static SimSettings plain(boolean hasty) {
         return plain(hasty ? Pace.HASTY : Pace.USUAL);
     }
@@ -85,58 +83,55 @@ record SimSettings(
         return new SimSettings(pace, SnapshotSettings.OFF, 0, 0, false, false, false);
     }
 
-    /** The same with snapshots. */
     SimSettings with(SnapshotSettings snapshots) {
         return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned, effects);
     }
 
-    /** The same with so many more replicas. */
     SimSettings withJoiners(int joiners) {
         return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned, effects);
     }
 
-    /** The same with leaders that decide. */
+    /** With an event-sourced state machine. */
     SimSettings deciding() {
         return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, effects);
     }
 
-    /** The same with leaders that decide, on timers and outboxes too. */
+    /** With an event-sourced state machine that uses timers and outboxes. */
     SimSettings withEffects() {
         return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, true);
     }
 
-    /** The same with what only serves throughput. */
+    /** With the throughput optimizations. */
     SimSettings forThroughput() {
         return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, true, effects);
     }
 
-    /** The same with snapshots at random distances. */
+    /** With random snapshot intervals. */
     SimSettings withSnapshots(SplittableRandom chance) {
         int every = 4 + chance.nextInt(5);
         int tail = chance.nextInt(4);
         int heldBytes = chance.nextInt(3) == 0 ? 500 : 1_000_000;
         int everyBytes = (chance.nextInt(2) == 1 || tuned ? 1 : 0) * (150 + chance.nextInt(500));
-        // Of few bytes nothing is left of what an older snapshot would need: there is one only.
+        // A tail of few bytes is too short for the older snapshot, so only the newest is usable.
         int tailBytes = chance.nextInt(4) == 0 ? 100 + chance.nextInt(300) : 1_000_000;
         return with(snapshots(every, tail, heldBytes, everyBytes, tailBytes));
     }
 
-    /** What a replica skips after a tick with those random bits: at times its heap is short. */
+    /** The snapshot skipping after a tick with those random bits. Some ticks report a low heap. */
     SnapshotSkipping skipping(long chance) {
         if (!tuned) return SnapshotSkipping.NONE;
         return new SnapshotSkipping(Math.floorMod(chance, 8) == 1 ? 0 : 1_500, 300);
     }
 
-    /** The same with reads by a lease of that length. */
     SimSettings withLease(long leaseMillis) {
         return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned, effects);
     }
 
     /**
-     * Snapshots at small distances; of the log stays little, or nothing, before them.
+     * Frequent snapshots, which keep a short log tail or none.
      *
-     * @param numbers the distance and the tail in entries; the bytes that a leader holds, those
-     *     from one snapshot to the next, and those of the tail
+     * @param numbers the interval and the tail in entries; then optionally, in bytes, the log that
+     *     a leader retains, the interval and the tail
      */
     static SnapshotSettings snapshots(int... numbers) {
         int heldBytes = numbers.length > 2 ? numbers[2] : EVERY_BYTE;
@@ -146,12 +141,12 @@ record SimSettings(
                 numbers[0], everyBytes, 3, numbers[1], tailBytes, heldBytes, 2, 300);
     }
 
-    /** As which each process tells its leader that it was started. */
+    /** The versions that each replica reports to its leader. */
     Program program() {
         return decides ? new Program(false, 1, effects ? EntryEffects.FORMAT : 1) : Program.VOTER;
     }
 
-    /** What leaders decide by from their first entry on. */
+    /** The speculative state that every leader starts with. */
     Optional<StateAhead> ahead() {
         return decides ? Optional.empty() : Optional.of(StateAhead.COMMANDS);
     }
@@ -172,7 +167,7 @@ record SimSettings(
         return snapshots.everyEntries() > 0;
     }
 
-    /** The words of a script's {@code replicas} or {@code mutant} from {@code first} on. */
+    /** Parses the arguments of a {@code replicas} or {@code mutant} command, from {@code first}. */
     static SimSettings parse(String[] words, int first) {
         SimSettings parsed = plain(false);
         for (int i = first; i < words.length; i++) {

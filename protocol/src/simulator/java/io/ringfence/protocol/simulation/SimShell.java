@@ -25,8 +25,8 @@ final class SimShell {
 
     /**
      * @param sized whether snapshots claim sizes that grow and shrink along the log
-     * @param rules gets what the process tells its replica
-     * @param crash ends the process
+     * @param rules receives the process's messages to its replica
+     * @param crash crashes the process
      */
     SimShell(
             Ledger ledger,
@@ -41,7 +41,7 @@ final class SimShell {
         this.crash = crash;
     }
 
-    /** A message, and whom it is from. */
+    /** Describes a message and its sender. */
     static String line(Message m) {
         String line = MessageLines.message(m);
         if (m instanceof Message.FromLeader f) return line + " from " + f.leader();
@@ -49,11 +49,11 @@ final class SimShell {
         return m instanceof Message.Probe p ? line + " from " + p.asker() : line;
     }
 
-    /** Carries out an action that is about snapshots, or begins to. */
+    /** Carries out a snapshot action, or queues it as a background job. */
     void perform(SimNode n, Action action) {
         boolean taking = action instanceof Action.TakeFingerprint;
         taking |= action instanceof Action.TakeSnapshot;
-        // It waits for a state that cannot be read.
+        // The job would wait for a state that cannot be restored.
         if (taking && n.lost) return;
         if (action instanceof Action.TakeFingerprint a) {
             Digest chain = SimStore.chain(n.chains.getOrDefault(a.at().index().value(), n.chain));
@@ -61,7 +61,7 @@ final class SimShell {
             n.store.jobs.add(new SimStore.Say(new Local.FingerprintTaken(taken)));
         } else if (action instanceof Action.TakeSnapshot a) {
             ledger.snapshots().onPosition(n, a.at());
-            // The state is a value: what is applied meanwhile does not touch it.
+            // The state is immutable, so entries applied meanwhile do not affect it.
             long bytes = sized ? 100L << (a.at().index().value() / 16 % 5) : SimStore.BYTES;
             Snapshot taken = SimStore.describe(a.at(), n.digest, n.chain, bytes);
             n.store.jobs.add(new SimStore.Write(taken, SimStore.content(n.digest, n.chain), 0));
@@ -105,7 +105,7 @@ final class SimShell {
         ledger.snapshots().onRestored(n, snapshot);
     }
 
-    /** One step of what is to be done in the store; false when there is nothing. */
+    /** Runs one step of the next background job; returns false if there is none. */
     boolean work(SimNode n) {
         SimStore.Job job = n.store.jobs.poll();
         if (job == null) return false;
@@ -148,7 +148,7 @@ final class SimShell {
         return written(n, job.bytes(), p -> n.store.receive(job.snapshot(), job.chunk(), p));
     }
 
-    /** True when the process lives on; a chunk may be torn. */
+    /** Returns false if the process crashed, which may leave a torn chunk. */
     private boolean written(SimNode n, Payload bytes, Consumer<Payload> store) {
         SimNode.Crash armed = n.crash;
         if (armed == SimNode.Crash.IN) {

@@ -3,9 +3,7 @@ package io.ringfence.protocol.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Places leaders as an operator would who keeps one: it moves on when it has to, and never ends.
- */
+/** Keeps one leader running: it moves to another node on a transfer, and is never stopped. */
 final class SimSingleton implements SimPlacement {
     private final World world;
 
@@ -13,7 +11,7 @@ final class SimSingleton implements SimPlacement {
         this.world = world;
     }
 
-    /** To the next node that is up. */
+    /** Moves the leader to the next node that is up. */
     @Override
     public void onHandOver(SimNode n) {
         List<SimNode> all = new ArrayList<>(world.nodes().values());
@@ -29,6 +27,6 @@ final class SimSingleton implements SimPlacement {
 
     @Override
     public void onEnd(SimNode n) {
-        // It waits at its place until it is needed again.
+        // The leader stays on its node, and waits until it is needed again.
     }
 }

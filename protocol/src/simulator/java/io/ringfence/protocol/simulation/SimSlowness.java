@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * The delays of a process with a young JVM on a slow core. The first message of each kind stops the
- * whole process for a while, and the first writes stop its replica.
+ * The delays of a cold JVM on a slow core. The first message of each kind stalls the whole process,
+ * and the first writes stall its replica.
  */
 final class SimSlowness {
     /** The vote and the first entry of an epoch. */
@@ -23,7 +23,7 @@ final class SimSlowness {
         this.stepMillisMax = stepMillisMax;
     }
 
-    /** How long the process stands still before it handles the message. */
+    /** How long the process stalls before it handles the message. */
     long loadMillis(Message message) {
         return handled.add(message.getClass()) ? chance.nextInt(stepMillisMax) : 0;
     }

@@ -18,22 +18,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The chunk store of a simulated disk, and what its process has yet to do there: one step at a
- * time, in order, while messages are handled.
+ * The chunk store of a simulated disk, with its process's queue of background jobs. Jobs run in
+ * order, one step at a time, interleaved with messages.
  */
 final class SimStore {
     static final int BYTES = 32;
     private static final int CHUNKS = 3;
 
-    /** Something to be done in the store, or to be said once all before it is done. */
+    /** An operation on the store, or a notification that follows the earlier jobs. */
     sealed interface Job {
-        /** For people. */
         default String line() {
             return getClass().getSimpleName();
         }
     }
 
-    /** All that is on the disk. */
+    /** A copy of the disk's contents. */
     record Content(
             SortedMap<String, SnapshotId> names,
             SortedMap<String, SortedMap<Integer, Payload>> chunks,
@@ -47,10 +46,10 @@ final class SimStore {
         }
     }
 
-    /** Write the chunks of a snapshot one by one, then say so. */
+    /** Writes the chunks of a snapshot one by one, then notifies the replica. */
     record Write(Snapshot snapshot, List<Payload> chunks, int next) implements Job {}
 
-    /** Write a chunk that was received, then say so. */
+    /** Writes a received chunk, then notifies the replica. */
     record Put(SnapshotId snapshot, int chunk, Payload bytes) implements Job {}
 
     record Find(SnapshotId snapshot) implements Job {}
@@ -70,13 +69,13 @@ final class SimStore {
 
     private final SortedMap<String, SnapshotId> names = new TreeMap<>();
 
-    /** Those that were damaged on purpose. */
+    /** The snapshots that were corrupted on purpose. */
     private final SortedMap<String, SnapshotId> flipped = new TreeMap<>();
 
-    /** Forgotten with the process. */
+    /** Lost when the process crashes. */
     final Deque<Job> jobs = new ArrayDeque<>();
 
-    /** The machine's state as bytes, cut in three. */
+    /** Serializes the state machine's state into three chunks. */
     static List<Payload> content(long digest, long chain) {
         byte[] bytes = (hex(digest) + hex(chain)).getBytes(StandardCharsets.UTF_8);
         int each = bytes.length / CHUNKS;
@@ -99,7 +98,6 @@ final class SimStore {
         return text.toString();
     }
 
-    /** Of a snapshot's bytes. */
     static Digest digestOf(Iterable<Payload> chunks) {
         long hash = 1469598103934665603L;
         for (byte b : text(chunks).getBytes(StandardCharsets.UTF_8)) {
@@ -108,7 +106,7 @@ final class SimStore {
         return new Digest(hex(hash).substring(0, 8));
     }
 
-    /** Of the entries that were applied. */
+    /** The hash chain of the applied entries, as a digest. */
     static Digest chain(long chain) {
         return new Digest(hex(chain).substring(8));
     }
@@ -125,15 +123,15 @@ final class SimStore {
     }
 
     /**
-     * What came from another replica. A store may keep a chunk that is there or replace it: here it
-     * keeps those of odd numbers, so that neither is relied on.
+     * Stores a chunk from another replica. A real store may keep or overwrite an existing chunk.
+     * This one keeps the odd ones, so that the rules rely on neither behaviour.
      */
     void receive(SnapshotId id, int chunk, Payload bytes) {
         boolean kept = chunk % 2 == 1 && get(id, chunk).isPresent();
         if (!kept) put(id, chunk, bytes);
     }
 
-    /** What this replica made itself stands in place of whatever was there. */
+    /** Stores a chunk, and overwrites any existing one. */
     void put(SnapshotId id, int chunk, Payload bytes) {
         names.put(id.toString(), id);
         chunks.computeIfAbsent(id.toString(), name -> new TreeMap<>()).put(chunk, bytes);
@@ -147,14 +145,14 @@ final class SimStore {
         return chunks.getOrDefault(id.toString(), new TreeMap<>());
     }
 
-    /** How many there are from the first on, without a gap. */
+    /** The number of chunks stored, from the first one without a gap. */
     int stored(SnapshotId id) {
         int stored = 0;
         while (of(id).containsKey(stored)) stored++;
         return stored;
     }
 
-    /** Why it is not whole, if it is not. */
+    /** Why the stored snapshot is incomplete or corrupt, if it is. */
     Optional<String> flaw(Snapshot snapshot) {
         int stored = stored(snapshot.id());
         if (stored < snapshot.chunks()) return Optional.of("chunk " + stored + " is missing");
@@ -162,7 +160,7 @@ final class SimStore {
         return equal ? Optional.empty() : Optional.of("its digest is another");
     }
 
-    /** The machine's state at a snapshot, and the digest of what it applied. */
+    /** The state machine's state and hash chain in a snapshot. */
     long[] restore(SnapshotId id) {
         String text = text(of(id).values());
         return new long[] {
@@ -183,7 +181,7 @@ final class SimStore {
         chunks.remove(id.toString());
     }
 
-    /** Turns a byte of a chunk that is stored; twice makes it worse, and not sound again. */
+    /** Corrupts a byte of a stored chunk. A second call does not undo the first. */
     void flip(SnapshotId id, int chunk) {
         byte[] bytes = of(id).get(chunk).toByteArray();
         bytes[0]++;
@@ -195,12 +193,12 @@ final class SimStore {
         return flipped.containsKey(id.toString());
     }
 
-    /** It was written anew. */
+    /** The snapshot was rewritten, and is no longer corrupt. */
     void mended(SnapshotId id) {
         flipped.remove(id.toString());
     }
 
-    /** What was to be taken of a state that is no more is not taken. */
+    /** Cancels the pending snapshots and digests of a state that was discarded. */
     void abandon() {
         jobs.removeIf(j -> j instanceof Write);
         jobs.removeIf(j -> j instanceof Say s && s.message() instanceof Local.FingerprintTaken);
@@ -224,7 +222,7 @@ final class SimStore {
         jobs.clear();
     }
 
-    /** What is in it, for people. */
+    /** Lists the stored chunks, for script output. */
     String describe() {
         StringBuilder text = new StringBuilder();
         names.forEach(

@@ -1,6 +1,6 @@
 package io.ringfence.protocol.simulation;
 
-/** What kind of trouble a world has, in parts; some are calm and get far. */
+/** The relative weights of the kinds of fault in a run. Calm runs make more progress. */
 enum SimTemper {
     CALM(10, 2, 2, 1, 2, 2),
     TURBULENT(60, 4, 3, 1, 3, 3),

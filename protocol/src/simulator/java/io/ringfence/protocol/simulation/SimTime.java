@@ -3,7 +3,7 @@ package io.ringfence.protocol.simulation;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** The time of a simulated world in which everything happens at its moment. */
+/** The virtual clock and the event queue of a discrete-event simulation. */
 final class SimTime {
     private record Event(long atMillis, long number, Runnable task) {}
 
@@ -22,7 +22,8 @@ final class SimTime {
     }
 
     /**
-     * What is next happens; false when that is later than {@code untilMillis}, which it is then.
+     * Runs the next event. If none is due by {@code untilMillis}, advances the clock to that time
+     * and returns false.
      */
     boolean step(long untilMillis) {
         Event next = events.peek();

@@ -16,15 +16,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The timestamps of a simulated world, beside its other requests and without a dice of their own.
- * Every write takes some of the oracle: for its leader to give away, or now and then for its
- * client. Every read takes one of those, which its leader gives by the same rules as a real one.
+ * Checks the timestamp oracle, piggybacked on the other requests and without random numbers of its
+ * own. Every write takes a range of timestamps, which its leader reserves, or which occasionally
+ * goes to its client. Every read takes one reserved timestamp, by the same rules as on a real
+ * leader.
  */
 final class SimTimestamps {
     private static final Take WRITE = new Take(5);
     private static final Take READ = new Take(1);
 
-    /** What a leader has reserved in that epoch. */
+    /** The timestamps that a leader has reserved in that epoch. */
     private record Held(
             Term epoch, Reservation<Long, TimestampCommand, TimestampReply> reservation) {
         static Held none(Term epoch) {
@@ -51,7 +52,7 @@ final class SimTimestamps {
         return TimestampOracle.machine().apply(state, context, WRITE).state();
     }
 
-    /** What only lost disks knew may be given again. */
+    /** After a disaster recovery, timestamps known only to the lost disks may be issued again. */
     void onFoundedAnew() {
         given.clear();
         floors.clear();
@@ -62,7 +63,7 @@ final class SimTimestamps {
         floors.put(request, greatest);
     }
 
-    /** When a client, or the leader that reserved them, has the result of a write. */
+    /** Called when a write has completed. */
     void onWritten(SimNode n, long request, Entry entry) {
         if (!(entry.content() instanceof Content.Command)) return;
         long first = model.nextTimestamp(entry.index().value()) - WRITE.count();
@@ -76,7 +77,7 @@ final class SimTimestamps {
         return (last.epoch().equals(epoch) ? last : Held.none(epoch)).reservation();
     }
 
-    /** When a leader's home runs a query, whose client has one if the leader has. */
+    /** Called when a leader's node runs a query, which gets a timestamp if one is reserved. */
     void onRead(SimNode n, long request) {
         Term epoch = n.leader.term();
         var use = held(n, epoch).use(model.nextTimestamp(n.applied), 0, READ).orElseThrow();
@@ -102,7 +103,7 @@ final class SimTimestamps {
         greatest = Math.max(greatest, last);
     }
 
-    /** How many were given out of a leader's memory. */
+    /** The number of timestamps issued from a leader's reservation. */
     long byLeaders() {
         return byLeaders;
     }

@@ -11,47 +11,47 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * A seed's run of a world in which nobody places leaders: one trouble after another, and each time
- * a leader has to serve again before its time is over.
+ * A simulation run in which the nodes start leaders themselves. It injects one fault after another,
+ * and each time a leader must serve again within a time limit.
  */
 final class SimTroubles {
-    /** What happens to a group that serves. */
+    /** A fault that hits a serving group. */
     enum Trouble {
         /** All processes start within a second. */
         COLD,
-        /** The leader's process ends, and the others are told at once. */
+        /** The leader's process is killed, and the others are notified at once. */
         KILLED,
-        /** They are told late, or never. */
+        /** The leader's process is killed, and the others are notified late or never. */
         KILLED_UNSAID,
         FOLLOWER_KILLED,
         CUT_OFF,
-        /** One link of the leader's. */
+        /** The link between the leader and one follower is cut. */
         LINK_CUT,
-        /** It is heard and hears nobody. */
+        /** The leader can send, but not receive. */
         DEAF,
-        /** It hears everybody and is not heard. */
+        /** The leader can receive, but not send. */
         MUTE,
         LEADER_PAUSED,
         ALL_PAUSED,
-        /** Nodes believe that the leader's process has ended. */
+        /** Nodes wrongly believe that the leader's process has exited. */
         SLANDERED,
         MOVED,
         /** Several leaders are started at once. */
         RIVALS,
         HANGS,
         FULL,
-        /** Many of these in a short time. */
+        /** Many of the other faults in a short time. */
         STORM
     }
 
     private static final int TROUBLES = 4;
 
-    /** What a leader needs beside its limits: to be asked, to write, and to answer. */
+    /** The time allowed beyond the timeouts, for a request, its write and its response. */
     private static final long SLACK_MILLIS = 300;
 
     private static final long UNDER_WAY_MILLIS = 20;
 
-    /** How late a node may be told that a process has ended, which may run again by then. */
+    /** The maximum delay of a crash notification. The process may have restarted by then. */
     private static final int LATE_MILLIS = 3_000;
 
     private final SplittableRandom chance;
@@ -77,7 +77,7 @@ final class SimTroubles {
         return turns;
     }
 
-    /** For how long nobody was served, in milliseconds. */
+    /** Returns the downtimes in milliseconds, by kind of fault. */
     Map<Trouble, List<Long>> run() {
         turns.recorded("unplaced");
         begin();
@@ -96,7 +96,7 @@ final class SimTroubles {
         return gaps;
     }
 
-    /** In the end one leads, and no other node tries to. */
+    /** At the end exactly one node leads, and no other campaigns. */
     private void checkCalm() {
         turns.time().pass(LATE_MILLIS + limitMillis());
         List<SimNode> leading = nodes.stream().filter(n -> n.leading).toList();
@@ -104,7 +104,7 @@ final class SimTroubles {
         throw new PropertyViolation("one leads when all is well", summary());
     }
 
-    /** All start within a second. */
+    /** Starts all processes within a second. */
     void begin() {
         long latest = 0;
         for (SimNode n : nodes) {
@@ -125,10 +125,12 @@ final class SimTroubles {
         gaps.computeIfAbsent(last, each -> new ArrayList<>()).add(gapMillis);
     }
 
-    /** A client is served, in time; what takes longer than usual is in {@code moreMillis}. */
+    /**
+     * Waits for a request to succeed within the limit plus {@code moreMillis}; returns the wait.
+     */
     private long await(long moreMillis) {
         long since = turns.time().millis();
-        // What is under way may still be done.
+        // Requests in flight may still complete.
         turns.time().pass(UNDER_WAY_MILLIS);
         long before = world.ledger().done();
         long limit = since + limitMillis() + moreMillis;
@@ -161,7 +163,7 @@ final class SimTroubles {
         return other;
     }
 
-    /** How much longer than usual the others may take to have a leader. */
+    /** Injects the fault, and returns the extra time that the next election may take. */
     private long strike(Trouble trouble) {
         SimNode leader = leader();
         long checkQuorum = leader.leader.seat().settings().checkQuorumMillis();
@@ -258,7 +260,7 @@ final class SimTroubles {
         mend();
     }
 
-    /** All run and reach one another, and know that. */
+    /** Heals all faults, and notifies each node that the others are up. */
     private void mend() {
         turns.loseSome(0);
         turns.healNetwork();

@@ -17,13 +17,13 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * A simulated world in which nobody places leaders: each node starts one when it is its turn.
- * Everything has its moment, so that time can be measured.
+ * A simulated cluster whose nodes start leaders themselves, with staggered election timeouts. It
+ * runs in virtual time, so that downtime can be measured.
  */
 final class SimTurns extends SimOperations implements SimPlacement {
     static final long DRAIN_MILLIS = 3_000;
 
-    /** As {@code LeaderManagerActor} has it. */
+    /** The same value as in {@code LeaderManagerActor}. */
     static final long TURN_MILLIS = 200;
 
     private static final int WRITE_MILLIS = 100;
@@ -105,10 +105,10 @@ final class SimTurns extends SimOperations implements SimPlacement {
 
     // Processes.
 
-    /** Its process starts, and the others learn so. */
+    /** Starts the node's process, and notifies the other nodes. */
     void boot(SimNode n) {
         start(n);
-        // Its clock shows what the others' do.
+        // Its clock catches up with the other nodes' clocks.
         tick(n);
         manager(n).begin();
         at(n, tickMillis, () -> tickAgain(n));
@@ -117,7 +117,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
         stepped(n);
     }
 
-    /** Who is not in the cluster yet can neither be found nor find anybody. */
+    /** A node can neither send nor receive until it has joined the cluster. */
     private void meet(SimNode n) {
         long later = 50L + chance.nextInt(100);
         strangerUntil.put(n.id, time.millis() + later);
@@ -160,7 +160,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
         at(n, WRITE_MILLIS, () -> writeAgain(n));
     }
 
-    /** Nobody there is told. */
+    /** Kills the process without notifying the other nodes. */
     void kill(SimNode n) {
         if (n.up) crash(n);
         if (n.leading) unlead(n);
@@ -168,12 +168,12 @@ final class SimTurns extends SimOperations implements SimPlacement {
         if (n.hangs) unhang(n);
     }
 
-    /** The whole process stands still for so long at least. */
+    /** Pauses the whole process for at least that long. */
     void pause(SimNode n, long millis) {
         pausedUntil.merge(n.id, time.millis() + millis, Math::max);
     }
 
-    /** From now on the process is slow at whatever it does for the first time. */
+    /** From now on the process is slow at everything that it does for the first time. */
     void slowDown(SimNode n, int stepMillisMax) {
         slowness.put(n.id, new SimSlowness(chance, stepMillisMax));
     }
@@ -186,7 +186,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
         return Math.max(0, pausedUntil.getOrDefault(n.id, 0L) - time.millis());
     }
 
-    /** In that process, if it still runs then; once it goes on, if it stands still. */
+    /** Schedules a task in the node's process. A pause delays the task, and a crash cancels it. */
     void at(SimNode n, long delayMillis, Runnable task) {
         int life = n.starts;
         time.in(delayMillis, () -> arrive(n, life, task));
@@ -199,7 +199,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
         else task.run();
     }
 
-    /** What was done there may have consequences, and messages to send. */
+    /** Lets the node's manager react to a step, and schedules the delivery of new messages. */
     private void stepped(SimNode n) {
         step++;
         if (n.leading) runs.put(n.leader.id(), manager(n).run());
@@ -210,7 +210,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
 
     // The network.
 
-    /** How long an answer may take. */
+    /** Sets the maximum network latency. */
     void slow(int millis) {
         latencyMillis = millis;
     }
@@ -243,12 +243,12 @@ final class SimTurns extends SimOperations implements SimPlacement {
         else at(n, writing, () -> manager(n).onAnswer(answer, true));
     }
 
-    /** With the time that a write takes. */
+    /** Includes the time of a write. */
     private long latency(boolean local) {
         return (local ? 0L : 1L) + chance.nextInt(latencyMillis);
     }
 
-    @SuppressWarnings("ReferenceEquality") // the very same packet is meant
+    @SuppressWarnings("ReferenceEquality") // compares identity on purpose
     private int position(World.Packet p) {
         List<World.Packet> network = world.network();
         for (int i = 0; i < network.size(); i++) if (network.get(i) == p) return i;
@@ -285,7 +285,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
         return Math.max(pauseLeftMillis(world.node(p.to())), writing);
     }
 
-    /** A word from one process to another, which a cut link loses. */
+    /** Sends a notification from one process to another, which is lost if the link is cut. */
     void say(ReplicaId from, SimNode to, Runnable word) {
         at(
                 to,
@@ -310,7 +310,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
         tellPresent(n, present);
         resigned.ifPresent(by -> resign(n, by));
         tick(n);
-        // It is not there yet for who started it.
+        // Deferred, because the manager that starts the leader is still in the middle of a step.
         at(n, 0, () -> stepped(n));
     }
 

@@ -9,45 +9,45 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A group in a simulated world, seen from the state machines of its replicas: the simulator's one
- * public door, by which {@code ringfence-testkit} has machines of its users ride along.
+ * A simulated group, as the state machines of its replicas see it. This is the simulator's only
+ * public entry point, through which {@code ringfence-testkit} drives its users' state machines.
  */
 public final class SimulatedGroup {
     private SimulatedGroup() {}
 
-    /** What a replica's state machine went through. */
+    /** One step of a replica's state machine. */
     public sealed interface Step {
         ReplicaId replica();
 
-        /** The last entry that the machine's state stands for, after the step. */
+        /** The last entry that the state includes after the step. */
         EntryId at();
     }
 
-    /** It applied the next entry; that of index 1 to a state as it is before any. */
+    /** The state machine applied the next entry. Index 1 is applied to the initial state. */
     public record Apply(ReplicaId replica, Entry entry) implements Step {
         @Override
         public EntryId at() {
             return entry.id();
         }
 
-        /** Which of the world's commands it is, from 1 on; 0 when it is none of a client. */
+        /** The number of the client command, starting at 1; 0 if the entry is not a command. */
         public long command() {
             if (!(entry.content() instanceof Content.Command c)) return 0;
             return Long.parseLong(c.payload().utf8().substring(1));
         }
     }
 
-    /** Its state became a snapshot, which any replica may restore from now on. */
+    /** The state machine took a snapshot, which any replica may restore from now on. */
     public record Take(ReplicaId replica, EntryId at) implements Step {}
 
-    /** Its state was replaced by that of the snapshot at that entry. */
+    /** The state machine was restored from the snapshot at that entry. */
     public record Restore(ReplicaId replica, EntryId at) implements Step {}
 
     /**
-     * The steps of all replicas in a seed's world, in their order: with crashes, partitions, lost
-     * and doubled messages, wiped disks; in worlds of even seeds with snapshots, in those that 5
-     * divides with a group that is founded anew, which gives up entries that some had applied. The
-     * same seed gives the same steps.
+     * Runs the simulation for a seed, and returns the steps of all replicas in order. Runs include
+     * crashes, partitions, lost and duplicated messages, and wiped disks. Even seeds take
+     * snapshots. Multiples of 5 include a disaster recovery, which discards entries that some
+     * replicas had applied. The same seed gives the same steps.
      */
     public static List<Step> run(long seed) {
         List<Step> steps = new ArrayList<>();

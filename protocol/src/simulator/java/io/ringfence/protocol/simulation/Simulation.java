@@ -14,8 +14,8 @@ import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 
 /**
- * A seed's run: first faults of every kind at any moment, and safety; then everything heals, and
- * the group must make progress.
+ * The simulation run for one seed. It first injects faults of every kind and checks safety. Then it
+ * heals all faults, and checks that the group makes progress.
  */
 final class Simulation extends SimOperations {
 
@@ -42,7 +42,7 @@ final class Simulation extends SimOperations {
     private final Optional<SimMembers> members;
     private final int changeEvery;
 
-    /** Throws the dice of what was added later: worlds stay as they are. */
+    /** A second random source, whose use does not change the main sequence of a seed. */
     private final SplittableRandom late;
 
     private final Optional<SimLateCopies> copies;
@@ -55,7 +55,7 @@ final class Simulation extends SimOperations {
     }
 
     /**
-     * @param leases whether leaders answer reads by lease, and time passes for all nodes alike
+     * @param leases whether leaders serve lease reads, and all nodes share one real time
      */
     Simulation(SafetyRules rules, long seed, boolean leases) {
         this(rules, seed, leases, false);
@@ -65,24 +65,24 @@ final class Simulation extends SimOperations {
         this(rules, seed, leases, changes, UnaryOperator.identity(), false);
     }
 
-    /** Of a group whose leaders decide on commands, and whose log has events. */
+    /** A run with an event-sourced state machine. */
     static Simulation deciding(SafetyRules rules, long seed) {
         return new Simulation(rules, seed, false, false, SimSettings::deciding, false);
     }
 
-    /** The same with timers and outboxes. */
+    /** A run with an event-sourced state machine that uses timers and outboxes. */
     static Simulation withEffects(SafetyRules rules, long seed) {
         return new Simulation(rules, seed, false, seed % 11 > 7, SimSettings::withEffects, false);
     }
 
-    /** With the settings that only serve throughput, and each of the other kinds in turn. */
+    /** A run with the throughput optimizations. The seed selects its other features. */
     static Simulation tuned(SafetyRules rules, long seed) {
         UnaryOperator<SimSettings> kind = seed % 11 == 5 ? SimSettings::deciding : s -> s;
         return new Simulation(rules, seed, seed % 11 < 3, seed % 11 > 7, kind, true);
     }
 
     /**
-     * @param changes whether an operator changes the members all the time
+     * @param changes whether an operator keeps changing the membership
      */
     private Simulation(
             SafetyRules rules,
@@ -95,7 +95,7 @@ final class Simulation extends SimOperations {
         this.late = new SplittableRandom(31 * seed + 7);
         this.copies = changes ? Optional.of(new SimLateCopies(this, late)) : Optional.empty();
         this.losesMajority = seed % 5 == 0;
-        // A rule that is switched off has to be found out without an operator's help.
+        // A disabled rule must be detected without an operator's help.
         this.promotes = rules == SafetyRules.ALL && seed % 3 == 0;
         this.fillsUp = seed % 7 == 0;
         int usual = chance.nextInt(8) == 0 ? 5 : 3;
@@ -187,7 +187,7 @@ final class Simulation extends SimOperations {
     private void loseOne() {
         SimNode lost = nodes.get(late.nextInt(nodes.size()));
         boolean spare = disks.isSettled() && disks.maySpare(lost, wipedBefore);
-        // A group that never served may still need all of its members for that.
+        // A group that has never served may still need all of its members to start.
         if (spare && world.ledger().done() > 0) new SimLoss(this, late, lost).run();
     }
 
@@ -198,7 +198,7 @@ final class Simulation extends SimOperations {
     private void faultyStep() {
         if (clocks.isPresent()) {
             clocks.get().passAny(any());
-            // A lease is of use only if its answers come in time.
+            // A lease is only useful if its responses arrive in time.
             for (int i = 0; i < 2; i++) if (!world.network().isEmpty()) network();
             if (chance.nextInt(3) == 0) client();
         }
@@ -215,7 +215,7 @@ final class Simulation extends SimOperations {
         if (world.network().size() > 200) lose(chance.nextInt(100));
     }
 
-    /** An operator, who throws no dice. */
+    /** An operator forces a new epoch. Uses no random numbers. */
     private void promoteAny() {
         for (SimNode n : nodes) if (n.up && n.leading && !paused.contains(n)) promote(n);
     }
@@ -241,7 +241,7 @@ final class Simulation extends SimOperations {
     private void client() {
         SimNode n = any();
         if (!n.up || !n.leading || paused.contains(n)) return;
-        // Where leases are at stake, reads matter more than writes.
+        // With leases, reads matter more than writes.
         if ((chance.nextInt(3) != 0) != clocks.isPresent()) {
             write(n, step);
             return;
@@ -264,14 +264,14 @@ final class Simulation extends SimOperations {
         else work(n);
     }
 
-    /** A step of what a process does beside its messages. */
+    /** Runs one step of the node's background jobs. */
     private void work(SimNode n) {
         if (paused.contains(n) || !n.up || n.store.jobs.isEmpty()) return;
         recorded("work", n, 1);
         world.work(n);
     }
 
-    /** Delivers, mostly in order; also late, twice or never. What stays on a node is not lost. */
+    /** Delivers one message: usually in order, but also late, twice, or (if remote) never. */
     private void network() {
         int waiting = world.network().size();
         if (waiting == 0) {
@@ -300,7 +300,7 @@ final class Simulation extends SimOperations {
 
     private void fault() {
         SimNode n = target();
-        // Rightly or not: to say so is a hint, and no harm.
+        // The report may be false. It is only a hint, and must not affect safety.
         if (step % 2 == 0) lost(n);
         if (clocks.isPresent() && n.leading && chance.nextBoolean()) {
             usurp(n, any());
@@ -321,30 +321,30 @@ final class Simulation extends SimOperations {
         } else if (n.leading) {
             if (clocks.isPresent() && n.up && chance.nextBoolean()) endLease(n);
             unlead(n);
-            // The leader's actor restarts, its mailbox lives on.
+            // The leader's actor restarts, and keeps its mailbox.
             if (chance.nextBoolean()) lead(n);
         } else {
             lead(n);
         }
     }
 
-    /** Faults find the leader more often than chance would. */
+    /** Picks a node for a fault, with a bias towards the leader. */
     private SimNode target() {
         if (chance.nextBoolean()) return any();
         for (SimNode n : nodes) if (n.up && n.leading) return n;
         return any();
     }
 
-    /** What operators and the singleton's manager do: processes come back, a leader is placed. */
+    /** Randomly heals a fault, and starts a leader if none is running. */
     private void mend() {
         if (chance.nextInt(4) == 0) healNetwork();
         SimNode n = any();
         if (chance.nextInt(4) == 0) paused.remove(n);
         if (!n.up) start(n);
-        // A paused process is given up by the others, and still there when it continues.
+        // The others give up on a paused leader, which still runs when its process resumes.
         boolean placed =
                 nodes.stream().anyMatch(each -> each.up && each.leading && !paused.contains(each));
-        // Clusters that lost one another place a leader each.
+        // In a split brain, each side starts a leader.
         boolean split = members.isPresent() && late.nextInt(3) == 0;
         if ((!placed || split) && !n.leading) lead(n);
     }
@@ -376,7 +376,7 @@ final class Simulation extends SimOperations {
         if (members.isPresent() && world.ledger().isFounded() && late.nextBoolean()) join(n);
     }
 
-    /** A byte of the newest snapshot is turned, often while the process is down; or of both. */
+    /** Corrupts the newest snapshot, or both snapshots, often while the process is down. */
     private void rot(SimNode n) {
         boolean both = chance.nextInt(4) == 0;
         boolean down = chance.nextInt(3) != 0;
@@ -388,7 +388,7 @@ final class Simulation extends SimOperations {
         if (down) start(n);
     }
 
-    /** One time in so many, and never where that says nothing: other worlds stay as they are. */
+    /** True once in {@code oneIn} times. Draws no random number unless {@code possible}. */
     private boolean chance(boolean possible, int oneIn) {
         return possible && chance.nextInt(oneIn) == 0;
     }
@@ -397,7 +397,7 @@ final class Simulation extends SimOperations {
         return paused.contains(n);
     }
 
-    /** The network is whole again, these run, and none of them leads. */
+    /** Heals the network, starts these nodes, and stops their leaders. */
     void repair(List<SimNode> broken) {
         paused.clear();
         healNetwork();
@@ -422,27 +422,27 @@ final class Simulation extends SimOperations {
                 "no write was done in time, or a replica lags in the end: " + summary());
     }
 
-    /** How long a group that can serve may take to do so: leaders of before hold on for a while. */
+    /** The rounds that a healed group may take to serve, since stale leaders linger for a while. */
     int patienceRounds() {
         // A snapshot is offered after two more intervals, if a voter never reports on it.
         int intervals = settings.takesSnapshots() ? 3 : 1;
         return (int) (intervals * settings.leader().checkQuorumMillis() + 8_000) / ROUND_MILLIS;
     }
 
-    /** Ever fewer writes: who writes faster than a snapshot travels is never caught up with. */
+    /** A round with ever fewer writes, because a snapshot transfer may not keep up otherwise. */
     void calmRound(int round) {
         stillRound();
         if (round % (1 + round / 200) != 0) return;
         for (SimNode n : nodes) if (n.serves()) propose(n);
     }
 
-    /** Nothing is written, and all that is under way goes on. */
+    /** A round of messages, ticks and background jobs, without writes. */
     void stillRound() {
         talkingRound();
         for (SimNode n : nodes) for (int i = 0; i < 2; i++) work(n);
     }
 
-    /** Nobody does anything but talk. */
+    /** A round of messages and ticks only. */
     void talkingRound() {
         step++;
         clocks.ifPresent(c -> c.pass(ROUND_MILLIS));
@@ -461,7 +461,7 @@ final class Simulation extends SimOperations {
                         .allMatch(n -> world.successors().isSound(n) && n.applied >= least);
     }
 
-    /** All nodes, unless the members change: then those that the leader names, in the end. */
+    /** All nodes, or with membership changes the leader's voters, once no change is in progress. */
     private Set<ReplicaId> voters() {
         if (members.isEmpty()) return world.nodes().keySet();
         for (SimNode n : nodes) {

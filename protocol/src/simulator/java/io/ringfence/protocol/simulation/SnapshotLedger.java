@@ -35,7 +35,7 @@ final class SnapshotLedger {
         this.committed = committed;
     }
 
-    /** When a machine's state came out of a snapshot: it is what the entries up to there make. */
+    /** Checks that a restored state equals the state that the committed entries give. */
     void onRestored(SimNode node, Snapshot snapshot) {
         node.altered = node.damaged && model.digest(snapshot.index()) != node.digest;
         Ledger.check(
@@ -46,7 +46,7 @@ final class SnapshotLedger {
         ledger.machines().accept(new SimulatedGroup.Restore(node.id, snapshot.at()));
     }
 
-    /** After an event: what it names is whole, of what is committed, and says all that is said. */
+    /** Checks that a snapshot that the journal refers to is intact, committed and stamped. */
     void onEvent(SimNode node, KeptSnapshots kept, Event event) {
         node.checkpoints.onWritten(event).ifPresent(checkpoint -> checkRecovery(node, checkpoint));
         if (event instanceof Event.Quarantined) {
@@ -106,7 +106,9 @@ final class SnapshotLedger {
                 node.id + " after event " + checkpoint.number());
     }
 
-    /** Who cannot read its state has none of which it could. */
+    /**
+     * A replica may be quarantined for an unreadable state only if all its snapshots are corrupt.
+     */
     private static void checkAllTried(SimNode node, KeptSnapshots kept) {
         if (!node.lost) return;
         for (Optional<Snapshot> each : List.of(kept.newest(), kept.before())) {
@@ -117,7 +119,7 @@ final class SnapshotLedger {
         }
     }
 
-    /** When a replica is told to take a snapshot, of what it just applied. */
+    /** Called when a replica starts a snapshot of the state that it has just reached. */
     void onPosition(SimNode node, LogPosition at) {
         Ledger.check(
                 model.isPosition(settings, Index.of(node.applied)),
@@ -127,7 +129,7 @@ final class SnapshotLedger {
         node.checkpoints.onStarted(at.id(), node.journal.size(), node.state);
     }
 
-    /** When the snapshot that a replica named is not there at its start. */
+    /** Called when a replica cannot restore a snapshot that its journal refers to. */
     void onUnrestored(SimNode node, Snapshot snapshot, String flaw) {
         Ledger.check(
                 node.store.isFlipped(snapshot.id()),
@@ -136,7 +138,7 @@ final class SnapshotLedger {
                 flaw);
     }
 
-    /** How many snapshots were taken, installed, replicas quarantined, snapshots refused. */
+    /** The numbers of snapshots taken and installed, of quarantines, and of rejected snapshots. */
     long[] counts() {
         return new long[] {taken, installed, quarantined, refused};
     }

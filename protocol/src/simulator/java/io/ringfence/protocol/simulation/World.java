@@ -39,10 +39,10 @@ import java.util.function.Consumer;
 
 /**
  * A simulated cluster: nodes, disks, clocks and a network, driven one operation at a time by a seed
- * or a script. No chance in it: the same operations give the same run.
+ * or a script. It is deterministic: the same operations give the same run.
  */
 final class World {
-    /** A message on its way. */
+    /** A message in flight. */
     record Packet(ReplicaId from, ReplicaId to, boolean toLeader, Message message) {}
 
     private final SafetyRules safety;
@@ -93,12 +93,12 @@ final class World {
         }
     }
 
-    /** Prints what happens from now on; {@code null} for silence. */
+    /** Sends a trace of all later steps to {@code lines}; {@code null} turns tracing off. */
     void trace(Consumer<String> lines) {
         trace = lines;
     }
 
-    /** Who places leaders from now on; before that, it is an operator. */
+    /** Replaces the default placement, {@link SimSingleton}. */
     void place(SimPlacement by) {
         placement = by;
     }
@@ -111,7 +111,7 @@ final class World {
         return roster;
     }
 
-    /** As that node is configured. */
+    /** The roster in the node's configuration. */
     private Roster roster(SimNode n) {
         return n.joins ? JOINING : roster;
     }
@@ -136,7 +136,7 @@ final class World {
         return network;
     }
 
-    /** Copies that may arrive at any time, and again. */
+    /** Message copies that may be delivered at any time, and repeatedly. */
     List<Packet> kept() {
         return kept;
     }
@@ -167,13 +167,13 @@ final class World {
         if (n.leading) introduce(n);
     }
 
-    /** A leader is told who is there beside those that founded the group. */
+    /** Notifies the leader of the replicas in the cluster, if any of them are joiners. */
     private void introduce(SimNode n) {
         if (nodes.size() == roster.voters().size()) return;
         atLeader(n, new MembershipMessage.ReplicasPresent(new TreeSet<>(nodes.keySet())));
     }
 
-    /** The replica alone begins again from its journal. */
+    /** Restarts only the replica, from its journal. */
     void restart(SimNode n, String remark) {
         n.crash = SimNode.Crash.NONE;
         n.state = n.recovered();
@@ -185,7 +185,7 @@ final class World {
         }
     }
 
-    /** A replica's actor read its journal: its machine is made anew, its errands are forgotten. */
+    /** The replica has replayed its journal. Resets its state machine and its background jobs. */
     void recover(SimNode n) {
         n.reset();
         n.store.jobs.clear();
@@ -194,7 +194,7 @@ final class World {
         for (Action action : decision.actions()) perform(n, n.id, null, action);
     }
 
-    /** The journal fails the replica; who leads there is told, and lives on. */
+    /** A journal failure restarts the replica. A local leader is notified, and keeps running. */
     void stumble(SimNode n) {
         restart(n, " (its journal failed)");
         if (n.leading) homeFails(n, new Failure.Transient("its journal failed"));
@@ -212,24 +212,24 @@ final class World {
         stopLeading(n, "its process ended");
     }
 
-    /** The others' clusters took that node out. */
+    /** All other nodes learn that {@code n} was removed from the cluster. */
     void lost(SimNode n) {
         for (SimNode other : nodes.values()) if (other != n) lost(n, other);
     }
 
-    /** So says one of them. */
+    /** Only the node {@code at} learns that {@code n} was removed from the cluster. */
     void lost(SimNode n, SimNode at) {
         if (at.up) atReplica(at, n.id, new MembershipMessage.LeaderNodeLost(n.id));
     }
 
-    /** What an operator does who lost a majority of the disks, to a replica that does not run. */
+    /** Makes a stopped replica the recovery source, after a majority of the disks was lost. */
     void foundAnew(SimNode n) {
         n.crash = SimNode.Crash.NONE;
         n.state = n.recovered();
         atReplica(n, n.id, new Local.FoundAnew(n.id + "a" + n.starts));
     }
 
-    /** One step of what the process has to do beside its messages; false when there is none. */
+    /** Runs one step of the node's background jobs; returns false if there is none. */
     boolean work(SimNode n) {
         return n.up && shell.work(n);
     }
@@ -244,7 +244,7 @@ final class World {
         introduce(n);
     }
 
-    /** The leader actor of that node ends, with all it knew. */
+    /** Stops the node's leader actor, which loses its state. */
     void unlead(SimNode n) {
         stopLeading(n, "it was moved");
         n.leading = false;
@@ -293,7 +293,7 @@ final class World {
         return network.remove(position);
     }
 
-    /** Hands a packet over; lost if its way is cut or nobody is there. */
+    /** Delivers a packet, unless its link is cut or its receiver is down. */
     void deliver(Packet p) {
         SimNode n = nodes.get(p.to());
         if (isCut(p) || !n.up) return;
@@ -301,14 +301,14 @@ final class World {
         else if (n.leading) atLeader(n, p.message());
     }
 
-    /** What a leader that this world does not run says to a replica. */
+    /** Sends a message to a replica from a leader that is not part of the simulation. */
     void inject(ReplicaId from, ReplicaId to, Message message) {
         send(new Packet(from, to, false, message));
     }
 
     // Clients.
 
-    /** All at once, as clients do whose requests waited together. */
+    /** Proposes the commands in one step, like requests that were queued together. */
     void propose(SimNode n, List<String> all) {
         List<Message> proposals = new ArrayList<>();
         for (String command : all) {
@@ -319,7 +319,7 @@ final class World {
         atLeader(n, proposals);
     }
 
-    /** One command, or as each third time two. */
+    /** Proposes one command, or sometimes two. */
     void propose(SimNode n) {
         payloads++;
         String first = "c" + payloads;
@@ -327,7 +327,7 @@ final class World {
         else propose(n, List.of(first, "c" + ++payloads));
     }
 
-    /** The client that has a session sends what it has no answer to yet. */
+    /** The session client sends or resends its current request. */
     void proposeInSession(SimNode n) {
         payloads++;
         Payload payload = Payload.utf8("c" + payloads);
@@ -375,7 +375,7 @@ final class World {
         if (trace != null) say(ReplicaLines.replica(n.state, n.volatileState));
     }
 
-    /** A write takes long enough for all appends to arrive that are on their way. */
+    /** Models a write that is slow enough for all appends in flight to arrive during it. */
     private void meanwhile(SimNode n, ReplicaState written) {
         List<Message.Append> waiting = new ArrayList<>();
         for (Packet p : network) {
