@@ -28,7 +28,7 @@ class BalanceTest {
     }
 
     @Test
-    void onlyWhoHasTheMostGives() {
+    void onlyTheNodeWithTheMostLeadersTransfersOne() {
         SortedMap<String, ReplicaId> leaders = leaders(R1, R1, R1, R2, R2, R3);
         assertThat(next(R1, leaders)).contains(new Balance.Move("g00", R3));
         assertThat(next(R2, leaders)).isEmpty();
@@ -36,14 +36,14 @@ class BalanceTest {
     }
 
     @Test
-    void ofTwoWithAsManyOneGives() {
+    void onlyOneOfTwoTiedNodesTransfersALeader() {
         SortedMap<String, ReplicaId> leaders = leaders(R2, R2, R3, R3);
         assertThat(next(R2, leaders)).contains(new Balance.Move("g00", R1));
         assertThat(next(R3, leaders)).isEmpty();
     }
 
     @Test
-    void oneMoreIsNoReason() {
+    void aDifferenceOfOneIsTolerated() {
         assertThat(next(R1, leaders(R1, R1, R2, R3))).isEmpty();
         assertThat(next(R1, leaders(R1))).isEmpty();
     }
@@ -57,15 +57,15 @@ class BalanceTest {
     }
 
     @Test
-    void anotherGroupHasItsTurnWhenOneDidNotMove() {
+    void anotherGroupIsTriedAfterAFailedTransfer() {
         SortedMap<String, ReplicaId> leaders = leaders(R1, R1, R1);
         assertThat(Balance.next(R1, leaders, ALL, "g00")).contains(new Balance.Move("g01", R2));
         assertThat(Balance.next(R1, leaders, ALL, "g02")).contains(new Balance.Move("g00", R2));
     }
 
-    /** Whoever begins with them, and however many there are. */
+    /** For any initial placement, and any number of groups. */
     @Test
-    void inTheEndAllHaveAsMany() {
+    void leadersEndUpEvenlySpread() {
         for (int groups = 0; groups < 20; groups++) {
             SortedMap<String, ReplicaId> leaders =
                     leaders(Stream.generate(() -> R2).limit(groups).toArray(ReplicaId[]::new));

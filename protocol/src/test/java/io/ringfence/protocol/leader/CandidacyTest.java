@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A node whose replica hears a leader from the beginning on, and looks every 100 ms. */
+/** A node whose replica has a leader from the start, and that checks on it every 100 ms. */
 class CandidacyTest {
     private static final List<ReplicaId> ALL = List.of(R1, R2, R3);
     private static final Candidacy.Times TIMES = new Candidacy.Times(1_000, 200, 800, 50);
@@ -30,7 +30,7 @@ class CandidacyTest {
         return new Candidacy.Sight(now, chance, heardAt, awaitedUntil, before, founded);
     }
 
-    /** Until that many milliseconds after the beginning. */
+    /** Advances to that many milliseconds after the start. */
     private CandidacyTest looking(long until) {
         while (now < until) {
             now = Math.min(now + 100, until);
@@ -44,20 +44,20 @@ class CandidacyTest {
     }
 
     @Test
-    void thatALeaderIsMissingTakesItsSilence() {
+    void aLeaderIsMissingOnlyAfterTheSilenceTimeout() {
         assertThat(looking(900).isDue()).isFalse();
         assertThat(looking(1_000).isDue()).isTrue();
     }
 
     @Test
-    void eachNodeBeforeItHasItsTurn() {
+    void aNodeWaitsOneTurnForEachNodeBeforeIt() {
         before = 2;
         assertThat(looking(1_300).isDue()).isFalse();
         assertThat(looking(1_400).isDue()).isTrue();
     }
 
     @Test
-    void whereThereIsNoGroupYetTheFirstIsGivenTheTimeToFoundIt() {
+    void theFirstNodeIsGivenTimeToBootstrap() {
         heardAt = OptionalLong.empty();
         founded = false;
         before = 1;
@@ -73,7 +73,7 @@ class CandidacyTest {
     }
 
     @Test
-    void nobodyWaitsForWhoIsAwayUnlessItIsNeededForTheFounding() {
+    void aNodeThatIsDownKeepsItsTurnOnlyBeforeBootstrap() {
         assertThat(order(Set.of(R1), Optional.of(R1), true)).containsExactly(2, 0, 1);
         assertThat(order(Set.of(R2), Optional.of(R1), true)).containsExactly(1, 0, 0);
         assertThat(order(Set.of(R1, R2), Optional.empty(), false)).containsExactly(0, 1, 2);
@@ -87,7 +87,7 @@ class CandidacyTest {
     }
 
     @Test
-    void timeInWhichTheProcessWasPausedIsNoSilence() {
+    void aProcessPauseDoesNotCountAsSilence() {
         looking(100);
         now = 5_000;
         candidacy = candidacy.on(sight());
@@ -117,7 +117,7 @@ class CandidacyTest {
     }
 
     @Test
-    void theNodeOfThatLeaderWaitsTooUnlessNoOtherVoterRuns() {
+    void theStoppedLeadersNodeWaitsTooUnlessNoOtherVoterIsUp() {
         looking(500);
         heardAt = OptionalLong.empty();
         Candidacy alone = candidacy.endedInVain(sight()).resigned(sight()).on(sight());
@@ -140,7 +140,7 @@ class CandidacyTest {
     }
 
     @Test
-    void lateNewsOfTheOldLeaderTakesNoTimeFromACandidate() {
+    void aLateReportOfTheOldLeaderDoesNotShortenACandidatesTime() {
         looking(500);
         lose();
         awaitedUntil = 1_300;
@@ -152,7 +152,7 @@ class CandidacyTest {
     }
 
     @Test
-    void itRestsLongerEachTimeThatAnotherIsAlive() {
+    void theBackoffGrowsEachTimeAnotherLeaderIsAlive() {
         heardAt = OptionalLong.empty();
         List<Long> pauses = new ArrayList<>();
         for (int i = 0; i < 7; i++) pauses.add(rest());
@@ -169,7 +169,7 @@ class CandidacyTest {
     }
 
     @Test
-    void whoHearsALeaderAgainForgetsWhatItTriedInVain() {
+    void aHeartbeatResetsTheBackoff() {
         heardAt = OptionalLong.empty();
         for (int i = 0; i < 5; i++) rest();
         heardAt = OptionalLong.of(now);
@@ -189,7 +189,7 @@ class CandidacyTest {
     }
 
     @Test
-    void whoseReplicaCostItALeaderLetsTheOthersTryFirst() {
+    void aNodeWithAnUnfitReplicaLetsTheOthersTryFirst() {
         looking(500);
         candidacy = candidacy.endedUnfit(sight());
         lose();

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** What the node of r2 concludes from the answers of its replica. */
+/** The candidates as the node of r2 sees them, from the responses of its replica. */
 class CandidatesTest {
     private static final long TIMEOUT = 800;
     private static final List<ReplicaId> ALL = List.of(R1, R2, R3);
@@ -35,7 +35,7 @@ class CandidatesTest {
     private long now = 1_000;
     private Term term = Term.of(1);
 
-    /** Each call names another campaign. */
+    /** Each call uses the id of a new campaign. */
     private LeaderId on(ReplicaId node) {
         return new LeaderId(node, node + "-" + now);
     }
@@ -93,7 +93,7 @@ class CandidatesTest {
     }
 
     @Test
-    void aStepThatTheNodeHasReachedBeforeIsNone() {
+    void aRepeatedStepIsNotProgress() {
         isProgress(probed(R3));
         assertThat(isProgress(probed(R3))).isFalse();
         isProgress(granted(R3));
@@ -112,7 +112,7 @@ class CandidatesTest {
     }
 
     @Test
-    void aProbeThatFindsALeaderIsNotAwaited() {
+    void aPreVoteThatFindsALeaderIsNotAwaited() {
         assertThat(isProgress(probed(R3, Optional.of(on(R1))))).isFalse();
     }
 
@@ -123,7 +123,7 @@ class CandidatesTest {
     }
 
     @Test
-    void ofCandidatesThatProbeAtOnceTheFirstByNameContinues() {
+    void ofConcurrentPreVotesTheLowestIdContinues() {
         isProgress(probed(R2, Optional.of(LeaderId.SPENT)));
         assertThat(isProgress(probed(R3))).isFalse();
         assertThat(isProgress(probed(R1))).isTrue();
@@ -137,9 +137,9 @@ class CandidatesTest {
         assertThat(isProgress(granted(R1))).isTrue();
     }
 
-    /** The other replica may have acknowledged a later leader, and then goes by names. */
+    /** The other replica may have acknowledged a later leader, and then compares ids. */
     @Test
-    void aNodeThatHasLedKeepsItsPlaceAmongNames() {
+    void aNodeThatHasLedKeepsItsPlaceInTheOrderOfIds() {
         isProgress(appended(R2));
         isProgress(probed(R2));
         assertThat(isProgress(probed(R3))).isFalse();
@@ -155,7 +155,7 @@ class CandidatesTest {
     }
 
     @Test
-    void aLeaderDoesNotProbeWhileAnotherCandidateIsAwaited() {
+    void noPreVoteStartsWhileAnotherCandidateIsAwaited() {
         isProgress(probed(R3));
         assertThat(candidates.end(starting(), tick())).isPresent();
         now += TIMEOUT;
@@ -164,7 +164,7 @@ class CandidatesTest {
 
     /** The clock of a leader is that of its last tick, so it is behind the replica's. */
     @Test
-    void aLeaderDoesNotGiveWayToACandidateThatGivesWay() {
+    void aLeaderDoesNotYieldToACandidateThatYields() {
         LeaderState probing = LeaderRules.standard().on(starting(), tick()).state();
         isProgress(probed(R2));
         isProgress(probed(R3));

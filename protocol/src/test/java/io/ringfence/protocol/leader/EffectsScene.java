@@ -83,9 +83,7 @@ final class EffectsScene {
         }
     }
 
-    /**
-     * @param declared whether the application is known to use timers or outboxes
-     */
+    /** The flag {@code declared} says whether the application declares timers or outboxes. */
     static DecidingState<String> state(boolean declared) {
         return new DecidingState<>(new Rules(declared), "", Sessions.NONE, 1);
     }

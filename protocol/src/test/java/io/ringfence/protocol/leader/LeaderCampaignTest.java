@@ -49,7 +49,7 @@ class LeaderCampaignTest {
     }
 
     @Test
-    void theHighestTermSeenMayComeFromAnAnswerThatIsLate() {
+    void theHighestTermSeenMayComeFromALateResponse() {
         LeaderScene other = LeaderScene.probing();
         other.on(new Response.Fenced(asVoter(R3), Term.of(30), L2, Boundary.APPLY, Term.of(2)));
         other.on(other.probeAnswer(asVoter(R1), 4)).on(other.probeAnswer(asVoter(R2), 3));
@@ -69,7 +69,7 @@ class LeaderCampaignTest {
 
     @Test
     @DisplayName("V9 Grants without the local replica's own are not enough")
-    void theHomeMustBeAmongTheGrants() {
+    void theLocalReplicasVoteIsRequired() {
         leader.on(leader.granted(asVoter(R2), "1/1"));
         leader.on(leader.granted(asVoter(R3), "1/1"));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
@@ -78,14 +78,14 @@ class LeaderCampaignTest {
     }
 
     @Test
-    void theHomeAloneIsNoQuorum() {
+    void theLocalReplicaAloneIsNotAQuorum() {
         leader.on(leader.granted(asVoter(R1), "1/1"));
         leader.on(leader.granted(asVoter(R1), "1/1"));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
     }
 
     @Test
-    @DisplayName("V16 A grant of an older campaign counts for nothing and is counted")
+    @DisplayName("V16 A vote from an older campaign is ignored, and counted as late")
     void aGrantOfAnOlderCampaignIsLate() {
         Response.Granted old = leader.granted(asVoter(R1), "1/1");
         leader.after(1_000);
@@ -97,7 +97,7 @@ class LeaderCampaignTest {
     }
 
     @Test
-    void aGrantOfAnotherTermCountsForNothing() {
+    void aVoteOfAnotherTermIsIgnored() {
         Response.Granted g = leader.granted(asVoter(R1), "1/1");
         leader.on(
                 new Response.Granted(
@@ -112,7 +112,7 @@ class LeaderCampaignTest {
     }
 
     @Test
-    void whoDidNotGrantIsAskedAgain() {
+    void anUnansweredVoteRequestIsResent() {
         leader.on(leader.granted(asVoter(R1), "1/1")).after(300);
         assertThat(leader.sentTo(R1)).isEmpty();
         assertThat(leader.sentTo(R2, Message.RequestVote.class)).hasSize(1);
@@ -131,7 +131,8 @@ class LeaderCampaignTest {
     }
 
     @Test
-    @DisplayName("§13.10 One vote taken is not the end; as many as leave no quorum are")
+    @DisplayName(
+            "§13.10 A campaign ends only when rivals have so many votes that no quorum is left")
     void aTermThatWentToAnotherEndsTheCampaign() {
         taken(R2, L3);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
@@ -160,7 +161,7 @@ class LeaderCampaignTest {
     }
 
     @Test
-    void aRefusalIsNamedInTheReason() {
+    void aRejectionAppearsInTheReason() {
         leader.on(
                 new Response.Refused(
                         asVoter(R2),
@@ -213,7 +214,7 @@ class LeaderCampaignTest {
     }
 
     @Test
-    void aQuestionThatWasAskedAgainHasItsTimeAgain() {
+    void aResentRequestRestartsTheRetransmissionTimer() {
         leader.after(300);
         assertThat(leader.sentTo(R2)).hasSize(1);
         leader.after(299);

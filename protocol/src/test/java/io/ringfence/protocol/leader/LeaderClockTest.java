@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The replicated clock: never falls, and jumps only so far. */
+/** The replicated clock never goes back, and jumps forward only by a bounded amount. */
 class LeaderClockTest {
     private static final long WALL_MILLIS = 1_000_001;
 
@@ -25,7 +25,7 @@ class LeaderClockTest {
         return scene.replication().log().stampMillis();
     }
 
-    /** A leader that adopted one entry of that stamp, committed or not. */
+    /** A leader that adopted one entry with that timestamp, committed or not. */
     private static LeaderScene adopting(long stampMillis, long commit) {
         LeaderScene scene = LeaderScene.campaigning();
         scene.on(scene.granted(asVoter(R1), "1/1", commit, Optional.of(Replicas.FOUNDING)));
@@ -81,9 +81,8 @@ class LeaderClockTest {
     }
 
     @Test
-    @DisplayName(
-            "Under a leader whose clock is behind, time goes on from where it is as fast as ever")
-    void aClockThatIsAheadGoesOnAtTheSpeedOfTime() {
+    @DisplayName("The replicated clock keeps its speed under a leader whose clock is behind")
+    void aClockThatIsAheadKeepsItsSpeed() {
         LeaderScene leader = adopting(WALL_MILLIS + 600_000, 1);
         leader.opened(asVoter(R1), "5/2").opened(asVoter(R2), "5/2");
         leader.acknowledged(R1, 2).acknowledged(R2, 2);
@@ -97,7 +96,7 @@ class LeaderClockTest {
     }
 
     @Test
-    void aWallClockBeforeTheEpochOfUnixIsTakenForZero() {
+    void aWallClockBeforeTheUnixEpochCountsAsZero() {
         LeaderScene leader = LeaderScene.blank().wallJumps(-5_000_000);
         leader.on(leader.probeAnswer(asVoter(R1), 4)).on(leader.probeAnswer(asVoter(R2), 4));
         leader.on(leader.granted(asVoter(R1), "0/0")).on(leader.granted(asVoter(R2), "0/0"));

@@ -68,7 +68,7 @@ class LeaderCommitTest {
     }
 
     @Test
-    void theHomeIsToldTheCommitIndexAtOnceAndOthersByWhatFollows() {
+    void theLocalReplicaGetsTheCommitIndexAtOnceAndOthersWithTheNextAppend() {
         leader.propose(1).acknowledged(R3, 3).acknowledged(R2, 3);
         assertThat(leader.commitIndex()).isEqualTo(3);
         Message.Append localReplica = leader.sentTo(R1, Message.Append.class).get(0);
@@ -84,14 +84,14 @@ class LeaderCommitTest {
     }
 
     @Test
-    void aCommitIndexThatNothingFollowsIsToldOnceWhenTimePasses() {
+    void aCommitIndexWithoutAFollowingAppendIsSentOnceAtATick() {
         leader.propose(1).acknowledged(R1, 3).acknowledged(R2, 3);
         assertThat(LeaderRules.hasMoreToSay(leader.state())).isTrue();
         leader.after(10);
         assertThat(leader.sentTo(R2, Message.Append.class))
                 .extracting(Message.Append::commitIndex, Message.Append::quiet)
                 .containsExactly(tuple(Index.of(3), true));
-        // What is on its way to r3 will be answered, and then it is told.
+        // r3 gets the commit index once it has acknowledged the append in flight.
         assertThat(leader.sentTo(R3)).isEmpty();
         assertThat(LeaderRules.hasMoreToSay(leader.state())).isFalse();
         leader.after(10);
@@ -152,8 +152,8 @@ class LeaderCommitTest {
     }
 
     @Test
-    @DisplayName("L10 Answers of phases that are over are counted")
-    void answersOfPhasesThatAreOverAreCounted() {
+    @DisplayName("L10 Responses for earlier phases are counted as late")
+    void responsesForEarlierPhasesAreCountedAsLate() {
         leader.on(leader.probeAnswer(asVoter(R3), 4));
         leader.on(leader.granted(asVoter(R3), "1/1"));
         leader.fetched(R1, "0/0", "1/1");
@@ -184,7 +184,7 @@ class LeaderCommitTest {
     }
 
     @Test
-    void aStreamThatIsBeingOpenedIsNotOpenedAgainByALateWord() {
+    void aLateResponseDoesNotReopenAStreamThatIsOpening() {
         StreamId old = leader.progress(R2).stream();
         leader.streamUnknown(R2);
         StreamId fresh = leader.progress(R2).stream();
@@ -195,8 +195,8 @@ class LeaderCommitTest {
     }
 
     @Test
-    @DisplayName("V13 Recovering replicas count for no commit, whatever they acknowledge")
-    void recoveringReplicasCountForNoCommit() {
+    @DisplayName("V13 Acknowledgements of recovering replicas do not count towards a commit")
+    void recoveringReplicasDoNotCountTowardsACommit() {
         leader.streamUnknown(R2).opened(asPatient(R2), "0/0");
         leader.streamUnknown(R3).opened(Replicas.asUnfounded(R3), "0/0");
         leader.propose(1).acknowledged(R1, 3);
@@ -207,8 +207,8 @@ class LeaderCommitTest {
     }
 
     @Test
-    @DisplayName("V16 A voter of a life that the log does not name counts for no commit")
-    void aVoterThatTheLogDoesNotNameCountsForNoCommit() {
+    @DisplayName("V16 An incarnation that the log does not list does not count towards a commit")
+    void anUnlistedIncarnationDoesNotCountTowardsACommit() {
         leader.streamUnknown(R2).opened(asReadmitted(R2), "5/2");
         leader.propose(1).acknowledged(R1, 3);
         leader.acknowledged(asReadmitted(R2), 3, Round.ZERO);
@@ -228,7 +228,7 @@ class LeaderCommitTest {
     }
 
     @Test
-    void aHandshakeMayBringWhatWasMissingToACommit() {
+    void aHandshakeCanCompleteACommit() {
         leader.propose(1).acknowledged(R1, 3);
         leader.streamUnknown(R2);
         assertThat(leader.commitIndex()).isEqualTo(2);

@@ -19,16 +19,14 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Errors on the way, by kind: what a leader makes of each. */
+/** How a leader handles each kind of error. */
 class LeaderFailuresTest {
     private static final Message BLIP =
             new Local.LocalReplicaFailed(new Failure.Transient("the database is away"));
     private static final Message BROKEN =
             new Local.LocalReplicaFailed(new Failure.Permanent("the journal is unreadable"));
 
-    /**
-     * A local replica may fail for as long as a quorum may be silent, if that is less than 1.4 s.
-     */
+    /** Retries last for the check-quorum interval, if that is less than 1.4 s. */
     private static final long BUDGET = LeaderScene.SETTINGS.checkQuorumMillis();
 
     private final LeaderScene fencing = LeaderScene.fencing("1/1 2/2 2/3");
@@ -43,10 +41,8 @@ class LeaderFailuresTest {
     }
 
     @Test
-    @DisplayName(
-            "L2 a local replica that failed is asked again after a pause, and it serves; it is"
-                    + " counted")
-    void aBlipDuringTheFenceIsRiddenOut() {
+    @DisplayName("L2 A failed local replica is retried after a backoff, and the retry is counted")
+    void aTransientFailureDuringFencingIsRetried() {
         fencing.on(BLIP);
         assertThat(fencing.actions()).isEmpty();
         fencing.after(LeaderScene.SETTINGS.backoffMillis());
@@ -60,8 +56,8 @@ class LeaderFailuresTest {
     }
 
     @Test
-    @DisplayName("L2 the same for the read before it")
-    void aBlipDuringRecoveryIsRiddenOut() {
+    @DisplayName("L2 A transient failure during log recovery is retried too")
+    void aTransientFailureDuringRecoveryIsRetried() {
         LeaderScene leader = LeaderScene.campaigning();
         leader.on(leader.granted(asVoter(R1), "2/3")).on(leader.granted(asVoter(R2), "2/3"));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.RECOVERING);
@@ -83,7 +79,7 @@ class LeaderFailuresTest {
             boolean again = opensAnew(fencing);
             fencing.confirmed(R2).confirmed(R3);
             if (!again) continue;
-            // It reads its journal, and fails as soon as it writes.
+            // The replica replays its journal, and fails as soon as it writes.
             fencing.opened(asVoter(R1), "2/3").on(BLIP);
             pauses.add(now - since);
             since = now;
@@ -99,8 +95,8 @@ class LeaderFailuresTest {
     }
 
     @Test
-    @DisplayName("L3 then, without any new event, it probes again")
-    void itProbesAgainUnasked() {
+    @DisplayName("L3 After that, the leader starts another pre-vote by itself")
+    void anotherPreVoteStartsByItself() {
         fencing.on(BLIP).after(BUDGET);
         assertThat(fencing.phase()).isEqualTo(LeaderPhase.WAITING);
         fencing.after(LeaderScene.SETTINGS.electionTimeoutMillis());
@@ -108,8 +104,8 @@ class LeaderFailuresTest {
     }
 
     @Test
-    @DisplayName("the pause is half chance: two leaders that failed together do not try together")
-    void thePauseIsHalfChance() {
+    @DisplayName("The backoff has jitter, so that two leaders do not retry together")
+    void theBackoffHasJitter() {
         long backoff = LeaderScene.SETTINGS.backoffMillis();
         List<Long> dues = new ArrayList<>();
         for (long chance = 0; chance < backoff; chance++) {
@@ -125,7 +121,7 @@ class LeaderFailuresTest {
 
     @Test
     @DisplayName("several failures before a retry are one retry, and time runs from the first")
-    void failuresBeforeARetryAreOne() {
+    void severalFailuresCauseOneRetry() {
         fencing.on(BLIP).after(10).on(BLIP).after(10).on(BLIP);
         assertThat(fencing.state().retryState().retry().orElseThrow().attempts()).isEqualTo(1);
         fencing.after(LeaderScene.SETTINGS.backoffMillis());
@@ -133,8 +129,8 @@ class LeaderFailuresTest {
     }
 
     @Test
-    @DisplayName("L12 who serves rides a blip out too, and leads no longer than the budget without")
-    void whoServesRidesItOut() {
+    @DisplayName("L12 A serving leader retries too, but no longer than the budget")
+    void aServingLeaderRetriesWithinTheBudget() {
         serving.on(BLIP).after(LeaderScene.SETTINGS.backoffMillis());
         assertThat(opensAnew(serving)).isTrue();
         serving.opened(asVoter(R1), "5/4").acknowledged(R1, 4);
@@ -160,22 +156,22 @@ class LeaderFailuresTest {
     }
 
     @Test
-    @DisplayName("L12 a local replica that fails at what a quorum of others wrote makes room")
-    void whoFailsAtWhatOthersWriteMakesRoom() {
+    @DisplayName("L12 Leadership is transferred if the local replica fails while a quorum writes")
+    void leadershipIsTransferredIfOnlyTheLocalReplicaFails() {
         serving.propose(1).acknowledged(R2, 5).acknowledged(R3, 5).on(BLIP);
         withoutHome(serving, BUDGET);
         assertThat(handOvers(serving))
                 .containsExactly("the local replica r1 failed for 1000 ms: the database is away");
         assertThat(serving.actions(LeaderAction.Abandon.class)).hasSize(1);
-        // Who follows is not disturbed; and if nobody does, this one asks again.
+        // It does not disrupt its successor, and tries again if there is none.
         serving.after(LeaderScene.SETTINGS.electionTimeoutMillis() - 1);
         assertThat(serving.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(serving.after(1).phase()).isEqualTo(LeaderPhase.PROBING);
     }
 
     @Test
-    @DisplayName("L12 a local replica that is silent while others write makes room as well")
-    void whoIsSilentWhileOthersWriteMakesRoom() {
+    @DisplayName("L12 Leadership is also transferred if the local replica is unresponsive")
+    void leadershipIsTransferredIfOnlyTheLocalReplicaIsUnresponsive() {
         serving.propose(1).acknowledged(R2, 5).acknowledged(R3, 5);
         withoutHome(serving, LeaderScene.SETTINGS.checkQuorumMillis());
         assertThat(handOvers(serving))
@@ -183,8 +179,8 @@ class LeaderFailuresTest {
     }
 
     @Test
-    @DisplayName("L12 where no quorum of others writes, the leader would fare no better elsewhere")
-    void whoFailsLikeTheOthersStays() {
+    @DisplayName("L12 The leader stays if no quorum of other replicas can write either")
+    void theLeaderStaysIfTheOthersFailToo() {
         serving.propose(1).acknowledged(R2, 5).on(BLIP);
         withoutHome(serving, BUDGET);
         assertThat(serving.phase()).isEqualTo(LeaderPhase.WAITING);
@@ -193,9 +189,8 @@ class LeaderFailuresTest {
 
     @Test
     @DisplayName(
-            "L12 what others wrote before the local replica failed says nothing, whatever is opened"
-                    + " anew")
-    void whatWasWrittenBeforeSaysNothing() {
+            "L12 Writes from before the local replica failed do not count, even on a new stream")
+    void writesFromBeforeTheFailureDoNotCount() {
         serving.on(BLIP).after(LeaderScene.SETTINGS.backoffMillis());
         assertThat(opensAnew(serving)).isTrue();
         withoutHome(serving, BUDGET);
@@ -204,8 +199,8 @@ class LeaderFailuresTest {
     }
 
     @Test
-    @DisplayName("L12 a local replica that cannot vote, while a quorum of others does, makes room")
-    void whoCannotVoteMakesRoom() {
+    @DisplayName("L12 Leadership is transferred if the local replica cannot vote but a quorum can")
+    void leadershipIsTransferredIfTheLocalReplicaCannotVote() {
         LeaderScene leader = LeaderScene.campaigning();
         leader.on(leader.granted(asVoter(R2), "2/3")).on(BLIP);
         assertThat(handOvers(leader.after(BUDGET))).isEmpty();
@@ -218,7 +213,7 @@ class LeaderFailuresTest {
 
     @Test
     @DisplayName("L17 a local replica that is merely slower than the others keeps its lead")
-    void whoIsSlowerKeepsTheLead() {
+    void aSlowLocalReplicaKeepsItsLeader() {
         for (long request = 1; request <= 20; request++) {
             long wrote = 4 + request;
             serving.propose(request).acknowledged(R2, wrote).acknowledged(R3, wrote);
@@ -229,8 +224,8 @@ class LeaderFailuresTest {
     }
 
     @Test
-    @DisplayName("L1 L12 it serves once its local replica, too, has the fence entry, however late")
-    void theHomeHasTheFenceBeforeItServes() {
+    @DisplayName("L1 L12 A leader serves only once its local replica has the no-op entry too")
+    void aLeaderServesOnlyOnceItsLocalReplicaHasTheNoOp() {
         for (ReplicaId each : List.of(R1, R2, R3)) fencing.opened(asVoter(each), "2/3");
         fencing.acknowledged(R2, 4).acknowledged(R3, 4);
         assertThat(fencing.commitIndex()).isEqualTo(4);
@@ -251,8 +246,9 @@ class LeaderFailuresTest {
     }
 
     @Test
-    @DisplayName("L6 a permanent error poisons: all that waits is answered, nothing revives it")
-    void aPermanentErrorPoisons() {
+    @DisplayName(
+            "L6 A permanent error completes all pending requests, and stops the leader for good")
+    void aPermanentErrorStopsTheLeaderForGood() {
         serving.propose(1).read(2).on(BROKEN);
         ServingState poisoned = new ServingState.Poisoned("the journal is unreadable");
         assertThat(serving.published()).isEqualTo(List.of(poisoned));
@@ -275,7 +271,7 @@ class LeaderFailuresTest {
     }
 
     @Test
-    void nobodyElseIsPoisonedByIt() {
+    void aPermanentErrorDoesNotAffectOtherLeaders() {
         assertThat(new ServingState.Poisoned("broken").elsewhere())
                 .isEqualTo(new ServingState.NotServing("the leader has failed: broken"));
         ServingState serves = new ServingState.Serving(Term.of(5));
@@ -283,7 +279,7 @@ class LeaderFailuresTest {
     }
 
     @Test
-    void whoWaitsProbesAnyway() {
+    void aWaitingLeaderStartsItsPreVoteAnyway() {
         LeaderScene leader = LeaderScene.blank().on(BLIP);
         assertThat(leader.actions()).isEmpty();
         assertThat(leader.state().retryState().retry()).isEmpty();

@@ -88,7 +88,7 @@ class LeaderFencingTest {
     }
 
     @Test
-    @DisplayName("L1 Never Serving at an epoch that an answer already seen outdated")
+    @DisplayName("L1 A leader never serves in an epoch that a response has shown to be stale")
     void anOutdatedEpochIsNeverServed() {
         openedAll();
         leader.acknowledged(R1, 4);
@@ -145,7 +145,7 @@ class LeaderFencingTest {
     @DisplayName(
             "§13.1 The local replica counts by its own answer: two others alone commit as well as"
                     + " with it")
-    void theHomeCountsByItsOwnAnswer() {
+    void theLocalReplicaCountsByItsOwnAcknowledgement() {
         openedAll();
         leader.acknowledged(R2, 4);
         assertThat(leader.commitIndex()).isZero();
@@ -157,7 +157,7 @@ class LeaderFencingTest {
     @Test
     @DisplayName(
             "§13.2 At the handshake a last id counts as match only if our log holds that very id")
-    void aForeignLastIdIsNoMatch() {
+    void aLastIdOutsideTheLeadersLogIsNotAMatch() {
         leader.opened(asVoter(R1), "2/3");
         assertThat(leader.progress(R1).match()).isEqualTo(Index.of(3));
         leader.opened(asVoter(R2), "1/3");
@@ -167,7 +167,7 @@ class LeaderFencingTest {
     }
 
     @Test
-    void afterTheHandshakeWhatIsLackingIsSent() {
+    void missingEntriesAreSentAfterTheHandshake() {
         leader.opened(asVoter(R1), "2/3");
         Message.Append append = leader.sentTo(R1, Message.Append.class).get(0);
         assertThat(append.previous()).isEqualTo(id("2/3"));
@@ -214,8 +214,8 @@ class LeaderFencingTest {
     }
 
     @Test
-    @DisplayName("V13 A recovering replica's handshake and acknowledgement commit no fence")
-    void aPatientCommitsNoFence() {
+    @DisplayName("V13 A recovering replica does not count towards committing the no-op entry")
+    void aRecoveringReplicaDoesNotCommitTheNoOp() {
         leader.opened(asVoter(R1), "2/3").acknowledged(R1, 4);
         leader.opened(asPatient(R2), "0/0").acknowledged(asPatient(R2), 4, Round.ZERO);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.FENCING);
@@ -233,7 +233,7 @@ class LeaderFencingTest {
     }
 
     @Test
-    void oldAndNewCommitIndexAreToldToTheHomeAtOnce() {
+    void theLocalReplicaGetsTheOldAndTheNewCommitIndexAtOnce() {
         openedAll();
         leader.acknowledged(R1, 4).acknowledged(R2, 4);
         assertThat(leader.sentTo(R1, Message.Append.class))

@@ -10,9 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.protocol.message.Message;
 import org.junit.jupiter.api.Test;
 
-/**
- * A voter comes back without what it had acknowledged: from its own backup, or a disk that lies.
- */
+/** A voter returns without entries that it acknowledged, after a restore or lost writes. */
 class LeaderForgetfulTest {
     /** Serving epoch 5; all three acknowledged up to 3. */
     private final LeaderScene leader =
@@ -23,7 +21,7 @@ class LeaderForgetfulTest {
                     .acknowledged(R3, 3);
 
     @Test
-    void itIsQuarantinedWithWhatItHadAndHas() {
+    void theVoterIsQuarantinedWithBothIndexesInTheReason() {
         leader.streamUnknown(R2).opened(asVoter(R2), "5/2");
         assertThat(leader.sentTo(R2, Message.Quarantine.class))
                 .singleElement()
@@ -34,7 +32,7 @@ class LeaderForgetfulTest {
     }
 
     @Test
-    void itDoesNotCount() {
+    void theVoterDoesNotCount() {
         leader.propose(2).acknowledged(R1, 4);
         leader.streamUnknown(R2).opened(asVoter(R2), "5/2");
         leader.acknowledged(R2, 4);
@@ -44,7 +42,7 @@ class LeaderForgetfulTest {
     }
 
     @Test
-    void itIsToldAgainUntilItIsAPatient() {
+    void theQuarantineIsResentUntilTheReplicaIsRecovering() {
         leader.streamUnknown(R2).opened(asVoter(R2), "5/2");
         leader.after(LeaderScene.SETTINGS.retransmitMillis());
         assertThat(leader.sentTo(R2, Message.OpenStream.class)).hasSize(1);
@@ -56,7 +54,7 @@ class LeaderForgetfulTest {
     }
 
     @Test
-    void oneThatHasAllThatItAcknowledgedGoesOn() {
+    void aVoterWithAllAcknowledgedEntriesContinues() {
         leader.streamUnknown(R2).opened(asVoter(R2), "5/3");
         assertThat(leader.sentTo(R2, Message.Quarantine.class)).isEmpty();
         leader.propose(2).acknowledged(R1, 4).acknowledged(R2, 4);
@@ -64,14 +62,14 @@ class LeaderForgetfulTest {
     }
 
     @Test
-    void oneThatWasBackWholeOnceIsHeldToThatToo() {
+    void aVoterThatOnceReturnedIntactIsStillChecked() {
         leader.streamUnknown(R2).opened(asVoter(R2), "5/3");
         leader.streamUnknown(R2).opened(asVoter(R2), "5/2");
         assertThat(leader.sentTo(R2, Message.Quarantine.class)).hasSize(1);
     }
 
     @Test
-    void anEmptyDirectoryIsAnotherLifeAndNoLie() {
+    void anEmptyDirectoryIsANewIncarnationAndNotDataLoss() {
         leader.streamUnknown(R2).opened(asPatient(R2), "0/0");
         assertThat(leader.sentTo(R2, Message.Quarantine.class)).isEmpty();
     }

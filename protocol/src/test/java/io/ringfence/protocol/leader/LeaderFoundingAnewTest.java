@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The leader at r1, where a group is founded anew: from r1, or from another replica. */
-@DisplayName("§13.15 a leader founds a group anew, and leads it with the log it was founded from")
+/** The leader at r1 during a disaster recovery, whose source is r1 or another replica. */
+@DisplayName("§13.15 A leader recovers a group, and leads it with the recovery source's log")
 class LeaderFoundingAnewTest {
     private final LeaderScene leader = LeaderScene.probing();
 
@@ -86,7 +86,7 @@ class LeaderFoundingAnewTest {
     }
 
     @Test
-    void theLogOfTheChosenHomeIsAdoptedOnceAllAccepted() {
+    void aLocalRecoverySourcesLogIsAdoptedOnceAllAccepted() {
         founding("3/2", "0/0");
         assertThat(leader.phase()).isEqualTo(LeaderPhase.RECOVERING);
         leader.fetched(R1, "0/0", "1/1 3/2");
@@ -97,7 +97,7 @@ class LeaderFoundingAnewTest {
     }
 
     @Test
-    void soIsThatOfAChosenReplicaElsewhere() {
+    void aRemoteRecoverySourcesLogIsAdopted() {
         founding("0/0", "3/2");
         assertThat(leader.sentTo(R2, Message.FetchLog.class)).hasSize(1);
         leader.fetched(R2, "0/0", "1/1 3/2");
@@ -106,7 +106,7 @@ class LeaderFoundingAnewTest {
     }
 
     @Test
-    void aQuorumWithoutThatLogLeadsNobody() {
+    void aQuorumWithoutTheRecoverySourcesLogElectsNoLeader() {
         probed(R1, anew(), "0/0");
         probed(R2, anew(), "3/1");
         assertThat(leader.phase()).isEqualTo(LeaderPhase.PROBING);
@@ -116,7 +116,7 @@ class LeaderFoundingAnewTest {
     }
 
     @Test
-    void whoHoldsItIsWaitedForAndReadFrom() {
+    void theRecoverySourceIsAwaitedAndItsLogFetched() {
         probed(R1, anew(), "0/0");
         probed(R2, anew(), "0/0");
         probed(R3, anew(), "3/2");
@@ -130,7 +130,7 @@ class LeaderFoundingAnewTest {
     }
 
     @Test
-    void anEmptyGroupIsNotFoundedInItsPlace() {
+    void anEmptyGroupIsNotBootstrappedInstead() {
         probed(R1, anew(), "0/0");
         probed(R2, anew(), "0/0");
         probed(R3, "0/0");
@@ -138,7 +138,7 @@ class LeaderFoundingAnewTest {
     }
 
     @Test
-    void twoThatWereSetApartAreBothNamed() {
+    void twoRecoverySourcesAreBothReported() {
         probed(R1, "3/2");
         probed(R2, "3/1");
         probed(R3, "0/0");
@@ -151,8 +151,9 @@ class LeaderFoundingAnewTest {
     }
 
     @Test
-    @DisplayName("restored on all three, it says which to keep, which to empty, and how")
-    void whichToKeepIsSaidWhenAllWereRestored() {
+    @DisplayName(
+            "If all three were restored, the status says which to keep and how to wipe the rest")
+    void theReplicaToKeepIsReportedWhenAllWereRestored() {
         probed(R1, "7000/7000");
         probed(R2, "9000/9000");
         probed(R3, "8000/8000");
@@ -165,7 +166,7 @@ class LeaderFoundingAnewTest {
     }
 
     @Test
-    void whoHasItsOldDataIsToBeEmptied() {
+    void aReplicaWithOldDataIsToBeWiped() {
         probed(R1, "7000/7000");
         probed(R2, FOUNDING, "3/2");
         probed(R3, "0/0");
@@ -174,7 +175,7 @@ class LeaderFoundingAnewTest {
     }
 
     @Test
-    void whoIsMissingIsSaid() {
+    void missingVotersAreReported() {
         probed(R1, "3/2");
         probed(R2, "0/0");
         leader.after(1_000);

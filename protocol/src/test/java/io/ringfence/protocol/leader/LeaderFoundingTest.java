@@ -28,7 +28,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What the grants allow while logs are empty: which founding counts, or a new one (V14, V18). */
+/** Elections while the logs are empty: which bootstrap counts, or a new one (V14, V18). */
 class LeaderFoundingTest {
     private static final Founding OF_2 = founding("g2", 2);
     private static final Founding OF_3 = founding("g3", 3);
@@ -70,8 +70,8 @@ class LeaderFoundingTest {
     }
 
     @Test
-    @DisplayName("V14 Founding needs every voter: a quorum of empty logs is not enough")
-    void foundingNeedsEveryVoter() {
+    @DisplayName("V14 Bootstrap needs every voter: a quorum of empty logs is not enough")
+    void bootstrapNeedsEveryVoter() {
         empty(R1);
         empty(R2);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
@@ -80,8 +80,8 @@ class LeaderFoundingTest {
     }
 
     @Test
-    @DisplayName("M15 Whoever comes during the campaign may be of a group of that name already")
-    void whoComesMeanwhileIsWaitedFor() {
+    @DisplayName("M15 A replica that appears during the campaign may belong to an existing group")
+    void aReplicaThatAppearsMeanwhileIsAwaited() {
         ReplicaId r4 = ReplicaId.of("r4");
         leader.on(new ReplicasPresent(new TreeSet<>(List.of(R1, R2, R3, r4))));
         founding3();
@@ -93,7 +93,7 @@ class LeaderFoundingTest {
     }
 
     @Test
-    void aFoundingNamesItsTermAndTheIncarnationsThatGrantedIt() {
+    void aBootstrapRecordsItsTermAndItsVotersIncarnations() {
         founding3();
         Founding made = leader.state().election().founding().orElseThrow();
         assertThat(made.term()).isEqualTo(Term.of(5));
@@ -107,7 +107,7 @@ class LeaderFoundingTest {
     }
 
     @Test
-    @DisplayName("V14 The first entry waits until every voter accepted the founding")
+    @DisplayName("V14 The first entry waits until every voter has accepted the bootstrap")
     void theFirstEntryWaitsForAllAcceptances() {
         founding3();
         accepted(R1);
@@ -130,7 +130,7 @@ class LeaderFoundingTest {
     }
 
     @Test
-    void aFounderOfAnEarlierBuildKeepsTheGroupInDataFormatZero() {
+    void anInitialVoterOnAnEarlierBuildKeepsTheGroupInDataFormatZero() {
         founding3();
         accepted(R1, 1, 1);
         accepted(R2, 1, 0);
@@ -140,7 +140,7 @@ class LeaderFoundingTest {
     }
 
     @Test
-    void whoDidNotAcceptIsAskedAgain() {
+    void anUnansweredBootstrapRequestIsResent() {
         founding3();
         accepted(R1);
         leader.after(300);
@@ -150,7 +150,7 @@ class LeaderFoundingTest {
     }
 
     @Test
-    void aFoundingThatNotAllAcceptEndsWithTheElectionTimeout() {
+    void anIncompleteBootstrapEndsWithTheElectionTimeout() {
         founding3();
         accepted(R1);
         leader.after(1_000);
@@ -160,8 +160,8 @@ class LeaderFoundingTest {
     }
 
     @Test
-    @DisplayName("V18 A founding that is refused says by whom and why, and never begins")
-    void aRefusedFoundingNeverBegins() {
+    @DisplayName("V18 A rejected bootstrap reports the replica and its reason, and never starts")
+    void aRejectedBootstrapNeverStarts() {
         founding3();
         accepted(R1);
         accepted(R2);
@@ -178,16 +178,16 @@ class LeaderFoundingTest {
     }
 
     @Test
-    @DisplayName("V18 A newer term ends the founding")
-    void aNewerTermEndsTheFounding() {
+    @DisplayName("V18 A newer term ends the bootstrap")
+    void aNewerTermEndsTheBootstrap() {
         founding3();
         leader.on(leader.fenced(R2, 6));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
     }
 
     @Test
-    @DisplayName("V18 A late grant changes nothing once the founding began")
-    void aLateGrantDoesNotDisturbAFounding() {
+    @DisplayName("V18 A late vote changes nothing once the bootstrap has started")
+    void aLateVoteDoesNotDisturbABootstrap() {
         founding3();
         Election before = leader.state().election();
         of(R2, OF_3, "0/0");
@@ -196,7 +196,7 @@ class LeaderFoundingTest {
     }
 
     @Test
-    void anEmptyGroupThatAQuorumWasFoundedInIsLedAsItIs() {
+    void anEmptyGroupThatAQuorumAcceptedIsNotBootstrappedAgain() {
         of(R1, FOUNDING, "0/0");
         of(R2, FOUNDING, "0/0");
         assertThat(leader.phase()).isEqualTo(LeaderPhase.FENCING);
@@ -204,10 +204,8 @@ class LeaderFoundingTest {
     }
 
     @Test
-    @DisplayName(
-            "V18 While all logs are empty the founding of the highest term counts, and lower ones"
-                    + " are void")
-    void theHighestFoundingCountsWhileAllAreEmpty() {
+    @DisplayName("V18 While all logs are empty, only the bootstrap with the highest term counts")
+    void theNewestBootstrapCountsWhileAllLogsAreEmpty() {
         of(R1, OF_3, "0/0");
         of(R2, OF_2, "0/0");
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
@@ -218,19 +216,19 @@ class LeaderFoundingTest {
 
     @Test
     @DisplayName(
-            "V18 A local replica whose own founding is void does not lead the newer one's quorum")
-    void aHomeOfAVoidFoundingDoesNotLead() {
+            "V18 A local replica of a superseded bootstrap does not lead the newer one's quorum")
+    void aLocalReplicaOfASupersededBootstrapDoesNotLead() {
         of(R1, OF_2, "0/0");
         of(R2, OF_3, "0/0");
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
         of(R3, OF_3, "0/0");
-        // All granted and all are empty, so nothing is lost by founding anew: never stuck.
+        // All voted and all logs are empty, so a new bootstrap loses nothing.
         assertThat(leader.phase()).isEqualTo(LeaderPhase.FOUNDING);
     }
 
     @Test
-    @DisplayName("V18 Foundings that went nowhere are superseded when all grant, never stuck")
-    void foundingsThatWentNowhereAreSuperseded() {
+    @DisplayName("V18 Abandoned bootstraps are superseded once all replicas vote")
+    void abandonedBootstrapsAreSuperseded() {
         of(R1, OF_2, "0/0");
         empty(R2);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
@@ -241,8 +239,7 @@ class LeaderFoundingTest {
 
     @Test
     @DisplayName(
-            "V18 A log that holds entries decides the group, whatever newer provisional founding"
-                    + " there is")
+            "V18 A log with entries determines the group, despite a newer provisional bootstrap")
     void aLogWithEntriesDecidesTheGroup() {
         of(R1, OF_2, "2/1");
         of(R3, OF_3, "0/0");
@@ -253,8 +250,8 @@ class LeaderFoundingTest {
     }
 
     @Test
-    @DisplayName("V14 With a log among the grants nothing is founded, though all granted")
-    void nothingIsFoundedWhereALogHoldsEntries() {
+    @DisplayName("V14 No group is bootstrapped if a voter's log has entries, even if all voted")
+    void noGroupIsBootstrappedIfALogHasEntries() {
         empty(R1);
         empty(R2);
         of(R3, FOUNDING, "1/1");
@@ -274,9 +271,8 @@ class LeaderFoundingTest {
     }
 
     @Test
-    @DisplayName(
-            "V13 A local replica that was wiped leads nobody, though a quorum of others granted")
-    void aWipedHomeLeadsNobody() {
+    @DisplayName("V13 A wiped local replica does not lead, even with the votes of a quorum")
+    void aWipedLocalReplicaDoesNotLead() {
         empty(R1);
         of(R2, FOUNDING, "1/1");
         of(R3, FOUNDING, "1/1");
@@ -284,8 +280,8 @@ class LeaderFoundingTest {
     }
 
     @Test
-    @DisplayName("V18 An empty grant of a life that the founding does not name is void")
-    void anEmptyGrantOfAnotherLifeIsVoid() {
+    @DisplayName("V18 The vote of an empty incarnation that the bootstrap does not list is ignored")
+    void theVoteOfAnotherEmptyIncarnationIsIgnored() {
         of(R1, FOUNDING, "0/0");
         leader.on(leader.granted(Replicas.asReadmitted(R2), "0/0", 0, Optional.of(FOUNDING)));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);

@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Who applied something else than a quorum did is found, and nobody else is touched. */
+/** A replica that diverges from a quorum is detected, and no other replica is affected. */
 class LeaderHistoryTest {
     private final LeaderScene leader =
             LeaderScene.serving("1/1 1/2 1/3 1/4", ReplicaScene.SNAPSHOTS);
@@ -51,7 +51,7 @@ class LeaderHistoryTest {
     }
 
     @Test
-    void equalOnesAreLeftAlone() {
+    void replicasWithEqualDigestsAreLeftAlone() {
         leader.reported(R1, 5, applied("1/2", "aa")).reported(R2, 5, applied("1/2", "aa"));
         leader.reported(R3, 5, applied("1/2", "aa"));
         assertThat(leader.actions()).isEmpty();
@@ -59,8 +59,8 @@ class LeaderHistoryTest {
     }
 
     @Test
-    @DisplayName("N11 Who differs from two of three is quarantined, whoever speaks last")
-    void whoDiffersIsQuarantined() {
+    @DisplayName("N11 A replica that differs from the other two is quarantined, in any order")
+    void aDivergedReplicaIsQuarantined() {
         leader.reported(R1, 5, applied("1/2", "aa")).reported(R3, 5, applied("1/2", "bb"));
         assertThat(condemned(R3)).isEmpty();
         assertThat(leader.actions(LeaderAction.Report.class)).hasSize(1);
@@ -91,7 +91,7 @@ class LeaderHistoryTest {
     }
 
     @Test
-    void withoutAQuorumNobodyIsJudged() {
+    void noReplicaIsQuarantinedWithoutAQuorum() {
         leader.reported(R1, 5, applied("1/2", "aa")).reported(R2, 5, applied("1/2", "bb"));
         leader.reported(R3, 5, applied("1/2", "cc"));
         assertThat(condemned(R1)).isEmpty();
@@ -105,7 +105,7 @@ class LeaderHistoryTest {
     @DisplayName(
             "N11 When it is the local replica the leader steps down, and the good ones are not"
                     + " touched")
-    void aHomeThatDiffersEndsTheLeadership() {
+    void aDivergedLocalReplicaEndsTheLeadership() {
         leader.reported(R2, 5, applied("1/2", "aa")).reported(R1, 5, applied("1/2", "bb"));
         leader.reported(R3, 5, applied("1/2", "aa"));
         assertThat(condemned(R1)).hasSize(1);
@@ -117,7 +117,7 @@ class LeaderHistoryTest {
     }
 
     @Test
-    void aPatientsWordCountsForNothing() {
+    void aRecoveringReplicasReportIsIgnored() {
         leader.reported(R1, 5, applied("1/2", "aa"));
         leader.streamUnknown(R3).opened(asPatient(R3), "0/0");
         leader.reported(asPatient(R3), 4, applied("1/2", "bb"));
@@ -126,7 +126,7 @@ class LeaderHistoryTest {
     }
 
     @Test
-    void whatItSaidInAnotherLifeIsForgotten() {
+    void reportsOfAnEarlierIncarnationAreForgotten() {
         leader.reported(R3, 5, applied("1/2", "bb"));
         assertThat(leader.replication().history().at(Index.of(2))).containsOnlyKeys(R3);
         leader.streamUnknown(R3).opened(asPatient(R3), "0/0");
@@ -135,7 +135,7 @@ class LeaderHistoryTest {
     }
 
     @Test
-    void aVerdictThatWasLostIsSpokenAgain() {
+    void aLostQuarantineIsResent() {
         leader.reported(R1, 5, state("aa"))
                 .reported(R2, 5, state("aa"))
                 .reported(R3, 5, state("bb"));

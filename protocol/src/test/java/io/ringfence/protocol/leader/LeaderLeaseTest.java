@@ -43,7 +43,7 @@ class LeaderLeaseTest {
     }
 
     @Test
-    void itAsksEveryReplicaAndAgainAfterAQuarterOfTheLease() {
+    void theLeaseIsRenewedAfterAQuarterOfItsDuration() {
         for (ReplicaId each : Replicas.ROSTER.voters()) {
             assertThat(asked(each)).extracting(Message.HoldVote::millis).containsExactly(400L);
         }
@@ -68,15 +68,15 @@ class LeaderLeaseTest {
 
     @Test
     @DisplayName(
-            "F18 The local replica's vote is among them: who takes its place waits for this lease")
-    void theHomesVoteIsAmongThem() {
+            "F18 The lease needs the local replica's vote, so that its replacement waits for it")
+    void theLeaseNeedsTheLocalReplicasVote() {
         leader.held(asVoter(R2), first).held(asVoter(R3), first).leaseRead(1, 0, 0);
         assertByRound(1);
     }
 
     @Test
     @DisplayName("§13.14 A lease runs from the sending of its round, not from the answer")
-    void aLeaseRunsFromTheSending() {
+    void aLeaseCountsFromWhenItWasRequested() {
         leader.after(300).held(asVoter(R1), first).held(asVoter(R2), first);
         assertByLease(1, 99);
         leader.leaseRead(2, 100, 0);
@@ -92,7 +92,7 @@ class LeaderLeaseTest {
     }
 
     @Test
-    @DisplayName("§13.14 So does a wall clock that says that the machine was suspended")
+    @DisplayName("§13.14 A wall clock that shows a suspend also voids the lease")
     void aSuspendedMachineHasNoLease() {
         leader.held(asVoter(R1), first).held(asVoter(R2), first);
         leader.leaseRead(1, 5, 30_000);
@@ -108,8 +108,9 @@ class LeaderLeaseTest {
     }
 
     @Test
-    @DisplayName("§13.14 Who makes room gives its word, and has no lease from then on")
-    void whoMakesRoomGivesItsWord() {
+    @DisplayName(
+            "§13.14 A leader releases its lease for a leadership transfer, and never renews it")
+    void aLeadershipTransferReleasesTheLease() {
         leader.held(asVoter(R1), first).held(asVoter(R2), first).on(new Local.EndLease());
         assertThat(asked(R3)).extracting(Message.HoldVote::millis).containsExactly(0L);
         leader.leaseRead(1, 0, 0);
@@ -120,7 +121,7 @@ class LeaderLeaseTest {
     }
 
     @Test
-    void soDoesWhoBeginsANewEpoch() {
+    void aNewEpochReleasesTheLease() {
         leader.held(asVoter(R1), first).held(asVoter(R2), first).on(new Local.Promote());
         assertThat(asked(R2)).extracting(Message.HoldVote::millis).containsExactly(0L);
         leader.leaseRead(1, 0, 0);
@@ -128,7 +129,7 @@ class LeaderLeaseTest {
     }
 
     @Test
-    void aGroupWithoutLeaseReadsAsksForNothing() {
+    void aGroupWithoutLeaseReadsRequestsNoLease() {
         LeaderScene plain = LeaderScene.serving("1/1").after(10);
         assertThat(plain.sentTo(R2, Message.HoldVote.class)).isEmpty();
         plain.leaseRead(1, 0, 0);

@@ -27,7 +27,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A probe asks and burns nothing. */
+/** The pre-vote, which does not increase any term. */
 class LeaderProbeTest {
     private final LeaderScene leader = LeaderScene.probing();
 
@@ -40,7 +40,7 @@ class LeaderProbeTest {
     }
 
     @Test
-    void theFirstTickProbesEveryVoter() {
+    void theFirstTickSendsAPreVoteToEveryVoter() {
         assertThat(leader.phase()).isEqualTo(LeaderPhase.PROBING);
         for (ReplicaId to : ROSTER.voters()) {
             assertThat(leader.sentTo(to))
@@ -54,14 +54,14 @@ class LeaderProbeTest {
     }
 
     @Test
-    void aLeaderIsBornNotServing() {
+    void aNewLeaderIsNotServing() {
         assertThat(LeaderScene.blank().state().serving())
                 .isEqualTo(new ServingState.NotServing("starting"));
         assertThat(LeaderScene.blank().phase()).isEqualTo(LeaderPhase.WAITING);
     }
 
     @Test
-    void aQuorumWithTheHomeIsEnoughToCampaign() {
+    void aQuorumWithTheLocalReplicaIsEnoughToCampaign() {
         answer(asVoter(R1));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.PROBING);
         answer(asVoter(R2));
@@ -69,7 +69,7 @@ class LeaderProbeTest {
     }
 
     @Test
-    void aQuorumWithoutTheHomeIsNot() {
+    void aQuorumWithoutTheLocalReplicaIsNotEnough() {
         answer(asVoter(R2));
         answer(asVoter(R3));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.PROBING);
@@ -85,8 +85,8 @@ class LeaderProbeTest {
     }
 
     @Test
-    @DisplayName("V12 A failed probe burns no term and says who is missing")
-    void aFailedProbeBurnsNoTerm() {
+    @DisplayName("V12 A failed pre-vote keeps the term, and reports the missing replicas")
+    void aFailedPreVoteKeepsTheTerm() {
         answer(asVoter(R1));
         leader.after(1_000);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
@@ -96,8 +96,8 @@ class LeaderProbeTest {
     }
 
     @Test
-    @DisplayName("V12 Failed probes by the dozen leave the next campaign's term where it was")
-    void manyFailedProbesBurnNoTerm() {
+    @DisplayName("V12 Many failed pre-votes do not increase the next campaign's term")
+    void manyFailedPreVotesKeepTheTerm() {
         for (int i = 0; i < 12; i++) {
             leader.after(1_000).after(1_000);
             assertThat(leader.actions(LeaderAction.Send.class))
@@ -110,7 +110,7 @@ class LeaderProbeTest {
     }
 
     @Test
-    void whoDidNotAnswerIsAskedAgainAfterTheShortestPause() {
+    void anUnansweredPreVoteIsResentAfterTheShortestBackoff() {
         answer(asVoter(R1));
         leader.after(49);
         assertThat(leader.actions()).isEmpty();
@@ -121,8 +121,8 @@ class LeaderProbeTest {
     }
 
     @Test
-    @DisplayName("§13.8 An answer to another nonce or another leader counts for nothing")
-    void anAnswerToAnotherProbeIsIgnored() {
+    @DisplayName("§13.8 A response with another nonce or for another leader is ignored")
+    void aResponseToAnotherPreVoteIsIgnored() {
         answer(asVoter(R1));
         Response.ProbeAnswer fresh = leader.probeAnswer(asVoter(R2), 4);
         leader.on(
@@ -149,7 +149,7 @@ class LeaderProbeTest {
     }
 
     @Test
-    @DisplayName("L4 Who hears a live leader elsewhere is not disturbed, and the leader is named")
+    @DisplayName("L4 A live leader on another node is reported, and not disrupted")
     void aLiveLeaderElsewhereIsNotDisturbed() {
         answer(asVoter(R1));
         hearing(asVoter(R2), L3);
@@ -159,14 +159,14 @@ class LeaderProbeTest {
     }
 
     @Test
-    void aLeaderOfTheSameHomeIsItsOwnForerunner() {
+    void anEarlierLeaderOnTheSameNodeDoesNotBlockACampaign() {
         hearing(asVoter(R1), Replicas.L1);
         hearing(asVoter(R2), Replicas.L1);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
     }
 
     @Test
-    void oneThatHearsALeaderIsEnoughThoughAQuorumHearsNone() {
+    void oneReplicaWithALiveLeaderBlocksACampaign() {
         hearing(asVoter(R3), L3);
         answer(asVoter(R1));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
@@ -200,7 +200,7 @@ class LeaderProbeTest {
     }
 
     @Test
-    @DisplayName("V14 Empty replicas campaign for a founding only when all of them answer")
+    @DisplayName("V14 Empty replicas campaign for a bootstrap only when all of them respond")
     void emptyReplicasCampaignOnlyAllTogether() {
         answer(asUnfounded(R1));
         answer(asUnfounded(R2));
@@ -210,8 +210,8 @@ class LeaderProbeTest {
     }
 
     @Test
-    @DisplayName("V14 A recovering replica among them says that there was a group: no founding")
-    void aPatientAmongEmptyReplicasPreventsAFounding() {
+    @DisplayName("V14 A recovering replica proves that a group existed, and prevents a bootstrap")
+    void aRecoveringReplicaAmongEmptyOnesPreventsABootstrap() {
         answer(asUnfounded(R1));
         answer(asUnfounded(R2));
         answer(asPatient(R3));
@@ -220,7 +220,7 @@ class LeaderProbeTest {
 
     @Test
     @DisplayName("V14 A roster that differs is named in the reason")
-    void aRefusedProbeIsNamedInTheReason() {
+    void aRejectedPreVoteAppearsInTheReason() {
         answer(asVoter(R1));
         leader.on(
                 new Response.Refused(
@@ -235,9 +235,8 @@ class LeaderProbeTest {
 
     @Test
     @DisplayName(
-            "V20 A local replica that is a recovering replica makes room once a quorum of others"
-                    + " could lead")
-    void aPatientHomeHandsOver() {
+            "V20 A recovering local replica transfers leadership once other replicas could lead")
+    void aRecoveringLocalReplicaTransfersLeadership() {
         answer(asPatient(R1));
         answer(asVoter(R2));
         assertThat(leader.actions()).isEmpty();
@@ -248,8 +247,8 @@ class LeaderProbeTest {
     }
 
     @Test
-    @DisplayName("V20 A local replica that was wiped makes room as well")
-    void aWipedHomeHandsOver() {
+    @DisplayName("V20 A wiped local replica also transfers leadership")
+    void aWipedLocalReplicaTransfersLeadership() {
         answer(asUnfounded(R1));
         for (Standing from : List.of(asVoter(R2), asVoter(R3))) {
             leader.on(leader.probeAnswer(from, 4, "1/1", Optional.empty()));
@@ -258,8 +257,9 @@ class LeaderProbeTest {
     }
 
     @Test
-    @DisplayName("V20 A silent home stays while too few others could lead")
-    void aSilentHomeStaysWithoutAQuorumOfOthers() {
+    @DisplayName(
+            "V20 An unresponsive local replica keeps its leader while too few others could lead")
+    void anUnresponsiveLocalReplicaStaysWithoutAQuorumOfOthers() {
         answer(asVoter(R2));
         answer(asPatient(R3));
         leader.after(1_000);
@@ -268,7 +268,7 @@ class LeaderProbeTest {
     }
 
     @Test
-    void afterAFailureItWaitsAndProbesWithAFreshIdAndNonce() {
+    void afterAFailureThePreVoteIsRetriedWithAFreshIdAndNonce() {
         LeaderId first = leader.state().id();
         Nonce nonce = leader.state().election().nonce();
         leader.after(1_000);
@@ -313,8 +313,8 @@ class LeaderProbeTest {
     }
 
     @Test
-    @DisplayName("V20 L12 A local replica silent for several probes makes room for the others")
-    void aSilentHomeMakesRoom() {
+    @DisplayName("V20 L12 A local replica that misses several pre-votes transfers leadership")
+    void anUnresponsiveLocalReplicaTransfersLeadership() {
         silentHome(asVoter(R2), asVoter(R3));
         silentHome(asVoter(R2), asVoter(R3));
         assertThat(leader.actions(LeaderAction.HandOver.class)).isEmpty();
@@ -325,9 +325,8 @@ class LeaderProbeTest {
 
     @Test
     @DisplayName(
-            "L12 A local replica that restarted, and holds its vote for nobody, ends no row of"
-                    + " failures")
-    void aVoteThatIsHeldForNobodyEndsNoRowOfFailures() {
+            "L12 A vote that is held only because of a restart does not reset the failure count")
+    void aVoteHeldAfterARestartDoesNotResetTheFailureCount() {
         silentHome(asVoter(R2), asVoter(R3));
         silentHome(asVoter(R2), asVoter(R3));
         long before = leader.state().retryState().failures();
@@ -339,8 +338,8 @@ class LeaderProbeTest {
     }
 
     @Test
-    @DisplayName("V20 A silent home stays while no quorum of voters answers")
-    void aSilentHomeStaysWithoutAQuorumOfVoters() {
+    @DisplayName("V20 An unresponsive local replica keeps its leader without a quorum of voters")
+    void anUnresponsiveLocalReplicaStaysWithoutAQuorumOfVoters() {
         for (int i = 0; i < 5; i++) {
             silentHome(asVoter(R2), asPatient(R3));
             assertThat(leader.actions(LeaderAction.HandOver.class)).isEmpty();
@@ -352,7 +351,7 @@ class LeaderProbeTest {
     }
 
     @Test
-    void aSilentHomeStaysWhileALeaderIsHeard() {
+    void anUnresponsiveLocalReplicaStaysWhileAnotherLeaderIsAlive() {
         for (int i = 0; i < 5; i++) {
             while (leader.phase() != LeaderPhase.PROBING) leader.after(50);
             hearing(asVoter(R2), L3);
@@ -363,7 +362,7 @@ class LeaderProbeTest {
     }
 
     @Test
-    void aHomeThatAnswersIsNotSilentHoweverOftenItFails() {
+    void aLocalReplicaThatRespondsIsNotUnresponsiveHoweverOftenItFails() {
         for (int i = 0; i < 5; i++) {
             silentHome(asVoter(R1));
             assertThat(leader.actions(LeaderAction.HandOver.class)).isEmpty();
@@ -381,8 +380,8 @@ class LeaderProbeTest {
     }
 
     @Test
-    @DisplayName("V18 While all logs are empty the voters of the newest founding are counted")
-    void theVotersOfTheNewestFoundingAreCounted() {
+    @DisplayName("V18 While all logs are empty, the voters of the newest bootstrap are counted")
+    void theVotersOfTheNewestBootstrapAreCounted() {
         leader.on(of(asVoter(R1), Replicas.founding("g3", 3), "0/0"));
         leader.on(of(asVoter(R2), Replicas.founding("g2", 2), "0/0"));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.PROBING);
@@ -391,8 +390,9 @@ class LeaderProbeTest {
     }
 
     @Test
-    @DisplayName("V18 V20 A local replica of another group than the quorum's best log makes room")
-    void aHomeOfAnotherGroupMakesRoom() {
+    @DisplayName(
+            "V18 V20 A local replica of another group than the best log's transfers leadership")
+    void aLocalReplicaOfAnotherGroupTransfersLeadership() {
         leader.on(of(asVoter(R1), Replicas.founding("g9", 9), "0/0"));
         leader.on(of(asVoter(R2), Replicas.founding("g2", 2), "2/1"));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.PROBING);

@@ -28,9 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Who keeps a leader in office, and what it must know before a recovering replica may drop its log.
- */
+/** Check-quorum, and the conditions under which a recovering replica may drop its log. */
 class LeaderQuorumTest {
     private static final Report RESTORING = new Report(List.of(), Optional.empty(), true);
 
@@ -62,8 +60,10 @@ class LeaderQuorumTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("answersWhileAWriteIsPending")
-    @DisplayName("§13.11 Who answers while its write is pending is there, and confirms nothing")
-    void whoAnswersWhileItsWriteIsPendingIsThere(
+    @DisplayName(
+            "§13.11 A response during a pending write counts for check-quorum, but confirms"
+                    + " nothing")
+    void aResponseDuringAPendingWriteCountsForCheckQuorum(
             String what, BiConsumer<LeaderScene, ReplicaId> says) {
         leader.propose(1).read(2);
         for (int i = 0; i < 30; i++) {
@@ -105,16 +105,15 @@ class LeaderQuorumTest {
 
     @Test
     @DisplayName("V19 A recovering replica may drop its log when two of three others are sound")
-    void aPatientMayDropItsLogWhenAQuorumOfOthersIsSound() {
+    void aRecoveringReplicaMayDropItsLogWhenAQuorumOfOthersIsSound() {
         quarantined();
         assertThat(told()).containsExactly(Optional.of(secondLife(R3)));
     }
 
     @Test
     @DisplayName(
-            "V19 Who reads its state is not known to be sound; the recovering replica is told once"
-                    + " it is")
-    void whoReadsItsStateIsNotKnownToBeSound() {
+            "V19 A replica is not sound until its state is restored; only then a rebuild starts")
+    void aReplicaThatIsRestoringIsNotKnownToBeSound() {
         leader.reported(R2, 2, RESTORING);
         quarantined();
         assertThat(told()).containsExactly(Optional.empty());
@@ -129,7 +128,7 @@ class LeaderQuorumTest {
     }
 
     @Test
-    void whoRestartedIsNotKnownToBeSoundUntilItSaysSo() {
+    void aRestartedReplicaIsNotSoundUntilItReportsSo() {
         leader.streamUnknown(R2).opened(asVoter(R2), "5/2");
         quarantined();
         assertThat(told()).containsExactly(Optional.empty());
@@ -138,7 +137,7 @@ class LeaderQuorumTest {
     }
 
     @Test
-    void anEpochThatNobodyWroteYetCuresNobody() {
+    void noRebuildStartsBeforeTheNewEpochIsWritten() {
         LeaderScene fencing = LeaderScene.fencing("1/1");
         for (ReplicaId each : List.of(R1, R2)) fencing.opened(asVoter(each), "1/1");
         fencing.acknowledged(R1, 1).acknowledged(R2, 1);
@@ -153,7 +152,7 @@ class LeaderQuorumTest {
     }
 
     @Test
-    void aRefusalThatIsRepeatedIsNotAnsweredAtOnce() {
+    void aRepeatedRejectionIsNotRetriedAtOnce() {
         quarantined();
         leader.on(refusal());
         assertThat(told()).isEmpty();

@@ -42,7 +42,7 @@ class LeaderReadmissionTest {
     }
 
     @Test
-    void aPatientIsSentTheLogFromItsBeginning() {
+    void aRecoveringReplicaIsSentTheLogFromItsStart() {
         wiped(R3);
         Message.Append append = leader.sentTo(R3, Message.Append.class).get(0);
         assertThat(append.previous()).isEqualTo(EntryId.ZERO);
@@ -51,13 +51,13 @@ class LeaderReadmissionTest {
     }
 
     @Test
-    void aPatientThatIsBehindIsNotReadmitted() {
+    void aLaggingReplicaIsNotReadmitted() {
         wiped(R3).acknowledged(asPatient(R3), 1, Round.ZERO);
         assertThat(readmissions()).isZero();
     }
 
     @Test
-    void aPatientThatCaughtUpIsReadmittedInOurEpochAndAllAreTold() {
+    void aReplicaThatCaughtUpIsReadmittedByAnEntrySentToAll() {
         wiped(R3).acknowledged(asPatient(R3), 2, Round.ZERO);
         assertThat(leader.replication().log().lastId()).isEqualTo(id("5/3"));
         assertThat(leader.replication().log().entry(Index.of(3)).content())
@@ -68,7 +68,7 @@ class LeaderReadmissionTest {
     }
 
     @Test
-    void aPatientThatHasNotReadItsDiskIsNotReadmitted() {
+    void aReplicaThatHasNotReadItsDiskIsNotReadmitted() {
         Report unread = new Report(List.of(), Optional.empty(), true);
         wiped(R3).reported(asPatient(R3), 2, unread);
         assertThat(readmissions()).isZero();
@@ -78,7 +78,7 @@ class LeaderReadmissionTest {
 
     @Test
     @DisplayName("V15 A recovering replica is readmitted once, however often it answers")
-    void aPatientIsReadmittedOnce() {
+    void aReplicaIsReadmittedOnce() {
         wiped(R3);
         for (int i = 0; i < 5; i++) leader.acknowledged(asPatient(R3), 2, Round.ZERO);
         leader.acknowledged(asPatient(R3), 3, Round.ZERO);
@@ -90,7 +90,7 @@ class LeaderReadmissionTest {
 
     @Test
     @DisplayName("V15 The readmission is committed by a quorum without the recovering replica")
-    void theReadmissionIsCommittedWithoutThePatient() {
+    void theReadmissionIsCommittedWithoutTheRecoveringReplica() {
         wiped(R3).acknowledged(asPatient(R3), 2, Round.ZERO);
         leader.acknowledged(R1, 3);
         leader.acknowledged(asPatient(R3), 3, Round.ZERO);
@@ -101,8 +101,8 @@ class LeaderReadmissionTest {
 
     @Test
     @DisplayName(
-            "V15 The readmitted counts once it says that it is a voter, and not as the life before")
-    void theReadmittedCountsOnceItIsAVoter() {
+            "V15 A readmitted replica counts once it reports as a voter, in its new incarnation")
+    void aReadmittedReplicaCountsOnceItIsAVoter() {
         wiped(R3).acknowledged(asPatient(R3), 2, Round.ZERO);
         leader.acknowledged(R1, 3).acknowledged(R2, 3);
         leader.propose(1).acknowledged(R1, 4);
@@ -113,7 +113,7 @@ class LeaderReadmissionTest {
     }
 
     @Test
-    void theReadmittedConfirmsReadsAndCommits() {
+    void aReadmittedReplicaConfirmsReadsAndCommits() {
         wiped(R3).acknowledged(asPatient(R3), 2, Round.ZERO);
         leader.acknowledged(R1, 3).acknowledged(R2, 3);
         leader.acknowledged(asReadmitted(R3), 3, Round.ZERO);
@@ -125,7 +125,7 @@ class LeaderReadmissionTest {
     }
 
     @Test
-    @DisplayName("V16 A readmitted replica wiped again is readmitted again, as yet another life")
+    @DisplayName("V16 A replica that is wiped again is readmitted again, as a new incarnation")
     void aReplicaWipedAgainIsReadmittedAgain() {
         wiped(R3).acknowledged(asPatient(R3), 2, Round.ZERO);
         leader.acknowledged(R1, 3).acknowledged(R2, 3);
@@ -141,7 +141,7 @@ class LeaderReadmissionTest {
     }
 
     @Test
-    void aLeaderThatStillFencesReadmitsNobody() {
+    void noReplicaIsReadmittedWhileFencing() {
         LeaderScene fencing = LeaderScene.fencing("1/1");
         fencing.opened(asPatient(R3), "0/0").acknowledged(asPatient(R3), 2, Round.ZERO);
         assertThat(fencing.lastIndex()).isEqualTo(2);
@@ -161,7 +161,7 @@ class LeaderReadmissionTest {
     @Test
     @DisplayName("§13.9 A replica that lost its log under an open stream gets a new stream")
     void aReplicaThatLostItsLogUnderAnOpenStreamGetsANewStream() {
-        // r3 was wiped, and a late copy of the handshake opened the same stream to its next life.
+        // r3 was wiped, and a late copy of the handshake opened the stream to its next incarnation.
         StreamId stream = leader.progress(R3).stream();
         leader.mismatched(asPatient(R3), 1);
         assertThat(readmissions()).isZero();
@@ -173,8 +173,8 @@ class LeaderReadmissionTest {
     }
 
     @Test
-    @DisplayName("V16 What a former life matched is not counted for the next")
-    void theMatchOfAFormerLifeIsNotTheNextOnes() {
+    @DisplayName("V16 The match index of an earlier incarnation does not count for the next")
+    void theMatchIndexOfAnEarlierIncarnationIsNotInherited() {
         leader.acknowledged(asPatient(R3), 0, Round.ZERO);
         assertThat(readmissions()).isZero();
         assertThat(leader.progress(R3).match()).isEqualTo(Index.ZERO);

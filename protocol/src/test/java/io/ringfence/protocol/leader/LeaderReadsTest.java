@@ -59,7 +59,7 @@ class LeaderReadsTest {
 
     @Test
     @DisplayName("§13.1 The local replica counts by its own answer: without it two others confirm")
-    void theHomeCountsByItsOwnAnswer() {
+    void theLocalReplicaCountsByItsOwnResponse() {
         leader.read(1).confirmed(R2);
         assertThat(answered()).isEmpty();
         leader.confirmed(R3);
@@ -120,7 +120,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    @DisplayName("V13 Recovering replicas and lives that the log does not name confirm no round")
+    @DisplayName("V13 Recovering replicas and unlisted incarnations confirm no round")
     void recoveringReplicasConfirmNoRound() {
         leader.streamUnknown(R2).opened(asPatient(R2), "0/0");
         leader.streamUnknown(R3).opened(asReadmitted(R3), "5/2");
@@ -167,7 +167,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void aRoundThatWasLostIsAskedAgainWithTheHeartbeat() {
+    void aLostRoundIsResentWithTheHeartbeat() {
         leader.read(1);
         Round round = leader.state().reads().round();
         leader.after(100);

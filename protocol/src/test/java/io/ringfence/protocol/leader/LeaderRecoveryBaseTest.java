@@ -18,7 +18,7 @@ import io.ringfence.protocol.message.Response;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Adopting the best log when logs begin behind entries that were cut. */
+/** Adopting the best log when logs have been compacted. */
 class LeaderRecoveryBaseTest {
     private static final Log WHOLE = log("1/1 1/2 1/3 1/4 1/5 1/6");
 
@@ -55,7 +55,7 @@ class LeaderRecoveryBaseTest {
     }
 
     @Test
-    void theHomesLogIsReadFromWhereItBegins() {
+    void theLocalLogIsFetchedFromItsBase() {
         granted("1/6", "1/6");
         assertThat(asked(R1)).isEqualTo(EntryId.ZERO);
         cutAt(R1, "0/0", 4);
@@ -66,7 +66,7 @@ class LeaderRecoveryBaseTest {
     }
 
     @Test
-    void aHomeThatEndsWithItsSnapshotIsReadAtOnce() {
+    void aLocalLogThatEndsAtItsSnapshotIsReadAtOnce() {
         granted("1/4", "1/6");
         cutAt(R1, "0/0", 4);
         assertThat(asked(R2)).isEqualTo(id("1/4"));
@@ -75,7 +75,7 @@ class LeaderRecoveryBaseTest {
     }
 
     @Test
-    void aLogThatWasCutWhileItWasReadIsReadFromThere() {
+    void aLogCompactedDuringTheFetchIsFetchedFromItsNewBase() {
         granted("1/6", "1/6");
         leader.fetched(R1, "0/0", "1/1 1/2");
         cutAt(R1, "1/2", 4);
@@ -86,7 +86,7 @@ class LeaderRecoveryBaseTest {
 
     @Test
     @DisplayName("V20 A local replica that ends before the source begins is left behind")
-    void aHomeThatEndsBeforeTheSourceBeginsIsLeftBehind() {
+    void aLocalLogThatEndsBeforeTheSourcesBaseIsLeftBehind() {
         granted("1/2", "1/6");
         leader.fetched(R1, "0/0", "1/1 1/2");
         assertThat(asked(R2)).isEqualTo(id("1/2"));
@@ -98,7 +98,7 @@ class LeaderRecoveryBaseTest {
 
     @Test
     @DisplayName("F11 A local replica in conflict with the source's base walks back below it")
-    void aHomeInConflictWithTheBaseWalksBackBelowIt() {
+    void aLocalLogInConflictWithTheBaseBacktracksBelowIt() {
         granted("0/0", "1/6");
         cutAt(R2, "0/0", 4);
         assertThat(asked(R2)).isEqualTo(id("1/4"));
@@ -129,7 +129,7 @@ class LeaderRecoveryBaseTest {
     }
 
     @Test
-    void aWalkBackEndsAtTheBaseOfWhatWasRead() {
+    void backtrackingEndsAtTheBaseOfTheFetchedLog() {
         granted("1/6", "2/9");
         cutAt(R1, "0/0", 4);
         leader.fetched(R1, "1/4", "1/5 1/6");

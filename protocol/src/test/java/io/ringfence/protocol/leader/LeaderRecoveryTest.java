@@ -96,7 +96,7 @@ class LeaderRecoveryTest {
     }
 
     @Test
-    void theHomesLogAloneIsReadWhenItIsTheBest() {
+    void onlyTheLocalLogIsFetchedWhenItIsTheBest() {
         granted("1/4", "1/2");
         leader.fetched(R1, "0/0", "1/1 1/2 1/3");
         assertThat(fetch(R1).after()).isEqualTo(id("1/3"));
@@ -106,7 +106,7 @@ class LeaderRecoveryTest {
     }
 
     @Test
-    void thenOnlyWhatTheSourceHasMore() {
+    void onlyTheMissingEntriesAreFetchedFromTheSource() {
         granted("1/2", "2/3");
         leader.fetched(R1, "0/0", "1/1 1/2");
         Message.FetchLog more = fetch(R2);
@@ -118,7 +118,7 @@ class LeaderRecoveryTest {
     }
 
     @Test
-    void anEmptyHomeReadsTheSourceFromItsBeginning() {
+    void anEmptyLocalLogIsFilledFromTheSourcesStart() {
         granted("0/0", "1/2");
         assertThat(fetch(R2).after()).isEqualTo(EntryId.ZERO);
         leader.fetched(R2, "0/0", "1/1 1/2");
@@ -127,9 +127,8 @@ class LeaderRecoveryTest {
 
     @Test
     @DisplayName(
-            "F11 A local replica that left the source's log walks back behind the conflict, and on"
-                    + " from there")
-    void aHomeInConflictWalksBack() {
+            "F11 A conflicting local log backtracks to before the conflict, and continues there")
+    void aConflictingLocalLogBacktracks() {
         granted("1/4", "2/3");
         leader.fetched(R1, "0/0", "1/1 1/2 1/3");
         leader.fetched(R1, "1/3", "1/4");
@@ -144,7 +143,7 @@ class LeaderRecoveryTest {
     }
 
     @Test
-    void aHintAboveTheQuestionStillWalksBack() {
+    void aHintAboveTheRequestedIndexStillBacktracks() {
         granted("1/2", "2/9");
         leader.fetched(R1, "0/0", "1/1 1/2");
         mismatch(R2, "1/2", 9);
@@ -154,7 +153,7 @@ class LeaderRecoveryTest {
     }
 
     @Test
-    void aWalkBackMayEndBeforeTheFirstEntry() {
+    void backtrackingMayEndBeforeTheFirstEntry() {
         granted("1/2", "2/2");
         leader.fetched(R1, "0/0", "1/1 1/2");
         mismatch(R2, "1/2", 1);
@@ -164,8 +163,8 @@ class LeaderRecoveryTest {
     }
 
     @Test
-    @DisplayName("§13.8 Answers to an older question are ignored")
-    void answersToAnOlderQuestionAreIgnored() {
+    @DisplayName("§13.8 Responses to an older request are ignored")
+    void responsesToAnOlderRequestAreIgnored() {
         granted("1/2", "2/3");
         leader.fetched(R1, "0/0", "1/1 1/2");
         Election before = leader.state().election();
@@ -214,7 +213,7 @@ class LeaderRecoveryTest {
     }
 
     @Test
-    void aFetchThatIsRefusedEndsTheAttempt() {
+    void aRejectedFetchEndsTheAttempt() {
         granted("1/1", "2/2");
         leader.fetched(R1, "0/0", "1/1");
         leader.on(
@@ -247,8 +246,9 @@ class LeaderRecoveryTest {
     }
 
     @Test
-    @DisplayName("V16 A grant of a life that the adopted log no longer names does not count")
-    void aGrantOfAFormerLifeDoesNotCount() {
+    @DisplayName(
+            "V16 The vote of an incarnation that the adopted log no longer lists does not count")
+    void theVoteOfAnEarlierIncarnationDoesNotCount() {
         readmittedLog(asVoter(R2));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(leader.reason())
@@ -256,15 +256,16 @@ class LeaderRecoveryTest {
     }
 
     @Test
-    @DisplayName("V16 A grant of the readmitted life counts")
-    void aGrantOfTheReadmittedLifeCounts() {
+    @DisplayName("V16 The vote of the readmitted incarnation counts")
+    void theVoteOfTheReadmittedIncarnationCounts() {
         readmittedLog(asReadmitted(R2));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.FENCING);
     }
 
     @Test
-    @DisplayName("V16 A local replica whose life the adopted log no longer names does not lead")
-    void aHomeOfAFormerLifeDoesNotLead() {
+    @DisplayName(
+            "V16 A local replica whose incarnation the adopted log no longer lists does not lead")
+    void aLocalReplicaOfAnEarlierIncarnationDoesNotLead() {
         leader.on(leader.granted(asVoter(R3), "1/1"));
         leader.on(leader.granted(asVoter(R2), "2/2"));
         leader.on(leader.granted(asVoter(R1), "0/0"));
@@ -306,7 +307,7 @@ class LeaderRecoveryTest {
     }
 
     @Test
-    void aFetchThatWasSentAgainHasItsTimeAgain() {
+    void aResentFetchRestartsTheRetransmissionTimer() {
         granted("1/2", "1/2");
         leader.after(300);
         assertThat(fetch(R1).after()).isEqualTo(EntryId.ZERO);
@@ -318,7 +319,7 @@ class LeaderRecoveryTest {
 
     @Test
     @DisplayName("V10 The local replica is preferred among equals, and among no others")
-    void theHomeIsPreferredAmongEqualsOnly() {
+    void theLocalReplicaIsPreferredOnlyAmongEqualLogs() {
         LogSummary localReplica = LogSummary.of(leader.granted(asVoter(R1), "1/9"));
         LogSummary equal = LogSummary.of(leader.granted(asVoter(R2), "1/9"));
         LogSummary better = LogSummary.of(leader.granted(asVoter(R3), "2/2"));

@@ -26,8 +26,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A leader at r1 beside others: one that is gone, one that made room, and candidates. */
-@DisplayName("L11 A leader beside others")
+/** A leader at r1 that meets lost leaders, resigned leaders and rival candidates. */
+@DisplayName("L11 A leader with rivals")
 class LeaderRivalsTest {
     private LeaderScene leader = LeaderScene.probing();
 
@@ -44,10 +44,10 @@ class LeaderRivalsTest {
         leader.on(new Response.VoteTaken(asVoter(by), term, leader.state().id(), rival));
     }
 
-    // Leaders that were there before.
+    // Earlier leaders.
 
     @Test
-    void itEndsWhenAnotherIsAlive() {
+    void aLeaderStopsWhenAnotherIsAlive() {
         hears(R1, L3);
         hears(R2, L3);
         assertThat(leader.actions(LeaderAction.End.class))
@@ -55,7 +55,7 @@ class LeaderRivalsTest {
     }
 
     @Test
-    void aVoteThatMayBeHeldForALeaseIsNoLiveLeader() {
+    void aVoteThatMayBeHeldForALeaseIsNotALiveLeader() {
         present(R1, R2, R3);
         hears(R1, LeaderId.SPENT);
         hears(R2, LeaderId.SPENT);
@@ -64,7 +64,7 @@ class LeaderRivalsTest {
     }
 
     @Test
-    void whoStillHearsALeaderThatIsGoneIsAskedAgainAtTheNextTick() {
+    void aReplicaThatReportsALostLeaderIsAskedAgainAtTheNextTick() {
         present(R1, R2);
         leader.on(leader.probeAnswer(asVoter(R1), 4));
         hears(R2, L3);
@@ -76,7 +76,7 @@ class LeaderRivalsTest {
     }
 
     @Test
-    void whoIsHeardForLongIsThereWhateverTheNodeWasTold() {
+    void aLeaderThatKeepsBeingReportedIsAliveDespiteTheClusterView() {
         present(R1, R2);
         leader.on(leader.probeAnswer(asVoter(R1), 4));
         leader.after(499);
@@ -88,7 +88,7 @@ class LeaderRivalsTest {
     }
 
     @Test
-    void aLeaderThatMadeRoomIsNoHindrance() {
+    void aResignedLeaderDoesNotBlockACampaign() {
         leader.on(new LeaderResigned(L3));
         hears(R1, L3);
         hears(R2, L3);
@@ -96,7 +96,7 @@ class LeaderRivalsTest {
     }
 
     @Test
-    void anotherLeaderThanThatOneIs() {
+    void aLeaderOtherThanTheResignedOneBlocksACampaign() {
         leader.on(new LeaderResigned(L2));
         hears(R1, L3);
         hears(R2, L3);
@@ -104,14 +104,14 @@ class LeaderRivalsTest {
     }
 
     @Test
-    void aVoteThatIsHeldForWhoMadeRoomIsAskedForAtTheNextTick() {
+    void aVoteHeldForTheResignedLeaderIsRequestedAgainAtTheNextTick() {
         leader = LeaderScene.campaigning().on(new LeaderResigned(L3));
         refused();
         assertThat(leader.after(1).sentTo(R2, Message.RequestVote.class)).hasSize(1);
     }
 
     @Test
-    void anotherRefusalIsNot() {
+    void anotherRejectionIsNotRetriedAtTheNextTick() {
         leader = LeaderScene.campaigning();
         refused();
         assertThat(leader.after(1).sentTo(R2)).isEmpty();
@@ -124,7 +124,7 @@ class LeaderRivalsTest {
     }
 
     @Test
-    void whoWaitsBeginsAtOnceWhenSomebodyCameOrWent() {
+    void aWaitingLeaderRetriesAtOnceWhenANodeJoinsOrLeaves() {
         present(R1, R2);
         leader.after(1_000);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
@@ -137,7 +137,7 @@ class LeaderRivalsTest {
     // Candidates.
 
     @Test
-    void ofTwoWithAVoteEachTheFirstCampaignsAgainAtOnce() {
+    void afterASplitVoteTheLowestIdCampaignsAgainAtOnce() {
         leader = LeaderScene.campaigning();
         present(R1, R2);
         LeaderId before = leader.state().id();
@@ -152,7 +152,7 @@ class LeaderRivalsTest {
     }
 
     @Test
-    void theOtherLeavesItTheTimeToServe() {
+    void afterASplitVoteTheOtherCandidateBacksOff() {
         leader = LeaderScene.campaigning();
         present(R1, R2);
         taken(R1, new LeaderId(ReplicaId.of("r0"), "L0"));
@@ -164,7 +164,7 @@ class LeaderRivalsTest {
     }
 
     @Test
-    void whoMayStillWinIsNotDisturbed() {
+    void aRivalThatMayStillWinIsNotDisrupted() {
         leader = LeaderScene.campaigning();
         leader.on(leader.granted(asVoter(R1), "1/1"));
         taken(R2, L2);
@@ -175,7 +175,7 @@ class LeaderRivalsTest {
     }
 
     @Test
-    void whoLacksOnlyTheVoteOfItsOwnReplicaCampaignsAgainAtOnce() {
+    void aCandidateThatLacksOnlyItsLocalVoteCampaignsAgainAtOnce() {
         leader = LeaderScene.campaigning();
         taken(R1, new LeaderId(ReplicaId.of("r0"), "L0"));
         leader.on(leader.granted(asVoter(R2), "1/1"));
@@ -186,7 +186,7 @@ class LeaderRivalsTest {
     }
 
     @Test
-    void whoIsSilentForLongVotesForNobody() {
+    void anUnresponsiveReplicaIsAssumedNotToVote() {
         leader = LeaderScene.campaigning();
         leader.on(leader.granted(asVoter(R1), "1/1"));
         taken(R2, L2);
@@ -195,14 +195,14 @@ class LeaderRivalsTest {
     }
 
     @Test
-    void aWordOfTheCampaignBeforeCountsForNothing() {
+    void aResponseToTheEarlierCampaignIsIgnored() {
         leader = LeaderScene.campaigning();
         leader.on(new Response.VoteTaken(asVoter(R2), Term.of(4), leader.state().id(), L2));
         assertThat(leader.state().election().taken()).isEmpty();
     }
 
     @Test
-    void aFoundingNeedsAllVotesSoOneThatIsTakenDecides() {
+    void oneLostVoteDecidesABootstrapCampaign() {
         leader = LeaderScene.blank(Roster.of("g", "r1", "r2", "r3")).after(1);
         for (ReplicaId each : List.of(R1, R2, R3)) {
             leader.on(leader.probeAnswer(asUnfounded(each), 0));

@@ -35,7 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The leader at r1 under test: what it knows, and what it was told to do last. */
+/** The leader under test, at r1: its state, and the actions of its last step. */
 public final class LeaderScene {
     /** Batches of 3 entries, 2 appends in flight, 12 entries pending. */
     public static final LeaderSettings SETTINGS =
@@ -62,7 +62,7 @@ public final class LeaderScene {
         return new LeaderScene(roster, SnapshotSettings.OFF);
     }
 
-    /** It asks everybody what they know. */
+    /** A leader that has sent its pre-vote. */
     public static LeaderScene probing() {
         return blank().after(1);
     }
@@ -71,7 +71,7 @@ public final class LeaderScene {
         return new LeaderScene(Replicas.ROSTER, snapshots).after(1);
     }
 
-    /** A quorum of voters answered, the highest term among them 4: it asks for the vote of 5. */
+    /** A leader that requests votes for term 5, after a pre-vote whose highest term was 4. */
     public static LeaderScene campaigning() {
         return campaigning(SnapshotSettings.OFF);
     }
@@ -81,7 +81,7 @@ public final class LeaderScene {
         return scene.on(scene.probeAnswer(asVoter(R1), 4)).on(scene.probeAnswer(asVoter(R2), 3));
     }
 
-    /** It was granted term 5 by r1 and r2, and adopted that log, all of which r1 had. */
+    /** A leader elected in term 5 by r1 and r2, which has adopted that log from r1. */
     public static LeaderScene fencing(String log) {
         return fencing(log, SnapshotSettings.OFF);
     }
@@ -96,7 +96,7 @@ public final class LeaderScene {
         return scene;
     }
 
-    /** With that many appends in flight from now on. */
+    /** Sets the maximum number of appends in flight. */
     LeaderScene withWindow(int window) {
         LeaderSettings wide =
                 new LeaderSettings(
@@ -108,7 +108,7 @@ public final class LeaderScene {
         return this;
     }
 
-    /** The same of a group whose leader decides on commands. */
+    /** A fencing leader with an event-sourced state machine. */
     static LeaderScene fencingWithEvents(String log) {
         LeaderScene scene = campaigning();
         scene.rules =
@@ -122,7 +122,7 @@ public final class LeaderScene {
         return scene.fetched(R1, "0/0", log);
     }
 
-    /** The same after so many attempts that failed. */
+    /** A fencing leader after that many failed attempts. */
     static LeaderScene fencing(String log, int failures) {
         LeaderScene scene = fencing(log);
         RetryState retryState = new RetryState(failures, Optional.empty(), 0);
@@ -130,7 +130,7 @@ public final class LeaderScene {
         return scene;
     }
 
-    /** Its fence entry is committed by all; nothing is on its way. */
+    /** A leader whose no-op entry all replicas have acknowledged, with nothing in flight. */
     public static LeaderScene serving(String log) {
         return serving(log, SnapshotSettings.OFF);
     }
@@ -139,7 +139,7 @@ public final class LeaderScene {
         return serving(log, snapshots, List.of(R1, R2, R3));
     }
 
-    /** The same of which those others were away. */
+    /** A serving leader to which only the given replicas have responded. */
     static LeaderScene serving(String log, SnapshotSettings snapshots, List<ReplicaId> there) {
         LeaderScene scene = fencing(log, snapshots);
         String last = Replicas.log(log).lastId().toString();
@@ -149,13 +149,15 @@ public final class LeaderScene {
         return scene;
     }
 
-    /** From now on it answers reads by a lease of that length. */
+    /** Turns on lease reads. */
     LeaderScene leasing(long leaseMillis) {
         rules = LeaderRules.of(SnapshotSettings.OFF, new Follower.Times(1_000, leaseMillis));
         return this;
     }
 
-    /** A read by lease, so long after the last tick; the wall clock was set further by the jump. */
+    /**
+     * A lease read {@code sinceMillis} after the last tick and a wall clock step of {@code jump}.
+     */
     LeaderScene leaseRead(long request, long sinceMillis, long jump) {
         long now = nowMillis + sinceMillis;
         return on(new Local.LeaseRead(request, now, wallMillis + sinceMillis + jump));
@@ -178,7 +180,7 @@ public final class LeaderScene {
         return this;
     }
 
-    /** A tick so much later, with fresh chance. */
+    /** Sends a tick that much later, with fresh random bits. */
     public LeaderScene after(long millis) {
         nowMillis += millis;
         wallMillis += millis;
@@ -277,7 +279,7 @@ public final class LeaderScene {
         return acknowledged(asVoter(from), match, Round.ZERO);
     }
 
-    /** As the answer to the newest round. */
+    /** The replica confirms the newest round. */
     public LeaderScene confirmed(ReplicaId from) {
         return acknowledged(asVoter(from), 0, state.reads().round());
     }
@@ -293,7 +295,7 @@ public final class LeaderScene {
                         round));
     }
 
-    /** An answer to a beat, with what the replica reports. */
+    /** The replica responds to a heartbeat with that report. */
     LeaderScene reported(ReplicaId from, long match, Report report) {
         return reported(asVoter(from), match, report);
     }
@@ -382,7 +384,7 @@ public final class LeaderScene {
                 .toList();
     }
 
-    /** Why it does not serve; fails if it does. */
+    /** Why the leader is not serving; fails if it is. */
     public String reason() {
         assertThat(state.serving()).isInstanceOf(ServingState.NotServing.class);
         return ((ServingState.NotServing) state.serving()).reason();

@@ -30,7 +30,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A leader cuts its log behind the snapshots of its replicas, and offers them to who lags. */
+/** A leader compacts its log behind snapshots, and offers them to lagging replicas. */
 class LeaderSnapshotsTest {
     private static final String SEVEN = "1/1 1/2 1/3 1/4 1/5 1/6 1/7";
     private static final Snapshot AT_4 = snapshot("1/4");
@@ -39,7 +39,7 @@ class LeaderSnapshotsTest {
         return new Report(List.of(), Optional.of(snapshot));
     }
 
-    /** It serves at r1, and r1 and r2 reported the snapshot at 4; two entries of tail. */
+    /** Serving at r1, with a tail of two entries; r1 and r2 have reported the snapshot at 4. */
     private static LeaderScene cut() {
         LeaderScene leader = serving(ReplicaScene.SNAPSHOTS);
         leader.reported(R1, 8, holding(AT_4)).reported(R2, 8, holding(AT_4));
@@ -47,7 +47,7 @@ class LeaderSnapshotsTest {
         return leader;
     }
 
-    /** While r3 was away. */
+    /** The log was compacted while r3 was down. */
     private static LeaderScene serving(SnapshotSettings settings) {
         return LeaderScene.serving(SEVEN, settings, List.of(R1, R2));
     }
@@ -88,7 +88,7 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    void oneReplicasWordCutsNothing() {
+    void oneReplicasReportDoesNotCompactTheLog() {
         LeaderScene leader = LeaderScene.serving(SEVEN, ReplicaScene.SNAPSHOTS);
         leader.reported(R1, 8, holding(AT_4));
         assertThat(leader.replication().log().base()).isEqualTo(EntryId.ZERO);
@@ -97,7 +97,7 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    void aSnapshotThatAQuorumContradictsCutsNothing() {
+    void aSnapshotThatAQuorumContradictsDoesNotCompactTheLog() {
         LeaderScene leader = LeaderScene.serving(SEVEN, ReplicaScene.SNAPSHOTS);
         Snapshot other =
                 new Snapshot(
@@ -107,8 +107,8 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    @DisplayName("N5 Who ends at the cut or behind it is sent entries")
-    void whoEndsAtTheCutIsSentEntries() {
+    @DisplayName("N5 A replica whose log reaches the leader's base is sent entries")
+    void aReplicaThatReachesTheBaseIsSentEntries() {
         LeaderScene leader = back(cut(), "1/2");
         assertThat(leader.sentTo(R3, Message.InstallSnapshot.class)).isEmpty();
         Message.Append sent = leader.sentTo(R3, Message.Append.class).get(0);
@@ -118,8 +118,8 @@ class LeaderSnapshotsTest {
 
     @Test
     @DisplayName(
-            "N5 Who ends before the cut is offered the snapshot, by another than the local replica")
-    void whoEndsBeforeTheCutIsOfferedTheSnapshot() {
+            "N5 A replica whose log ends before the base is offered a remote replica's snapshot")
+    void aReplicaBehindTheBaseIsOfferedTheSnapshot() {
         LeaderScene leader = back(cut(), "1/1");
         assertThat(offered(leader).snapshot()).isEqualTo(AT_4);
         assertThat(offered(leader).source()).isEqualTo(R2);
@@ -128,7 +128,7 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    void whoWasAheadOfItsEpochIsFoundBehindByItsHint() {
+    void aHintRevealsThatAConflictingReplicaIsBehindTheBase() {
         LeaderScene leader = back(cut(), "1/9");
         assertThat(leader.sentTo(R3, Message.InstallSnapshot.class)).isEmpty();
         leader.mismatched(asVoter(R3), 2);
@@ -136,7 +136,7 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    void aHintJustBehindTheCutIsFollowed() {
+    void aHintJustAfterTheBaseIsFollowed() {
         LeaderScene leader = back(cut(), "1/9");
         leader.mismatched(asVoter(R3), 3);
         assertThat(leader.sentTo(R3, Message.InstallSnapshot.class)).isEmpty();
@@ -144,21 +144,21 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    void aLateHintOfWhoHasWhatIsCutIsNoReasonForASnapshot() {
+    void aLateHintFromAReplicaThatHasMatchedCausesNoSnapshot() {
         LeaderScene leader = cut().mismatched(asVoter(R3), 1);
         assertThat(leader.progress(R3).catchUp()).isEmpty();
         assertThat(leader.sentTo(R3, Message.InstallSnapshot.class)).isEmpty();
     }
 
     @Test
-    void entriesGoOnBehindTheSnapshotWhereverItEndedBefore() {
+    void replicationResumesAfterTheSnapshotWhereverTheLogEnded() {
         LeaderScene leader = back(cut(), "3/9").mismatched(asVoter(R3), 1);
         leader.acknowledged(R3, 4);
         assertThat(leader.sentTo(R3, Message.Append.class).get(0).previous()).isEqualTo(id("1/4"));
     }
 
     @Test
-    void onceItIsInstalledEntriesGoOn() {
+    void replicationResumesOnceTheSnapshotIsInstalled() {
         LeaderScene leader = back(cut(), "0/0");
         leader.acknowledged(R3, 4);
         assertThat(leader.progress(R3).catchUp()).isEmpty();
@@ -167,7 +167,7 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    void anOfferIsSaidAgainUntilItIsTaken() {
+    void anOfferIsResentUntilItIsTaken() {
         LeaderScene leader = back(cut(), "0/0");
         leader.after(299);
         assertThat(leader.sentTo(R3, Message.InstallSnapshot.class)).isEmpty();
@@ -191,7 +191,7 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    void aSourceThatGivesNothingIsReplacedAndOneThatGivesIsNot() {
+    void onlyAStalledSourceIsReplaced() {
         LeaderScene leader = back(cut(), "0/0");
         for (int i = 1; i <= 19; i++) keepAlive(leader.after(100));
         assertThat(leader.progress(R3).catchUp().orElseThrow().offer().orElseThrow().source())
@@ -205,7 +205,7 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    void whatIsSaidOfASourceThatWasReplacedIsLate() {
+    void aReportAboutAReplacedSourceIsIgnored() {
         LeaderScene leader = back(cut(), "0/0");
         leader.on(progress(leader, AT_4, R2, 0, "chunk 1 is torn"));
         leader.on(progress(leader, AT_4, R2, 0, "chunk 1 is torn"));
@@ -215,7 +215,7 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    void anotherSourceOfTheSameIsPreferredToANewerSnapshot() {
+    void anotherSourceOfTheSameSnapshotIsPreferredToANewerOne() {
         LeaderScene leader = back(cut(), "0/0");
         Snapshot at7 = snapshot("1/7");
         leader.reported(R2, 8, holding(at7));
@@ -225,7 +225,7 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    void whoChecksWhatItHasIsLeftAlone() {
+    void aReplicaThatVerifiesItsChunksDoesNotTimeOut() {
         LeaderScene leader = back(cut(), "0/0");
         for (int i = 1; i <= 50; i++) {
             keepAlive(leader.after(100));
@@ -241,8 +241,8 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    @DisplayName("N8 While a snapshot is received the log behind it stays, within its limit")
-    void theLogBehindAnOfferStays() {
+    @DisplayName("N8 During a transfer the log after the snapshot is retained, up to a limit")
+    void theLogAfterAnOfferedSnapshotIsRetained() {
         SnapshotSettings holding = new SnapshotSettings(4, 0, 2, 0, 10_000, 100_000, 2, 300);
         LeaderScene leader = serving(holding);
         leader.reported(R1, 8, holding(AT_4)).reported(R2, 8, holding(AT_4));
@@ -255,8 +255,8 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    @DisplayName("N8 Beyond that limit it is cut, and a newer snapshot is offered")
-    void beyondItsLimitTheLogIsCut() {
+    @DisplayName("N8 Beyond that limit the log is compacted, and a newer snapshot is offered")
+    void beyondItsLimitTheLogIsCompacted() {
         SnapshotSettings tight = new SnapshotSettings(4, 0, 2, 2, 10_000, 0, 2, 300);
         LeaderScene leader = serving(tight);
         leader.reported(R1, 8, holding(AT_4)).reported(R2, 8, holding(AT_4));
@@ -269,7 +269,7 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    void nothingIsCutThatTheHomeHasNotAcknowledged() {
+    void entriesThatTheLocalReplicaLacksAreNotCompacted() {
         LeaderScene leader = LeaderScene.serving(SEVEN, ReplicaScene.SNAPSHOTS);
         leader.streamUnknown(R1).opened(asVoter(R1), "0/0");
         leader.reported(R2, 8, holding(AT_4)).reported(R3, 8, holding(AT_4));
@@ -277,8 +277,8 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    @DisplayName("Design §7: while somebody could contradict it, a snapshot is not offered")
-    void aSnapshotWaitsForWhoCouldContradictIt() {
+    @DisplayName("Design §7: a snapshot is not offered while a voter could still contradict it")
+    void aSnapshotWaitsForVotersThatCouldContradictIt() {
         LeaderScene leader = begunBehind();
         leader.opened(asVoter(R2), "1/7").opened(asVoter(R1), "0/0");
         assertThat(leader.sentTo(R1, Message.InstallSnapshot.class)).isEmpty();
@@ -290,8 +290,8 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    @DisplayName("Design §7: who lags, or is silent, is not waited for")
-    void aSnapshotDoesNotWaitForWhoLags() {
+    @DisplayName("Design §7: lagging and unresponsive voters are not waited for")
+    void aSnapshotDoesNotWaitForALaggingVoter() {
         LeaderScene leader = begunBehind();
         leader.opened(asVoter(R2), "1/7").opened(asVoter(R1), "0/0").opened(asVoter(R3), "1/2");
         leader.after(300);
@@ -303,8 +303,8 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    @DisplayName("V20 who never answered the new leader is waited for until it was asked again")
-    void aSnapshotHardlyWaitsForTheDead() {
+    @DisplayName("V20 A voter that never responded is waited for only one retransmission interval")
+    void aSnapshotWaitsOnlyBrieflyForAVoterThatNeverResponded() {
         LeaderScene leader = begunBehind();
         leader.opened(asVoter(R2), "1/7").opened(asVoter(R1), "0/0");
         leader.after(299);
@@ -314,8 +314,9 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    @DisplayName("V20 who has left the cluster is not waited for, whenever that is told")
-    void aSnapshotDoesNotWaitForWhoLeft() {
+    @DisplayName(
+            "V20 A voter that has left the cluster is not waited for, whenever that is reported")
+    void aSnapshotDoesNotWaitForAVoterThatLeft() {
         MembershipMessage left =
                 new MembershipMessage.ReplicasPresent(new TreeSet<>(List.of(R1, R2)));
         LeaderScene leader = begunBehind().on(left);
@@ -328,8 +329,8 @@ class LeaderSnapshotsTest {
     }
 
     @Test
-    @DisplayName("Design §7: who could speak and does not is waited for so long, and no longer")
-    void theWaitForAWordEnds() {
+    @DisplayName("Design §7: the wait for a voter's digest is bounded")
+    void theWaitForADigestIsBounded() {
         LeaderScene leader = begunBehind();
         leader.opened(asVoter(R2), "1/7").opened(asVoter(R1), "0/0").opened(asVoter(R3), "1/7");
         for (int i = 1; i <= 20; i++) {
@@ -340,7 +341,7 @@ class LeaderSnapshotsTest {
         assertThat(leader.sentTo(R1, Message.InstallSnapshot.class)).hasSize(1);
     }
 
-    /** It adopted the log of r2, which begins behind 1/4, where r2 holds a snapshot. */
+    /** A leader that has adopted the log of r2, which starts after its snapshot at 1/4. */
     private static LeaderScene begunBehind() {
         LeaderScene leader = LeaderScene.campaigning(ReplicaScene.SNAPSHOTS);
         leader.on(leader.granted(asVoter(R1), "0/0"));
@@ -380,7 +381,7 @@ class LeaderSnapshotsTest {
     @DisplayName(
             "V20 It serves once its local replica has the snapshot and the fence, not when a quorum"
                     + " has it")
-    void itServesOnceItsHomeHasTheSnapshot() {
+    void aLeaderServesOnceItsLocalReplicaHasTheSnapshot() {
         LeaderScene leader = begunBehind();
         leader.opened(asVoter(R1), "0/0").opened(asVoter(R2), "1/7").opened(asVoter(R3), "1/7");
         leader.acknowledged(R2, 8).acknowledged(R3, 8);

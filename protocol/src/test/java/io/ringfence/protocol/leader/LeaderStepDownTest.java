@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The end of a leadership: at once, and with one outcome for all that waits. */
+/** A leader steps down at once, and gives each pending request one outcome. */
 class LeaderStepDownTest {
     /** Serving epoch 5; the fence at 2; 2 appends in flight to each at most. */
     private final LeaderScene leader = LeaderScene.serving("1/1");
@@ -53,15 +53,15 @@ class LeaderStepDownTest {
 
     @Test
     @DisplayName("F10 Every kind of answer has a sample")
-    void everyKindOfAnswerIsWalked() {
+    void everyKindOfResponseHasASample() {
         assertThat(newerAnswers().<Class<?>>map(Object::getClass).toList())
                 .containsExactlyInAnyOrderElementsOf(Samples.kindsOf(Response.class));
     }
 
     @ParameterizedTest
     @MethodSource("newerAnswers")
-    @DisplayName("F10 L1 A newer term in any answer, to whomever, ends the leadership at once")
-    void aNewerTermInAnyAnswerEndsIt(Response answer) {
+    @DisplayName("F10 L1 A newer term in any response, even to another leader, ends the leadership")
+    void aNewerTermInAnyResponseEndsTheLeadership(Response answer) {
         leader.on(answer);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(leader.published())
@@ -93,15 +93,15 @@ class LeaderStepDownTest {
     }
 
     @Test
-    @DisplayName("L11 With a quorum it stays, whoever is silent")
+    @DisplayName("L11 With a quorum the leader stays, whichever follower is unresponsive")
     void withAQuorumItStays() {
         for (int i = 0; i < 50; i++) leader.after(100).acknowledged(R1, 2).acknowledged(R3, 2);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.SERVING);
     }
 
     @Test
-    @DisplayName("L12 A silent home ends the leadership, though a quorum of others answers")
-    void aSilentHomeEndsIt() {
+    @DisplayName("L12 An unresponsive local replica ends the leadership, even with a quorum")
+    void anUnresponsiveLocalReplicaEndsTheLeadership() {
         for (int i = 0; i < 9; i++) leader.after(100).acknowledged(R2, 2).acknowledged(R3, 2);
         leader.after(100);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
@@ -111,14 +111,14 @@ class LeaderStepDownTest {
     @Test
     @DisplayName(
             "L13 A pause longer than the interval ends the leadership with the first tick after")
-    void aLongPauseEndsIt() {
+    void aLongPauseEndsTheLeadership() {
         leader.after(30_000);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
     }
 
     @Test
-    @DisplayName("§13.11 Recovering replicas count for no quorum of contact")
-    void recoveringReplicasCountForNoCheckQuorum() {
+    @DisplayName("§13.11 Recovering replicas do not count for check-quorum")
+    void recoveringReplicasDoNotCountForCheckQuorum() {
         leader.streamUnknown(R2).opened(asPatient(R2), "0/0");
         for (int i = 0; i < 9; i++) {
             leader.after(100).acknowledged(R1, 2).acknowledged(asPatient(R2), 1, Round.ZERO);
@@ -129,8 +129,8 @@ class LeaderStepDownTest {
     }
 
     @Test
-    @DisplayName("L11 A fence that no quorum answers ends as well")
-    void aFenceWithoutAQuorumEnds() {
+    @DisplayName("L11 A fencing leader without a quorum steps down too")
+    void aFencingLeaderWithoutAQuorumStepsDown() {
         LeaderScene fencing = LeaderScene.fencing("1/1").opened(asVoter(R1), "1/1");
         for (int i = 0; i < 9; i++) fencing.after(100).acknowledged(R1, 2);
         assertThat(fencing.phase()).isEqualTo(LeaderPhase.FENCING);
@@ -139,14 +139,14 @@ class LeaderStepDownTest {
     }
 
     @Test
-    void whatLeftIsUnknownAndWhatNeverLeftIsRejected() {
+    void sentEntriesAreUnknownAndUnsentOnesAreRejected() {
         for (long i = 3; i <= 8; i++) leader.propose(i);
         superseded();
         assertThat(unsentFrom()).isEqualTo(Index.of(7));
     }
 
     @Test
-    void whatLeftToOneReplicaAloneIsUnknown() {
+    void anEntrySentToOnlyOneReplicaIsUnknown() {
         for (long i = 3; i <= 12; i++) leader.propose(i);
         leader.acknowledged(R3, 4);
         superseded();
@@ -160,7 +160,7 @@ class LeaderStepDownTest {
     }
 
     @Test
-    void nothingAcceptedEverStandsBelowTheFence() {
+    void noAcceptedEntryPrecedesTheNoOp() {
         LeaderScene fencing = LeaderScene.fencing("1/1 1/2");
         fencing.on(fencing.fenced(R2, 6));
         List<LeaderAction.Abandon> abandoned = fencing.actions(LeaderAction.Abandon.class);
@@ -190,8 +190,8 @@ class LeaderStepDownTest {
     }
 
     @Test
-    @DisplayName("L4 It leaves the other one the time to serve, and then probes again")
-    void itProbesAgainAfterAPause() {
+    @DisplayName("L4 A superseded leader gives its rival time to serve before the next pre-vote")
+    void theNextPreVoteFollowsAfterABackoff() {
         superseded();
         long pause = leader.state().wakeAtMillis() - leader.state().clock().nowMillis();
         assertThat(pause).isBetween(500L, 1_000L);
@@ -201,8 +201,8 @@ class LeaderStepDownTest {
     }
 
     @Test
-    @DisplayName("C3 What left on a stream that was then opened again is unknown, not rejected")
-    void whatLeftOnAnOlderStreamIsUnknown() {
+    @DisplayName("C3 An entry sent on a stream that was then reopened is unknown, not rejected")
+    void anEntrySentOnAnOlderStreamIsUnknown() {
         leader.propose(1);
         for (ReplicaId each : Replicas.ROSTER.voters()) leader.streamUnknown(each);
         superseded();
@@ -210,8 +210,8 @@ class LeaderStepDownTest {
     }
 
     @Test
-    @DisplayName("C3 What left and is about to be sent again is unknown, not rejected")
-    void whatIsAboutToBeSentAgainIsUnknown() {
+    @DisplayName("C3 An entry that is about to be resent is unknown, not rejected")
+    void anEntryAboutToBeResentIsUnknown() {
         for (long i = 3; i <= 5; i++) leader.propose(i);
         leader.acknowledged(R2, 4);
         leader.mismatched(asVoter(R2), 3).streamUnknown(R2);
@@ -221,7 +221,7 @@ class LeaderStepDownTest {
 
     @Test
     @DisplayName("N11 A local replica that became a recovering replica ends the leadership")
-    void aHomeThatBecameAPatientEndsIt() {
+    void aRecoveringLocalReplicaEndsTheLeadership() {
         Standing damaged = new Standing(R1, life(R1).next(), Standing.Kind.RECOVERING);
         leader.streamUnknown(R1).opened(damaged, "0/0");
         assertThat(leader.phase()).isEqualTo(LeaderPhase.SERVING);
@@ -231,8 +231,8 @@ class LeaderStepDownTest {
     }
 
     @Test
-    @DisplayName("L10 The answers of who is not a replica of the group are counted and ignored")
-    void theAnswersOfAStrangerAreIgnored() {
+    @DisplayName("L10 Responses from a replica outside the group are counted and ignored")
+    void responsesFromOutsideTheGroupAreIgnored() {
         ReplicaId r9 = ReplicaId.of("r9");
         Standing stranger = new Standing(r9, life(r9), Standing.Kind.VOTER);
         LeaderId id = leader.state().id();
@@ -247,7 +247,7 @@ class LeaderStepDownTest {
     }
 
     @Test
-    @DisplayName("F16 A new epoch on demand: the leadership ends, and the next tick probes anew")
+    @DisplayName("F16 A forced new epoch ends the leadership, and the next tick starts a pre-vote")
     void aNewEpochOnDemand() {
         LeaderId before = leader.state().id();
         leader.propose(1).read(2).on(new Local.Promote());
@@ -263,8 +263,8 @@ class LeaderStepDownTest {
     }
 
     @Test
-    @DisplayName("F16 Who hears a live leader hears the one that ended: it campaigns at once")
-    void itsOwnEarlierLeadershipIsNoHindrance() {
+    @DisplayName("F16 A leader's own earlier heartbeats do not block its campaign")
+    void aLeadersOwnEarlierEpochDoesNotBlockItsCampaign() {
         Optional<LeaderId> itself = Optional.of(leader.state().id());
         leader.on(new Local.Promote()).after(0);
         leader.on(leader.probeAnswer(asVoter(R1), 5, "5/2", itself));
@@ -274,8 +274,8 @@ class LeaderStepDownTest {
     }
 
     @Test
-    @DisplayName("F16 Who does not serve has nothing to end")
-    void aNewEpochIsForWhoServesOnly() {
+    @DisplayName("F16 A leader that is not serving ignores the request for a new epoch")
+    void onlyAServingLeaderStartsANewEpochOnDemand() {
         LeaderScene fencing = LeaderScene.fencing("1/1");
         LeaderState before = fencing.state();
         fencing.on(new Local.Promote());

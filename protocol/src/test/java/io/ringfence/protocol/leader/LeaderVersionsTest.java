@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** By which version of a state machine's rules commands count, and who can serve by it. */
+/** When a state machine version becomes active, and which replicas can serve under it. */
 class LeaderVersionsTest {
     private static final String HALTED = "it needs a later release";
 
@@ -42,7 +42,7 @@ class LeaderVersionsTest {
     }
 
     @Test
-    void aVersionCountsOnceEachMemberKnowsIt() {
+    void aVersionIsActivatedOnceEveryMemberSupportsIt() {
         LeaderScene scene = fencing(2, 3);
         assertThat(scene.replication().log().version()).isZero();
         opened(scene, R3, 2);
@@ -59,7 +59,7 @@ class LeaderVersionsTest {
     }
 
     @Test
-    void whoKnowsNoneHoldsItUp() {
+    void aMemberWithoutAVersionBlocksTheActivation() {
         LeaderScene scene = fencing(1, 1, 0);
         assertThat(scene.after(5).replication().log().version()).isZero();
     }
@@ -72,7 +72,7 @@ class LeaderVersionsTest {
     }
 
     @Test
-    void whoseReplicaIsHaltedLeavesToAnotherThatIsNot() {
+    void aHaltedLocalReplicaTransfersLeadershipToARunningOne() {
         LeaderScene scene = fencing(1, 1, 1);
         scene.acknowledged(R2, 3);
         halted(scene, R1);
@@ -82,7 +82,7 @@ class LeaderVersionsTest {
     }
 
     @Test
-    void whereAllAreHaltedNobodyMoves() {
+    void theLeaderStaysIfAllReplicasAreHalted() {
         LeaderScene scene = fencing(1, 1, 1);
         halted(scene, R2);
         halted(scene, R3);
@@ -95,7 +95,7 @@ class LeaderVersionsTest {
     }
 
     @Test
-    void whoIsHaltedWhileItServesStepsDown() {
+    void aServingLeaderStepsDownWhenItsReplicaHalts() {
         LeaderScene scene = fencing(1, 1, 1);
         scene.acknowledged(R1, 3).acknowledged(R2, 3);
         assertThat(scene.phase()).isEqualTo(LeaderPhase.SERVING);
@@ -105,7 +105,7 @@ class LeaderVersionsTest {
     }
 
     @Test
-    void whoKnowsNoSuchVersionCannotServe() {
+    void aReplicaWithoutTheActiveVersionCannotServe() {
         LeaderScene scene = fencing(2, 2, 2);
         opened(scene.streamUnknown(R1), R1, 1);
         scene.acknowledged(R2, 3).acknowledged(R1, 3);

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** How much is sent, how often, and what is refused: limits on everything. */
+/** Flow control: batching, the window of appends in flight, retransmission and backpressure. */
 class LeaderWindowTest {
     /** Batches of 3, 2 in flight, 12 pending; serving epoch 5, the fence at 2. */
     private final LeaderScene leader = LeaderScene.serving("1/1");
@@ -32,7 +32,7 @@ class LeaderWindowTest {
     }
 
     @Test
-    void whatDoesNotFillAnAppendWaitsForTheAnswerToTheOneBefore() {
+    void aPartialBatchWaitsForThePreviousAcknowledgement() {
         leader.propose(1);
         assertThat(appends(R2)).hasSize(1);
         leader.propose(2);
@@ -60,7 +60,7 @@ class LeaderWindowTest {
     }
 
     @Test
-    void atMostSoManyAppendsAreInFlight() {
+    void theWindowLimitsTheAppendsInFlight() {
         proposeUpTo(5);
         leader.propose(6);
         assertThat(appends(R2)).hasSize(1);
@@ -71,7 +71,7 @@ class LeaderWindowTest {
     }
 
     @Test
-    void whatIsProposedAtOnceLeavesTogether() {
+    void proposalsOfOneStepAreSentTogether() {
         leader.proposeAll(1, 2, 3);
         assertThat(leader.actions(LeaderAction.Accept.class)).hasSize(3);
         for (ReplicaId to : List.of(R1, R2, R3)) {
@@ -81,7 +81,7 @@ class LeaderWindowTest {
     }
 
     @Test
-    void whatArrivesWhileTheWindowIsFullIsBatched() {
+    void proposalsAreBatchedWhileTheWindowIsFull() {
         proposeUpTo(10);
         leader.acknowledged(R2, 3);
         assertThat(appends(R2)).hasSize(1);
@@ -137,7 +137,7 @@ class LeaderWindowTest {
     }
 
     @Test
-    void whatIsUnansweredIsSentAgainFromBehindTheMatch() {
+    void unacknowledgedEntriesAreResentFromTheMatchIndex() {
         proposeUpTo(6);
         leader.acknowledged(R1, 6).acknowledged(R2, 6).acknowledged(R3, 3);
         leader.after(299);
@@ -177,14 +177,14 @@ class LeaderWindowTest {
     }
 
     @Test
-    void aHintBeyondTheEndIsCutToIt() {
+    void aHintBeyondTheLogIsClampedToItsEnd() {
         leader.mismatched(asVoter(R3), 900);
         assertThat(leader.progress(R3).next()).isEqualTo(Index.of(3));
         assertThat(appends(R3)).isEmpty();
     }
 
     @Test
-    void anIdleReplicaHearsAHeartbeatInTime() {
+    void anIdleReplicaGetsAHeartbeatInTime() {
         leader.after(50);
         assertThat(appends(R2)).extracting(Message.Append::quiet).isEqualTo(List.of(true));
         leader.after(49);
@@ -200,7 +200,7 @@ class LeaderWindowTest {
     }
 
     @Test
-    void aReplicaSilentForLongIsAskedWithOneSmallMessageAtATime() {
+    void anUnresponsiveReplicaGetsOneSmallMessageAtATime() {
         proposeUpTo(6);
         for (int i = 0; i < 10; i++) {
             leader.after(100).acknowledged(R1, 6).acknowledged(R2, 6);
@@ -213,8 +213,8 @@ class LeaderWindowTest {
     }
 
     @Test
-    @DisplayName("C4 A command over the limit is refused, and nothing is appended")
-    void aCommandOverTheLimitIsRefused() {
+    @DisplayName("C4 A command over the size limit is rejected, and nothing is appended")
+    void aCommandOverTheLimitIsRejected() {
         leader.propose(1, 1_024);
         assertThat(leader.actions(LeaderAction.Accept.class)).hasSize(1);
         leader.propose(2, 1_025);
@@ -225,8 +225,8 @@ class LeaderWindowTest {
     }
 
     @Test
-    @DisplayName("C3 Too many entries pending are an answer, and nothing is appended")
-    void tooManyPendingEntriesAreRefused() {
+    @DisplayName("C3 With too many pending entries a request is rejected, and nothing is appended")
+    void tooManyPendingEntriesAreRejected() {
         proposeUpTo(14);
         assertThat(leader.actions(LeaderAction.Accept.class)).hasSize(1);
         leader.propose(99);
@@ -236,8 +236,8 @@ class LeaderWindowTest {
     }
 
     @Test
-    @DisplayName("C3 The limit is on what is pending: a commit makes room at once")
-    void aCommitMakesRoom() {
+    @DisplayName("C3 The limit applies to pending entries, so a commit frees capacity at once")
+    void aCommitFreesCapacity() {
         proposeUpTo(14);
         leader.acknowledged(R1, 3).acknowledged(R2, 3);
         leader.propose(99);
@@ -247,8 +247,8 @@ class LeaderWindowTest {
     }
 
     @Test
-    @DisplayName("C3 Too many bytes pending are an answer, and a commit makes room")
-    void tooManyPendingBytesAreRefused() {
+    @DisplayName("C3 With too many pending bytes a request is rejected, until the next commit")
+    void tooManyPendingBytesAreRejected() {
         for (long i = 3; i <= 9; i++) leader.propose(i, 1_024);
         assertThat(leader.actions(LeaderAction.Accept.class)).hasSize(1);
         leader.propose(10, 1_024);
@@ -293,7 +293,7 @@ class LeaderWindowTest {
     }
 
     @Test
-    void whatWasSentAgainHasItsTimeAgain() {
+    void aResentAppendRestartsTheRetransmissionTimer() {
         leader.propose(1).after(300);
         assertThat(appends(R2)).hasSize(1);
         leader.after(50);
@@ -303,8 +303,9 @@ class LeaderWindowTest {
     }
 
     @Test
-    @DisplayName("F10 A replica whose tail is longer than ours is told so with its handshake")
-    void aLongerTailIsAskedAboutAtOnce() {
+    @DisplayName(
+            "F10 A replica with a longer log than the leader's gets an append after the handshake")
+    void aLongerTailIsCheckedAtOnce() {
         leader.streamUnknown(R3).opened(asVoter(R3), "4/9");
         assertThat(appends(R3)).hasSize(1);
         assertThat(appends(R3).get(0).previous()).isEqualTo(id("5/2"));
@@ -312,7 +313,7 @@ class LeaderWindowTest {
     }
 
     @Test
-    void aMarkIsAnEntryLikeAnother() {
+    void aSnapshotMarkerIsAnOrdinaryEntry() {
         leader.mark(1);
         assertThat(leader.actions(LeaderAction.Accept.class))
                 .containsExactly(new LeaderAction.Accept(1, id("5/3")));
@@ -322,7 +323,7 @@ class LeaderWindowTest {
     }
 
     @Test
-    void aMarkIsRefusedWhenTooMuchIsPendingOrNobodyServes() {
+    void aSnapshotMarkerIsRejectedWhenOverloadedOrNotServing() {
         for (long i = 3; leader.actions(LeaderAction.Reject.class).isEmpty(); i++) {
             leader.propose(i);
         }

@@ -34,14 +34,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whose answers elect a leader at r1, and commit what it appends, when the members changed. */
+/** Which replicas elect a leader at r1, and commit its entries, after a membership change. */
 class MembersQuorumTest {
     private static final EntryId LAST = EntryId.of(1, 1);
     private static final List<ReplicaId> ALL = replicas("r1 r2 r3 r4 r5");
 
     /**
-     * {@code r2} answers as the life that the log names, {@code r2'} as another one, and {@code
-     * r2?} is a recovering replica.
+     * {@code r2} responds as the incarnation that the log lists, {@code r2'} as another one, and
+     * {@code r2?} as a recovering replica.
      */
     @ParameterizedTest
     @CsvSource(
@@ -67,8 +67,8 @@ class MembersQuorumTest {
                     one who leaves is needed | r1       | r1 r2 r3 | -        | r1           | no
                     and is enough            | r1       | r1 r2 r3 | -        | r1 r3        | yes
                     """)
-    @DisplayName("M9 Who decides while members change, and after that")
-    void whoDecides(
+    @DisplayName("M9 The right replicas form a quorum during and after a membership change")
+    void theRightReplicasFormAQuorum(
             String why,
             String voters,
             String before,
@@ -92,7 +92,7 @@ class MembersQuorumTest {
                     r1 r4 r5 | r1 r2 r3 | no quorum: 3 of 5 replicas answer, \
                     while the voters change: r1,r4,r5 before=r1,r2,r3
                     """)
-    void onlyVotersAreMissed(String voters, String before, String reason) {
+    void onlyVotersAreReportedAsMissing(String voters, String before, String reason) {
         Members members = new Members(lives(voters), lives(before), new TreeMap<>());
         LeaderScene leader = probe(members, standings("r1 r4 r5"));
         leader.after(LeaderScene.SETTINGS.electionTimeoutMillis());
@@ -100,7 +100,7 @@ class MembersQuorumTest {
     }
 
     @Test
-    void allWhoCountAreMissed() {
+    void allRequiredVotersAreReportedAsMissing() {
         Members members = new Members(lives("r1 r4 r5"), lives("r1 r2 r3"), new TreeMap<>());
         LeaderScene leader = lead(members).after(LeaderScene.SETTINGS.checkQuorumMillis());
         assertThat(leader.reason())
@@ -136,7 +136,7 @@ class MembersQuorumTest {
         return campaign(members, granting).phase() == LeaderPhase.RECOVERING;
     }
 
-    /** All logs are equal, and name these members. */
+    /** All logs are equal, and list these members. */
     private static LeaderScene probe(Members members, List<Standing> answering) {
         LeaderScene leader = LeaderScene.blank();
         leader.on(new ReplicasPresent(new TreeSet<>(ALL))).after(1);
@@ -173,7 +173,7 @@ class MembersQuorumTest {
         return leader;
     }
 
-    /** Everybody elected it. */
+    /** All replicas have voted for the leader. */
     private static LeaderScene lead(Members members) {
         LeaderScene leader = campaign(members, everybody());
         Entry named = Entry.of(LAST, 1, new Content.MembersChanged(members));

@@ -15,7 +15,7 @@ class SuccessorsTest {
     private final LeaderScene leader = LeaderScene.serving("1/1");
 
     @Test
-    void whoLacksLeastIsBest() {
+    void theMostUpToDateReplicaIsBest() {
         leader.propose(1).acknowledged(R1, leader.lastIndex());
         leader.acknowledged(R3, leader.lastIndex());
         assertThat(Successors.best(leader.state(), ALL)).contains(R3);
@@ -30,7 +30,7 @@ class SuccessorsTest {
     }
 
     @Test
-    void whoIsSilentCannotLead() {
+    void anUnresponsiveReplicaCannotLead() {
         leader.after(LeaderScene.SETTINGS.checkQuorumMillis() - 1).confirmed(R1).confirmed(R2);
         leader.after(1);
         assertThat(Successors.hindrance(leader.state(), R3)).contains("r3: it does not answer");

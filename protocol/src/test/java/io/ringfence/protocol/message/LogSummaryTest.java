@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a group of all who answer can be founded from. */
+/** The log from which the responding replicas can bootstrap a group. */
 class LogSummaryTest {
     private static final Founding ANEW =
             new Founding(new GroupId("g", "n"), Term.of(9), FOUNDING.voters(), id("3/2"));
@@ -44,29 +44,30 @@ class LogSummaryTest {
     }
 
     @Test
-    @DisplayName("V14 Where all are empty a group begins empty, whatever was provisional")
-    void anEmptyGroupBeginsWithNothing() {
+    @DisplayName(
+            "V14 If all logs are empty, a group starts empty, despite any provisional bootstrap")
+    void emptyLogsBootstrapAnEmptyGroup() {
         assertThat(origin(blank(R1), blank(R2), blank(R3))).contains(EntryId.ZERO);
         assertThat(origin(of(FOUNDING, R1, "0/0"), blank(R2), blank(R3))).contains(EntryId.ZERO);
     }
 
     @Test
-    @DisplayName("§13.15 It begins with the log of the one that was set apart")
-    void itBeginsWithTheLogThatWasSetApart() {
+    @DisplayName("§13.15 A recovered group starts with the recovery source's log")
+    void aRecoveredGroupStartsWithTheRecoverySourcesLog() {
         assertThat(origin(blank(R1), apart(R2, "3/2"), blank(R3))).contains(id("3/2"));
         assertThat(origin(of(ANEW, R1, "0/0"), apart(R2, "3/2"), of(ANEW, R3, "0/0")))
                 .contains(id("3/2"));
     }
 
     @Test
-    @DisplayName("§13.15 A provisional founding is superseded with the same log")
-    void aProvisionalFoundingIsSupersededWithTheSameLog() {
+    @DisplayName("§13.15 A provisional bootstrap is superseded with the same log")
+    void aProvisionalBootstrapIsSupersededWithTheSameLog() {
         assertThat(origin(of(ANEW, R1, "3/2"), of(ANEW, R2, "0/0"), blank(R3))).contains(id("3/2"));
     }
 
     @Test
-    @DisplayName("§13.15 But not by itself once a disk of it was lost: it may have had entries")
-    void notWhereADiskWasLostSince() {
+    @DisplayName("§13.15 A bootstrap is kept after the loss of a disk that may have had entries")
+    void aBootstrapIsNotSupersededAfterADiskLoss() {
         Standing wiped = new Standing(R3, Replicas.secondLife(R3), Standing.Kind.UNFOUNDED);
         LogSummary other = new LogSummary(wiped, EntryId.ZERO, Optional.empty());
         assertThat(origin(of(ANEW, R1, "3/2"), blank(R2), other)).isEmpty();
@@ -74,8 +75,8 @@ class LogSummaryTest {
     }
 
     @Test
-    @DisplayName("§13.15 A replica that the founding does not name has no say in it")
-    void whoWaitsToJoinHasNoSay() {
+    @DisplayName("§13.15 A replica that the bootstrap does not list does not affect it")
+    void aReplicaThatWaitsToJoinIsIgnored() {
         ReplicaId joiner = ReplicaId.of("r4");
         assertThat(origin(of(ANEW, R1, "3/2"), blank(R2), blank(R3), blank(joiner)))
                 .contains(id("3/2"));
@@ -83,20 +84,20 @@ class LogSummaryTest {
     }
 
     @Test
-    @DisplayName("§13.15 Whoever was to receive a log does not begin without it")
-    void nobodyBeginsEmptyWhoWasToReceiveALog() {
+    @DisplayName("§13.15 A replica that was to receive a log does not start without it")
+    void aReplicaThatWasToReceiveALogDoesNotStartEmpty() {
         assertThat(origin(blank(R1), of(ANEW, R2, "0/0"), of(ANEW, R3, "0/0"))).isEmpty();
     }
 
     @Test
-    @DisplayName("§13.15 Of two that were set apart neither is the one")
-    void ofTwoNeitherIsTheOne() {
+    @DisplayName("§13.15 Neither of two recovery sources is chosen")
+    void neitherOfTwoRecoverySourcesIsChosen() {
         assertThat(origin(apart(R1, "3/2"), apart(R2, "3/2"), blank(R3))).isEmpty();
     }
 
     @Test
-    @DisplayName("§13.15 Nothing is founded over a log of another group, or one that was begun")
-    void nothingIsFoundedOverAnotherLog() {
+    @DisplayName("§13.15 No group is bootstrapped over a log that is not the recovery source's")
+    void noGroupIsBootstrappedOverAnotherLog() {
         assertThat(origin(apart(R1, "3/2"), of(FOUNDING, R2, "1/1"), blank(R3))).isEmpty();
         assertThat(origin(of(ANEW, R1, "9/3"), blank(R2), blank(R3))).isEmpty();
         assertThat(origin(of(ANEW, R1, "3/1"), blank(R2), blank(R3))).isEmpty();

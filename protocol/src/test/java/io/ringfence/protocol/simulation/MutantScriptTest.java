@@ -16,21 +16,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Runs {@code testdata/mutants/*.txt}: the shortest way to the harm that a rule prevents, for those
- * that random seeds hardly ever find out (F20), and for all that changes of the members need (M12).
- * With the rule in force the same steps do no harm, and the group goes on. {@code -Drewrite}
- * records their output anew.
+ * Runs {@code testdata/mutants/*.txt}. Each script is the shortest schedule that violates a
+ * property when one safety rule is disabled. Scripts cover the rules that random seeds rarely
+ * exercise (F20), and all rules for membership changes (M12). With the rule enabled, the same steps
+ * are safe and the group makes progress. {@code -Drewrite} records the output again.
  */
 class MutantScriptTest {
     private static final Path DIRECTORY = Path.of("testdata", "mutants");
     private static final Pattern MUTANT = Pattern.compile("(?m)^mutant (\\w+) (\\d+.*)$");
     private static final Pattern REPLICA = Pattern.compile("^(r\\d) term=\\d+ vote=\\S+ (.*)$");
 
-    /** Every fault ends, and whatever is left must become one group again. */
+    /** Heals all faults, after which the remaining replicas must form one group again. */
     private static final String GO_ON = "\n\nquiet\nmend r1\nloud\nshow voters\n----\n";
 
     @TestFactory
-    @DisplayName("F20 M12 Without its rule each schedule does harm")
+    @DisplayName("F20 M12 Without its rule, each schedule violates a property")
     Stream<DynamicTest> withoutItsRule() throws IOException {
         return files().map(f -> DynamicTest.dynamicTest(title(f), () -> checkHarm(f)));
     }
@@ -42,13 +42,13 @@ class MutantScriptTest {
     }
 
     @Test
-    void whatChanceDoesNotFindHasAScript() throws IOException {
+    void everyMutantThatSeedsMissHasAScript() throws IOException {
         List<String> scripted = files().map(MutantScriptTest::name).toList();
         for (Mutant m : MutantTest.SCRIPTED) assertThat(scripted).contains(m.name());
     }
 
     @Test
-    @DisplayName("M12 Each rule for changes of the members has a schedule that needs it")
+    @DisplayName("M12 Each rule for membership changes has a schedule that needs it")
     void rulesForChangesHaveScripts() throws IOException {
         List<String> scripted = files().map(MutantScriptTest::name).toList();
         for (Mutant m : MutantTest.OF_MEMBERS) assertThat(scripted).contains(m.name());
@@ -94,8 +94,8 @@ class MutantScriptTest {
     }
 
     /**
-     * Of a replica's line, all in which replicas may not differ in the end: who was rebuilt has no
-     * older snapshot, nor the entries behind it.
+     * The part of a replica's line on which all replicas must agree in the end. A rebuilt replica
+     * lacks the older snapshot, and the entries after it.
      */
     private static Stream<String> state(String line) {
         return REPLICA.matcher(line)

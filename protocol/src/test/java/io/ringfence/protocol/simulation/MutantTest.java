@@ -24,15 +24,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each safety rule is switched off in turn, and the simulator must find a violation. */
-@DisplayName("F20 without any one of its rules the protocol fails, and the simulator sees it")
+@DisplayName("F20 The simulator finds a violation when any one safety rule is disabled")
 @Tag("ci")
 class MutantTest {
     private static final int SEEDS_MAX = 5_000;
     private static final String KNOWN = "mutant-seeds.properties";
 
     /**
-     * Chance finds these only after very many worlds: each has a script of its shortest schedule in
-     * {@code testdata/mutants} instead.
+     * Random seeds find these only after very many runs, so each has a script of its shortest
+     * schedule in {@code testdata/mutants} instead.
      */
     static final Set<Mutant> SCRIPTED =
             EnumSet.of(
@@ -55,15 +55,15 @@ class MutantTest {
                     Mutant.LEASE_FROM_ANSWER,
                     Mutant.LEASE_BY_LAST_TICK);
 
-    /** Only worlds that take snapshots, those of even seeds, can find these. */
+    /** Only runs with snapshots, those of even seeds, can find these. */
     private static final Set<Mutant> OF_SNAPSHOTS =
             EnumSet.range(Mutant.SNAPSHOT_TOO_HIGH, Mutant.CONDEMNED_BY_ONE);
 
-    /** Only worlds whose leaders answer reads by lease can find these. */
+    /** Only runs with lease reads can find these. */
     private static final Set<Mutant> OF_LEASES =
             EnumSet.range(Mutant.VOTE_NOT_HELD, Mutant.LEASE_BY_LAST_TICK);
 
-    /** Only worlds whose members change can find these. */
+    /** Only runs with membership changes can find these. */
     static final Set<Mutant> OF_MEMBERS =
             EnumSet.range(Mutant.NEW_MAJORITY_ALONE, Mutant.LEASE_OF_FORMER_VOTERS);
 
@@ -73,7 +73,7 @@ class MutantTest {
 
     @ParameterizedTest
     @MethodSource("foundByChance")
-    void theSimulatorFindsOut(Mutant mutant) throws IOException {
+    void theSimulatorFindsEachMutant(Mutant mutant) throws IOException {
         if (violation(mutant, knownSeed(mutant)) != null) return;
         long seed = OF_SNAPSHOTS.contains(mutant) ? 0 : -1;
         String found = null;
@@ -94,7 +94,7 @@ class MutantTest {
     }
 
     @Test
-    void everyRuleHasOne() {
+    void everyRuleHasAMutant() {
         Set<String> switchedOff = new TreeSet<>();
         for (Mutant mutant : Mutant.values()) switchedOff.addAll(rules(mutant.rules().getClass()));
         assertThat(switchedOff).containsAll(rules(SafetyRules.class));
@@ -120,7 +120,7 @@ class MutantTest {
         } catch (PropertyViolation | Invariants.Violation e) {
             return "seed " + seed + ": " + e.getMessage();
         } catch (NoSuchElementException | NullPointerException e) {
-            // Whatever relies on the rule that is off had an accident: that is no violation yet.
+            // Code that relies on the disabled rule has thrown, which is not a property violation.
             return null;
         }
     }

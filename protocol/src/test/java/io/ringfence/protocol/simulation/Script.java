@@ -25,8 +25,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * An interaction script: what exactly happens when these replicas meet. Stanzas of commands, then
- * {@code ----}, then the exact output; {@code docs/internals/testing.md} lists the commands.
+ * A data-driven interaction test, like etcd's. Each stanza has commands, then {@code ----}, then
+ * the exact output; {@code docs/internals/testing.md} lists the commands.
  */
 final class Script {
     private static final Pattern LEADER_NAME = Pattern.compile("\\br\\d+-[0-9a-z]{6,}\\b");
@@ -73,7 +73,6 @@ final class Script {
             try {
                 execute(command.trim().split("\\s+"));
             } catch (PropertyViolation | Invariants.Violation e) {
-                // Never in silence.
                 output.add("VIOLATION " + e.getMessage());
             }
         }
@@ -83,8 +82,8 @@ final class Script {
     }
 
     /**
-     * Leaders are L1, L2 … in the order in which a script first shows them, but for the names that
-     * it gives itself; the nonces of their probes n1, n2 …
+     * Renames leaders to L1, L2 … in order of appearance, unless the script names them itself, and
+     * pre-vote nonces to n1, n2 …
      */
     private String aliased(String line) {
         String named = LEADER_NAME.matcher(line).replaceAll(m -> leaderAlias(m.group()));
@@ -192,13 +191,13 @@ final class Script {
         return name.equals("all") ? List.copyOf(world.nodes().values()) : List.of(node(name));
     }
 
-    /** {@code lost r1 [r2]}: so say all, or only the node of r2. */
+    /** {@code lost r1 [r2]}: all nodes, or only r2, learn that r1 was removed. */
     private void lost(String[] w) {
         if (w.length > 2) world.lost(node(w[1]), node(w[2]));
         else world.lost(node(w[1]));
     }
 
-    /** {@code lead r1 [roster=h:r1,r2]}: perhaps as configured otherwise than the replicas. */
+    /** {@code lead r1 [roster=h:r1,r2]}: the leader's roster may differ from the replicas'. */
     private void lead(String[] w) {
         SimNode n = node(w[1]);
         world.lead(n);
@@ -207,7 +206,7 @@ final class Script {
         n.leader = LeaderState.blank(ScriptGiven.roster(world, w), n.id, seat.settings());
     }
 
-    /** The actor of a replica restarts from its journal; a leader on that node lives on. */
+    /** Restarts a replica's actor from its journal. A leader on that node keeps running. */
     private static SimNode.Crash crash(String name) {
         return SimNode.Crash.valueOf(name.toUpperCase(Locale.ROOT));
     }
@@ -271,7 +270,7 @@ final class Script {
         return Integer.parseInt(word.substring(1));
     }
 
-    /** Without more words: all, and what follows from it, until nothing is on its way. */
+    /** Without arguments, delivers packets until none is in flight. */
     private void deliver(String[] w) {
         if (w.length > 1 && w[1].startsWith("#")) {
             world.deliver(world.take(position(w[1])));
@@ -298,7 +297,7 @@ final class Script {
         }
     }
 
-    /** The first packet that fits, and not what follows from it. */
+    /** Delivers only the first matching packet. */
     private void next(String[] w) {
         int position = ScriptShelf.first(world, w);
         if (position >= 0) world.deliver(world.take(position));
@@ -309,7 +308,7 @@ final class Script {
         return p.from() + " to " + to + ": " + MessageLines.message(p.message());
     }
 
-    /** {@code work r1 2}: so many steps of what that process does beside; without a number, all. */
+    /** {@code work r1 2}: runs that many steps of background jobs; without a number, all. */
     private void work(String[] w) {
         int steps = w.length > 2 ? Integer.parseInt(w[2]) : Integer.MAX_VALUE;
         for (SimNode n : nodes(w[1])) {
@@ -324,7 +323,7 @@ final class Script {
         return worked;
     }
 
-    /** Everything is delivered and done until nothing moves. */
+    /** Delivers packets and runs background jobs until none is left. */
     private void flow() {
         for (int i = 0; i < 1_000; i++) {
             boolean moved = !world.network().isEmpty();
@@ -334,7 +333,7 @@ final class Script {
         }
     }
 
-    /** Time passes and everything is delivered until some leader serves and nothing more moves. */
+    /** Advances time and delivers packets, until a leader serves and the cluster is idle. */
     private void settle() {
         for (int round = 0; round < 500; round++) {
             for (int i = 0; !world.network().isEmpty() && i < 1_000; i++) {
@@ -350,7 +349,7 @@ final class Script {
         print("(no leader serves)");
     }
 
-    /** As a seed ends: all faults are over, one leader is placed, and the group must go on. */
+    /** Heals all faults and starts one leader, after which the group must make progress. */
     private void mend(SimNode localReplica) {
         world.healNetwork();
         for (SimNode n : world.nodes().values()) {
@@ -374,7 +373,7 @@ final class Script {
         }
     }
 
-    /** Those that the leader which serves names. */
+    /** The voters according to the serving leader. */
     private Set<ReplicaId> voters() {
         for (SimNode n : world.nodes().values()) {
             if (!n.up || !n.serves()) continue;
@@ -400,7 +399,7 @@ final class Script {
         }
     }
 
-    /** What leaders have to say that could wait; false when that is nothing. */
+    /** Lets leaders send their pending commit indexes; returns false if there are none. */
     private boolean sayMore() {
         boolean said = false;
         for (SimNode n : world.nodes().values()) {

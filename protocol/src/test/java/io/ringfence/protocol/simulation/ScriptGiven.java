@@ -34,7 +34,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What a script writes on a disk beforehand, and what it lets a leader say that is not there. */
+/** The script commands that prepare disks, and that inject messages from fictitious leaders. */
 final class ScriptGiven {
     private ScriptGiven() {}
 
@@ -55,7 +55,7 @@ final class ScriptGiven {
         return EntryId.of(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
     }
 
-    /** {@code roster=g:r1,r2,r3}: the group as somebody has it configured. */
+    /** {@code roster=g:r1,r2,r3}: a node's configuration of the group. */
     static Roster roster(World world, String[] w) {
         Optional<String> text = value(w, "roster");
         if (text.isEmpty()) return world.roster();
@@ -64,8 +64,7 @@ final class ScriptGiven {
     }
 
     /**
-     * The founding that all of a script's given replicas share, but for those with {@code
-     * group=other}.
+     * The bootstrap record that all given replicas share, except those with {@code group=other}.
      */
     private static Founding founding(World world, String[] w) {
         SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>();
@@ -77,8 +76,8 @@ final class ScriptGiven {
     }
 
     /**
-     * {@code given r1 term=5 vote=L1 log=1/1:x,5/2:y commit=1}: r1 has that on its disk, as a
-     * founded voter, and starts.
+     * {@code given r1 term=5 vote=L1 log=1/1:x,5/2:y commit=1}: r1 starts with that on its disk, as
+     * an initial voter.
      */
     static void write(World world, SimNode n, String[] w) {
         n.journal.clear();
@@ -133,7 +132,7 @@ final class ScriptGiven {
         return lives;
     }
 
-    /** {@code at=1/4}: a snapshot of nothing that any replica here ever applied. */
+    /** {@code at=1/4}: a made-up snapshot, whose state no replica ever had. */
     private static Snapshot snapshot(String[] w) {
         EntryId at = id(value(w, "at").orElse("1/4"));
         LogPosition nowhere = new LogPosition(at, number(w, "stamp", 1_000), 0, List.of());
@@ -152,7 +151,7 @@ final class ScriptGiven {
         };
     }
 
-    /** The members as a replica's own log names them. */
+    /** The membership according to a replica's own log. */
     static String members(SimNode n) {
         return n.state
                 .founding()
@@ -189,8 +188,8 @@ final class ScriptGiven {
     }
 
     /**
-     * {@code say L1 r1 Append term=1 stream=1 after=1/1 entries=1/2:y commit=0}: a leader of that
-     * name, at home on no node here, says so to r1.
+     * {@code say L1 r1 Append term=1 stream=1 after=1/1 entries=1/2:y commit=0}: sends that message
+     * to r1 from a leader L1 that runs on none of the nodes.
      */
     static void say(World world, String[] w) {
         ReplicaId to = ReplicaId.of(w[2]);
@@ -248,14 +247,14 @@ final class ScriptGiven {
         }
     }
 
-    /** {@code present r1 r1,r2}: what the leader at r1 is told of the cluster. */
+    /** {@code present r1 r1,r2}: notifies the leader at r1 of the replicas in the cluster. */
     static Message present(String names) {
         TreeSet<ReplicaId> replicas = new TreeSet<>();
         for (String name : names.split(",")) replicas.add(ReplicaId.of(name));
         return new MembershipMessage.ReplicasPresent(replicas);
     }
 
-    /** {@code resigned r1 r2 L1}: the leader at r1 is told that L1 at r2 made room for it. */
+    /** {@code resigned r1 r2 L1}: notifies the leader at r1 that L1 at r2 has stepped down. */
     static Message resigned(String[] w) {
         return new MembershipMessage.LeaderResigned(new LeaderId(ReplicaId.of(w[2]), w[3]));
     }

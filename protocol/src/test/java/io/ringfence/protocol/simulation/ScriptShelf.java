@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Packets that a script picks by what they are, and those that it keeps to arrive late. */
+/** Selects packets for a script, and holds those that are to arrive late. */
 final class ScriptShelf {
-    /** All that is said until a leader has its log, in one word. */
+    /** The message kinds of an election and its log recovery, selected by one keyword. */
     private static final List<String> ELECTION =
             List.of(
                     "Probe",
@@ -26,8 +26,8 @@ final class ScriptShelf {
     private final Map<String, List<World.Packet>> held = new TreeMap<>();
 
     /**
-     * The first packet that fits the words from the second on, {@code [from X] [to Y] [kind K]
-     * [among X,Y]}; -1 when none does.
+     * The position of the first packet that matches the arguments {@code [from X] [to Y] [kind K]
+     * [among X,Y]}; -1 if none does.
      */
     static int first(World world, String[] w) {
         List<World.Packet> all = world.network();
@@ -58,7 +58,7 @@ final class ScriptShelf {
         return kinds.contains(kind) || (kinds.contains("election") && ELECTION.contains(kind));
     }
 
-    /** {@code hold NAME …}: takes all that fit off the network, to arrive late or never. */
+    /** {@code hold NAME …}: takes the matching packets off the network, to arrive late or never. */
     void hold(World world, String[] w) {
         String[] filter = Arrays.copyOfRange(w, 1, w.length);
         List<World.Packet> taken = held.computeIfAbsent(w[1], name -> new ArrayList<>());
@@ -67,14 +67,14 @@ final class ScriptShelf {
         }
     }
 
-    /** {@code copy NAME …}: what fits will arrive twice. */
+    /** {@code copy NAME …}: keeps a copy of the matching packets, to arrive twice. */
     void copy(World world, String[] w) {
         String[] filter = Arrays.copyOfRange(w, 1, w.length);
         List<World.Packet> taken = held.computeIfAbsent(w[1], name -> new ArrayList<>());
         for (World.Packet p : world.network()) if (fits(p, filter)) taken.add(p);
     }
 
-    /** {@code release NAME}: what was kept under that name arrives. */
+    /** {@code release NAME}: delivers the packets that were kept under that name. */
     void release(World world, String[] w) {
         List<World.Packet> taken = held.remove(w[1]);
         if (taken != null) taken.forEach(world::deliver);

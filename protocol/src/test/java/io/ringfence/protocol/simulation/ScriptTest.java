@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Runs {@code testdata/*.txt}; {@code -Drewrite} records their output anew. */
+/** Runs {@code testdata/*.txt}; {@code -Drewrite} records their output again. */
 class ScriptTest {
     private static final Path DIRECTORY = Path.of("testdata");
 
@@ -32,7 +32,7 @@ class ScriptTest {
                 title(text) + " (" + file.getFileName() + ")", () -> check(file, text));
     }
 
-    /** A script begins with what it shows. */
+    /** A script starts with its title. */
     static String title(String text) {
         return text.lines().findFirst().orElse("").replaceFirst("^#\\s*", "");
     }
@@ -52,7 +52,7 @@ class ScriptTest {
     }
 
     @Test
-    void anOutputThatDiffersIsSeen() {
+    void aDifferentOutputIsDetected() {
         String script = "replicas 3\ncrash r1\nshow\n----\nsomething else\n";
         assertThat(Script.run(script)).isNotEqualTo(script).contains("r1", "(down)");
     }

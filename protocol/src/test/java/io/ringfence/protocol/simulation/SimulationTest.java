@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the rules through simulated worlds: {@code -Dseeds=10000} for that many, {@code -Dseed=7}
+ * Runs the deterministic simulation: {@code -Dseeds=10000} for that many seeds, {@code -Dseed=7}
  * for one. A failure prints the seed, the step, the property and the command that replays it, and
  * writes its steps as a script.
  */
@@ -32,11 +32,11 @@ class SimulationTest {
     private static final int SCRIPT_TAIL = 40;
     private static final long SEEDS = Long.getLong("seeds", 25);
 
-    /** Only so many seeds say how often rare things happen. */
+    /** The number of seeds needed to judge how often rare events happen. */
     private static final boolean MANY = SEEDS >= 300;
 
     @Test
-    @DisplayName("F19 C1 in any world of faults every property holds, and a healed group goes on")
+    @DisplayName("F19 C1 Every property holds under any faults, and a healed group makes progress")
     void everyPropertyHoldsInEveryWorld() throws IOException {
         long only = Long.getLong("seed", 0);
         long first = only > 0 ? only : 1;
@@ -83,7 +83,7 @@ class SimulationTest {
                 sessions[1],
                 sessions[2],
                 sessions[3]);
-        // Worlds in which nothing happens prove nothing.
+        // Runs in which nothing happens prove nothing.
         assertThat(committed).isGreaterThan((last - first + 1) * 10);
         assertThat(done).isGreaterThan((last - first + 1) * 5);
         if (only > 0 || !MANY) return;
@@ -95,7 +95,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("L18 F19 so it does where leaders answer reads by lease, whatever clocks do")
+    @DisplayName("L18 F19 Every property holds with lease reads and faulty clocks")
     void everyPropertyHoldsWithLeaseReads() throws IOException {
         long only = Long.getLong("seed", 0);
         long first = only > 0 ? only : 1;
@@ -119,8 +119,7 @@ class SimulationTest {
     @ParameterizedTest(name = "read leases: {0}")
     @ValueSource(booleans = {false, true})
     @DisplayName(
-            "M11 M16 so it does where the members change all the time, and no change stays half"
-                    + " done")
+            "M11 M16 Every property holds with membership changes, and no change stays half done")
     void everyPropertyHoldsWhileMembersChange(boolean leases) throws IOException {
         long only = Long.getLong("seed", 0);
         long first = only > 0 ? only : 1;
@@ -169,16 +168,16 @@ class SimulationTest {
         run(() -> Simulation.deciding(SafetyRules.ALL, 1_490), 1_490);
     }
 
-    /** Their snapshots decayed while they learnt, and they were to vote. */
+    /** The learners' snapshots were corrupted before they were promoted. */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {6_000_402, 10_014_190})
     @DisplayName("a learner with a damaged snapshot does not stop the group that it votes in")
-    void aLearnerWithADamagedSnapshotStopsNobody(long seed) throws IOException {
+    void aLearnerWithADamagedSnapshotDoesNotStopTheGroup(long seed) throws IOException {
         run(() -> new Simulation(SafetyRules.ALL, seed, true, true), seed);
     }
 
     @Test
-    @DisplayName("E7 so it does where leaders decide on commands, and the log has events")
+    @DisplayName("E7 Every property holds with an event-sourced state machine")
     void everyPropertyHoldsWhereLeadersDecide() throws IOException {
         long only = Long.getLong("seed", 0);
         long first = only > 0 ? only : 1;
@@ -240,7 +239,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("G11 where nobody places leaders, one serves in time, whoever tries to")
+    @DisplayName("G11 When the nodes start leaders themselves, one of them serves in time")
     void oneServesWhereNobodyPlacesLeaders() throws IOException {
         long only = Long.getLong("seed", 0);
         long first = only > 0 ? only : 1;
@@ -302,13 +301,13 @@ class SimulationTest {
     }
 
     @Test
-    void soIsAFailureOfAWorldThatTakesSnapshots() throws IOException {
+    void aFailureWithSnapshotsIsWrittenAsAScript() throws IOException {
         checkWritten(Mutant.SNAPSHOT_TOO_LOW, "a snapshot is the state at exactly its entry");
         checkWritten(Mutant.CONDEMNED_BY_ONE, "only the damaged is quarantined");
     }
 
     @Test
-    void soIsAFailureOfAGroupThatWasFoundedAnew() throws IOException {
+    void aFailureAfterADisasterRecoveryIsWrittenAsAScript() throws IOException {
         checkWritten(Mutant.ORIGIN_IGNORED, "a leader has every committed entry");
     }
 
@@ -367,7 +366,7 @@ class SimulationTest {
         return write(simulation, simulation::run, started, create, seed);
     }
 
-    /** All steps of the seed, the last ones with what they say. */
+    /** All steps of the seed, the last ones with their output. */
     private static Path write(
             SimOperations world, Runnable run, int skipped, String create, long seed)
             throws IOException {

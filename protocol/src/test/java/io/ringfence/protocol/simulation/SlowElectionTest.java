@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How many elections a change of leader takes when nodes are slow, and when a candidate fails. */
+/** How many elections a leader change takes when nodes are slow, and when a candidate fails. */
 class SlowElectionTest {
     private static final int SEEDS = 25;
 
@@ -31,7 +31,7 @@ class SlowElectionTest {
     private enum Fault {
         KILLED,
         PAUSED,
-        /** The candidate receives nothing, so it probes again and again. */
+        /** The candidate receives nothing, so it keeps repeating its pre-vote. */
         DEAF,
         DATABASE_HANGS
     }
@@ -90,7 +90,7 @@ class SlowElectionTest {
                 });
     }
 
-    /** All of them probe until the lease is over, and then get free answers at the same time. */
+    /** All repeat their pre-votes until the lease expires, and then succeed at the same time. */
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void candidatesThatWaitForALeaseDoNotWaitForEachOther(int replicas) {
