@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Every thing that the rules speak of has a line of its own, and a sample to prove it. */
+/** Every message, event and action has its own one-line description, checked with a sample. */
 class DescribeTest {
     private static <T> void assertEachHasALine(
             Class<T> sealed, List<T> samples, Function<T, String> describe) {
@@ -94,7 +94,7 @@ class DescribeTest {
     }
 
     @Test
-    void theLineOfAnAppendSaysAllThatItCarries() {
+    void theLineOfAnAppendShowsAllItsFields() {
         Message append =
                 new Message.Append(
                         Term.of(5),
@@ -109,7 +109,7 @@ class DescribeTest {
     }
 
     @Test
-    void theLineOfAnAnswerSaysWhomItIsFor() {
+    void theLineOfAResponseNamesItsRecipient() {
         Action reply =
                 new Action.Reply(
                         new Response.Fenced(
@@ -131,7 +131,7 @@ class DescribeTest {
     }
 
     @Test
-    void aCommandThatIsNoShortPlainTextIsNotWrittenOut() {
+    void aLongOrBinaryCommandIsNotPrinted() {
         assertThat(command(Payload.utf8("x"))).isEqualTo("1/1 x");
         assertThat(command(Payload.utf8("0123456789abcdef"))).isEqualTo("1/1 0123456789abcdef");
         assertThat(command(Payload.utf8("0123456789abcdefg"))).isEqualTo("1/1 (17 bytes)");
@@ -145,7 +145,7 @@ class DescribeTest {
     }
 
     @Test
-    void theLineOfAReplicaSaysWhatItRemembersAndWhatItKnowsToBeCommitted() {
+    void theLineOfAReplicaShowsItsStateAndCommitIndex() {
         ReplicaState voter = Replicas.voter(R2, 7, Optional.of(L1), "1/1 1/2", 1);
         assertThat(ReplicaLines.replica(voter, VolatileState.NONE))
                 .isEqualTo("r2 term=7 vote=L1 last=1/2 commit=1");
@@ -158,7 +158,7 @@ class DescribeTest {
     }
 
     @Test
-    void theLineOfALeaderSaysItsPhaseAndItsLogOnceItHasOne() {
+    void theLineOfALeaderShowsItsPhaseAndItsLogOnceItHasOne() {
         LeaderState probing = LeaderScene.probing().state();
         assertThat(LeaderLines.leader(probing)).isEqualTo(probing.id() + " phase=probing term=0");
         LeaderState serving = LeaderScene.serving("1/1").state();

@@ -12,23 +12,25 @@ class LeaderHintTest {
 
     @ParameterizedTest
     @CsvSource({"4, 5, n1", "5, 5, n2", "6, 6, n2"})
-    @DisplayName("F17 The word of an older epoch is ignored; that of the same leader is its newest")
-    void theWordOfTheLeaderItself(long epoch, long kept, String word) {
+    @DisplayName(
+            "F17 A leader's own hint is ignored for an older epoch, and otherwise replaces the old"
+                    + " one")
+    void aLeadersOwnHintCountsUnlessItsEpochIsOlder(long epoch, long kept, String word) {
         assertThat(AT_5.told(Term.of(epoch), "n2"))
                 .isEqualTo(new LeaderHint<>(Term.of(kept), word));
     }
 
     @ParameterizedTest
     @CsvSource({"4, 5, n1", "5, 5, n1", "6, 6, n2"})
-    @DisplayName("F17 What others say is news only if its epoch is newer")
-    void theWordOfOthers(long epoch, long kept, String word) {
+    @DisplayName("F17 A hint from another node counts only if its epoch is newer")
+    void aSecondHandHintNeedsANewerEpoch(long epoch, long kept, String word) {
         assertThat(AT_5.learnt(Term.of(epoch), "n2"))
                 .isEqualTo(new LeaderHint<>(Term.of(kept), word));
     }
 
     @Test
-    @DisplayName("F17 An older word is ignored however late it comes")
-    void anOlderWordIsIgnoredHoweverLate() {
+    @DisplayName("F17 An older hint is ignored however late it arrives")
+    void anOlderHintIsIgnoredHoweverLate() {
         LeaderHint<String> seen = AT_5.told(Term.of(9), "n3").told(Term.of(5), "n1");
         assertThat(seen.learnt(Term.of(8), "n2")).isEqualTo(new LeaderHint<>(Term.of(9), "n3"));
     }

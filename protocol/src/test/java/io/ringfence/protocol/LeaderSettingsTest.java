@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import org.junit.jupiter.api.Test;
 
-/** Settings that cannot work are refused with the reason. */
+/** Settings that cannot work are rejected with the reason. */
 class LeaderSettingsTest {
     private static LeaderSettings of(
             long checkQuorum, long heartbeat, int batchEntries, int batchBytes, int window) {
@@ -25,7 +25,7 @@ class LeaderSettingsTest {
     }
 
     @Test
-    void theLeastThatWorksIsTaken() {
+    void theMinimalValidSettingsAreAccepted() {
         assertThat(of(200, 100, 1, 1_024, 1).windowMax()).isEqualTo(1);
         assertThat(LeaderSettings.standard().checkQuorumMillis()).isPositive();
     }

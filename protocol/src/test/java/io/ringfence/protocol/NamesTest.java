@@ -21,13 +21,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NamesTest {
     @ParameterizedTest
     @ValueSource(strings = {"r1", "R", "0", "a-b_C-9", "-", "_"})
-    void aReplicaIdOfPlainCharactersIsTaken(String name) {
+    void aReplicaIdOfPlainCharactersIsAccepted(String name) {
         assertThat(ReplicaId.of(name)).hasToString(name);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", " ", "r 1", "r1|", "a/b", "a.b", "ä", "r1\n", "\uff11", "a:b"})
-    void anyOtherReplicaIdIsRefusedByName(String name) {
+    void anyOtherReplicaIdIsRejectedByName(String name) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ReplicaId.of(name))
                 .withMessageContaining("'" + name + "'");
@@ -55,7 +55,7 @@ class NamesTest {
     }
 
     @Test
-    void aVoterNamedTwiceIsRefused() {
+    void aDuplicateVoterIsRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Roster.of("g", "r1", "r2", "r1"))
                 .withMessageContaining("named twice");
@@ -70,7 +70,7 @@ class NamesTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 2", "3, 2", "4, 3", "5, 3", "6, 4", "7, 4"})
-    void aQuorumIsAMajorityAndAnyTwoMeet(int voters, int quorum) {
+    void aQuorumIsAMajorityAndAnyTwoOverlap(int voters, int quorum) {
         List<ReplicaId> names = new ArrayList<>();
         for (int i = 1; i <= voters; i++) names.add(ReplicaId.of("r" + i));
         Roster roster = new Roster("g", names);
@@ -96,7 +96,7 @@ class NamesTest {
     }
 
     @Test
-    void aFoundingKeepsItsOwnVoters() {
+    void aFoundingCopiesItsVoters() {
         TreeMap<ReplicaId, Incarnation> voters = new TreeMap<>(FOUNDING.voters());
         Founding founding = new Founding(new GroupId("g", "1"), Term.of(1), voters);
         voters.remove(R1);
@@ -106,14 +106,14 @@ class NamesTest {
     }
 
     @Test
-    @DisplayName("V14 Two foundings of one name are two groups")
+    @DisplayName("V14 Two bootstraps with the same name create two groups")
     void twoFoundingsOfOneNameDiffer() {
         assertThat(new GroupId("g", "1")).isNotEqualTo(new GroupId("g", "2"));
         assertThat(new GroupId("g", "1")).hasToString("g:1");
     }
 
     @Test
-    void eachQuarantineBeginsANewIncarnationOfTheSameNonce() {
+    void eachQuarantineStartsANewIncarnationWithTheSameNonce() {
         Incarnation first = Incarnation.first("i1");
         assertThat(first).hasToString("i1");
         assertThat(first.next()).isNotEqualTo(first).hasToString("i1.1");

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NumbersTest {
     @ParameterizedTest
     @ValueSource(longs = {-1, -2, Long.MIN_VALUE})
-    @DisplayName("F9 A negative number is refused, never read as another")
-    void aNegativeNumberIsRefused(long value) {
+    @DisplayName("F9 A negative number is rejected, and never reinterpreted")
+    void aNegativeNumberIsRejected(long value) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Term.of(value))
                 .withMessageContaining("a term is never negative")
@@ -64,7 +64,7 @@ class NumbersTest {
     }
 
     @Test
-    void theGreaterAndTheLesserOfTwo() {
+    void maxAndMinPickTheRightNumber() {
         assertThat(Term.of(3).max(Term.of(5))).isEqualTo(Term.of(5));
         assertThat(Term.of(5).max(Term.of(3))).isEqualTo(Term.of(5));
         assertThat(Index.of(3).max(Index.of(5))).isEqualTo(Index.of(5));
@@ -76,7 +76,7 @@ class NumbersTest {
     }
 
     @Test
-    void theNextOfEachIsOneMore() {
+    void nextAddsOne() {
         assertThat(Term.ZERO.next()).isEqualTo(Term.of(1));
         assertThat(Index.ZERO.next()).isEqualTo(Index.of(1));
         assertThat(StreamId.NONE.next()).isEqualTo(new StreamId(1));
@@ -99,14 +99,14 @@ class NumbersTest {
     }
 
     @Test
-    void onlyZeroStandsBeforeTheFirstEntry() {
+    void onlyZeroPrecedesTheFirstEntry() {
         assertThat(EntryId.of(0, 0)).isEqualTo(EntryId.ZERO);
         assertThatIllegalArgumentException().isThrownBy(() -> EntryId.of(0, 1));
         assertThatIllegalArgumentException().isThrownBy(() -> EntryId.of(1, 0));
     }
 
     @Test
-    void numbersAreWrittenAsTheyAre() {
+    void numbersPrintAsTheirValues() {
         assertThat(Term.of(12)).hasToString("12");
         assertThat(Index.of(12)).hasToString("12");
         assertThat(EntryId.of(3, 12)).hasToString("3/12");

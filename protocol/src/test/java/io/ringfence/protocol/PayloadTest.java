@@ -17,7 +17,7 @@ class PayloadTest {
     private static final byte[] BYTES = {1, 2, 3, 4, 5};
 
     @Test
-    void aSliceIsTheBytesAskedFor() {
+    void aSliceHasTheRequestedBytes() {
         Payload slice = Payload.slice(BYTES, 1, 3);
         assertThat(slice.size()).isEqualTo(3);
         assertThat(slice.toByteArray()).containsExactly(2, 3, 4);
@@ -31,12 +31,12 @@ class PayloadTest {
 
     @ParameterizedTest
     @CsvSource({"-1, 1", "0, -1", "0, 6", "5, 1", "6, 0", "1, 2147483647", "2147483647, 1"})
-    void aSliceOutsideTheArrayIsRefused(int from, int length) {
+    void aSliceOutsideTheArrayIsRejected(int from, int length) {
         assertThatIllegalArgumentException().isThrownBy(() -> Payload.slice(BYTES, from, length));
     }
 
     @Test
-    void equalBytesAreEqualWhereverTheyStand() {
+    void equalBytesAreEqualAtAnyOffset() {
         Payload slice = Payload.slice(BYTES, 1, 3);
         Payload whole = Payload.wrap(new byte[] {2, 3, 4});
         assertThat(slice).isEqualTo(whole).hasSameHashCodeAs(whole);
@@ -56,7 +56,7 @@ class PayloadTest {
     }
 
     @Test
-    void anArrayGivenOutIsACopy() {
+    void aReturnedArrayIsACopy() {
         Payload payload = Payload.wrap(BYTES.clone());
         payload.toByteArray()[0] = 9;
         assertThat(payload.toByteArray()).isEqualTo(BYTES);
@@ -71,7 +71,7 @@ class PayloadTest {
     }
 
     @Test
-    void aPayloadIsNotWrittenOut() {
+    void toStringHidesTheBytes() {
         assertThat(Payload.utf8("secret")).hasToString("6 bytes");
     }
 
@@ -95,7 +95,7 @@ class PayloadTest {
     }
 
     @Test
-    void entriesAreEqualByWhatTheySayEncodedOrNot() {
+    void entriesAreEqualByContentEncodedOrNot() {
         Entry fresh = Replicas.entry("1/1");
         Entry decoded =
                 Entry.decoded(

@@ -36,7 +36,7 @@ class QuorumTest {
     }
 
     @Test
-    void reachedIsWhatAMajorityHasAtLeast() {
+    void theReachedValueIsTheHighestThatAMajorityHas() {
         Quorum quorum = Roster.of("g", "r1", "r2", "r3").majority();
         assertThat(quorum.reached(Map.of(R1, 7, R2, 5, R3, 1))).contains(5);
         assertThat(quorum.reached(Map.of(R1, 7, R3, 1))).contains(1);

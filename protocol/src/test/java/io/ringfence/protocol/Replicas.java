@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The replicas r1 r2 r3 of one group, their logs and states, for tests to begin with. */
+/** Test fixtures: the replicas r1, r2 and r3 of one group, with their logs and states. */
 public final class Replicas {
     public static final ReplicaId R1 = ReplicaId.of("r1");
     public static final ReplicaId R2 = ReplicaId.of("r2");
@@ -24,17 +24,17 @@ public final class Replicas {
     public static final LeaderId L2 = new LeaderId(R2, "L2");
     public static final LeaderId L3 = new LeaderId(R3, "L3");
 
-    /** The founding of term 1, by the first life of each. */
+    /** The bootstrap in term 1, with the first incarnation of each replica. */
     public static final Founding FOUNDING = founding("g1", 1);
 
     private Replicas() {}
 
-    /** The first life of a replica. */
+    /** The first incarnation of a replica. */
     public static Incarnation life(ReplicaId replica) {
         return Incarnation.first(replica + "i1");
     }
 
-    /** Its life after a wipe. */
+    /** A replica's incarnation after a wipe. */
     public static Incarnation secondLife(ReplicaId replica) {
         return Incarnation.first(replica + "i2");
     }
@@ -62,7 +62,7 @@ public final class Replicas {
         return ids;
     }
 
-    /** A command that says its own id; stamped with its index. */
+    /** A command whose payload is its own id, and whose timestamp is its index. */
     public static Entry entry(String text) {
         EntryId id = id(text);
         return Entry.of(id, id.index().value(), new Content.Command(Payload.utf8(text)));
@@ -84,10 +84,10 @@ public final class Replicas {
         return Log.EMPTY.append(entries(text));
     }
 
-    /** Of each entry of {@link #log}, while both its numbers have one digit. */
+    /** The size of each entry of {@link #log}, while its epoch and index have one digit. */
     public static final long ENTRY_BYTES = 67;
 
-    /** A snapshot in 3 pieces of a log of commands that ends there, without readmissions. */
+    /** A snapshot in 3 chunks of a log of commands that ends there, without readmissions. */
     public static Snapshot snapshot(String at) {
         EntryId id = id(at);
         long index = id.index().value();
@@ -131,7 +131,7 @@ public final class Replicas {
                 KeptSnapshots.NONE);
     }
 
-    /** An amnesiac whose rebuild was begun: in the group, of a second life, its log empty. */
+    /** A wiped replica whose rebuild has started: a second incarnation with an empty log. */
     public static ReplicaState recovering(ReplicaId replica, long term) {
         return ReplicaState.blank(replica)
                 .apply(new Event.Started(secondLife(replica)))

@@ -34,9 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/**
- * A sample of everything that the rules speak of; tests walk the sealed types and want one each.
- */
+/** A sample of every message, event and action. Tests walk the sealed types and need one each. */
 public final class Samples {
     private static final Term TERM = Term.of(5);
     private static final StreamId STREAM = new StreamId(2);

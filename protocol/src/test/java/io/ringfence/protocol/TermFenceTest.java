@@ -33,7 +33,7 @@ class TermFenceTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 4, 5, 6, Long.MAX_VALUE})
-    @DisplayName("F6 Any number of looks changes nothing")
+    @DisplayName("F6 Classifying a term any number of times changes nothing")
     void classifyingIsPure(long term) {
         TermFence fence = new TermFence(Term.of(5));
         TermFence.Verdict first = fence.classify(Boundary.LEASE, Term.of(term));

@@ -63,7 +63,9 @@ class TokenFenceTest {
         }
     }
 
-    /** One holder is paused before its write; its lease runs out, another gets it and writes. */
+    /**
+     * One holder pauses before its write; its lease expires, and another acquires it and writes.
+     */
     private static List<EntryId> storyOfAPause(GuardedFile file) {
         EntryId first = EntryId.of(1, 10);
         EntryId second = EntryId.of(2, 12);
@@ -77,7 +79,7 @@ class TokenFenceTest {
 
     @Test
     @DisplayName("C9 a resource that checks tokens never accepts the older after the newer")
-    void theResourceRefusesWhoWasPaused() {
+    void theResourceRejectsThePausedHolder() {
         assertThat(storyOfAPause(new GuardedFile(true)))
                 .isSorted()
                 .containsExactly(EntryId.of(1, 10), EntryId.of(2, 12), EntryId.of(2, 12));
@@ -85,7 +87,7 @@ class TokenFenceTest {
 
     @Test
     @DisplayName("C9 the same resource without the check accepts the older after the newer")
-    void withoutTheCheckThePausedOneWrites() {
+    void withoutTheCheckThePausedHolderWrites() {
         assertThat(storyOfAPause(new GuardedFile(false)))
                 .containsExactly(
                         EntryId.of(1, 10), EntryId.of(2, 12), EntryId.of(1, 10), EntryId.of(2, 12));

@@ -16,7 +16,7 @@ import java.security.NoSuchAlgorithmException;
 
 /**
  * A running SHA-256 over all applied entries: epoch, index, time, kind and payload. Replicas that
- * applied the same have the same digest. For one thread at a time.
+ * applied the same entries have the same digest. For one thread at a time.
  */
 final class AppliedDigest {
     private final MessageDigest sha256 = sha256();
@@ -50,7 +50,7 @@ final class AppliedDigest {
             ByteBuffer terms = ByteBuffer.allocate(2 * Long.BYTES + 2 * Integer.BYTES);
             terms.putLong(limits.ttlMillis()).putInt(limits.sessionsMax());
             sha256.update(terms.putInt(limits.repliesMax()).putLong(limits.replyBytesMax()).flip());
-            // Entries that older versions know keep their digest.
+            // Entries that earlier builds can write must keep their digest.
             if (opening.takesRoom()) sha256.update((byte) 1);
         } else if (entry.content() instanceof Content.CloseSession closing) {
             ByteBuffer session = ByteBuffer.allocate(2 * Long.BYTES);
@@ -65,7 +65,7 @@ final class AppliedDigest {
             add(decided);
         } else if (entry.content() instanceof Content.VersionRaised raised) {
             sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.version()).flip());
-            // Entries that earlier builds know keep their digest.
+            // Entries that earlier builds can write must keep their digest.
             if (raised.format() > 0) {
                 sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.format()).flip());
                 sha256.update((byte) (raised.reorders() ? 1 : 0));
@@ -90,7 +90,7 @@ final class AppliedDigest {
         return text.toString();
     }
 
-    /** Each part behind its length, so that no two decisions have the same bytes. */
+    /** Each part is prefixed with its length, so that no two decisions have the same bytes. */
     private void add(Content.Decided decided) {
         sha256.update((byte) (decided.session().isPresent() ? 1 : 0));
         decided.session().ifPresent(this::add);

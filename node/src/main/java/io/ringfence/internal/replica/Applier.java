@@ -35,10 +35,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * to the leader on this node. Requests that wait for a result survive a restart of the replica.
  */
 final class Applier<S, C, R> {
-    // A replica that restarts on its leader's node tells all results of the epoch again.
+    // Limits one message: a restarted local replica reports all results of the epoch again.
     private static final int RESULTS_MAX = 1_024;
 
-    /** Of all replicas in this process. */
+    /** Shared by all replicas in this process. */
     private static final AtomicLong BEGINNINGS = new AtomicLong();
 
     private final ReplicaMetrics metrics;
@@ -47,16 +47,16 @@ final class Applier<S, C, R> {
     private final SnapshotTaker taker;
     private Machine<S, C, R> machine;
 
-    /** What to do once the state has been read; empty when none is being read. */
+    /** The work that waits for a restore; empty while no snapshot is being restored. */
     private Optional<List<Runnable>> waiting = Optional.empty();
 
-    /** Differs each time that a state is started, so that late results of others are ignored. */
+    /** Changes with each reset or restore, so that late results for an old state are ignored. */
     private long beginning;
 
-    /** Why nothing more is applied, if so. */
+    /** Why the state machine has halted; empty while it runs. */
     private Optional<String> halted = Optional.empty();
 
-    /** The digests at entries that were applied early, until the rules have reached those. */
+    /** The digests at entries that were applied early, kept until the rules reach those entries. */
     private final NavigableMap<Index, Digest> earlyDigests = new TreeMap<>();
 
     private final HaltedLogs haltedLogs = new HaltedLogs();
@@ -91,9 +91,14 @@ final class Applier<S, C, R> {
         return machine.chain();
     }
 
-    /** Starts before the first entry. */
+    /** Resets the state machine to before the first entry, and cancels work on the old state. */
     void reset() {
-        begin();
+        beginning = BEGINNINGS.incrementAndGet();
+        halted = Optional.empty();
+        haltedLogs.release();
+        taker.cancel();
+        earlyDigests.clear();
+        waiting = Optional.empty();
         machine = machine.anew();
         queries.addAll(reservations.release());
     }
@@ -101,16 +106,6 @@ final class Applier<S, C, R> {
     /** The replica's actor has stopped. */
     void end() {
         haltedLogs.release();
-    }
-
-    /** Cancels what was still to be done with the earlier state. */
-    private void begin() {
-        beginning = BEGINNINGS.incrementAndGet();
-        halted = Optional.empty();
-        haltedLogs.release();
-        taker.cancel();
-        earlyDigests.clear();
-        waiting = Optional.empty();
     }
 
     /**
@@ -143,12 +138,12 @@ final class Applier<S, C, R> {
                                                         () -> goOn(state, snapshot, failure))));
     }
 
-    /** False when another state was begun with since. */
+    /** False if the state has been reset or restored since. */
     boolean isCurrent(long asked) {
         return asked == beginning;
     }
 
-    /** When the disk is sound, the failure is the node's own, and ends it. */
+    /** A failure here is not disk damage but a problem of this node, and stops the node. */
     private void goOn(Machine.Image<S> state, Snapshot snapshot, Throwable failure) {
         if (failure != null) {
             int written = snapshot.state().version();
@@ -168,7 +163,7 @@ final class Applier<S, C, R> {
         else if (halted.isEmpty()) work.run();
     }
 
-    /** The replica goes on to store entries and to vote. */
+    /** A halted replica still stores entries and votes. */
     private void halt(EntryId at, CannotApply why) {
         String reason =
                 "the state machine here applies nothing from entry "
@@ -189,7 +184,7 @@ final class Applier<S, C, R> {
                 });
     }
 
-    /** The state is a value: what is applied while it is written does not touch it. */
+    /** The state is immutable, so entries can be applied while the snapshot is written. */
     void takeSnapshot(LogPosition at) {
         inOrder(
                 () ->
@@ -202,10 +197,7 @@ final class Applier<S, C, R> {
         return taker;
     }
 
-    /**
-     * At once and in order, so that a read in one epoch uses nothing that was reserved in an
-     * earlier one.
-     */
+    /** Runs at once and in order, so that a read never uses an earlier epoch's reservation. */
     void take(ReplicaMessage.ToMachine command) {
         if (command instanceof ReplicaMessage.RunQuery m) run(m);
         else if (command instanceof ReplicaMessage.ReportResults m) report(m);
@@ -216,7 +208,7 @@ final class Applier<S, C, R> {
         }
     }
 
-    /** A leader decides by the state after its own first entry, and by all entries before it. */
+    /** Gives the leader its initial speculative state, once its no-op entry is applied. */
     private void handOver() {
         if (wishes.state().isEmpty() || waiting.isPresent() || halted.isPresent()) return;
         ReplicaMessage.HandOverState wanted = wishes.state().get();
@@ -244,7 +236,7 @@ final class Applier<S, C, R> {
     }
 
     /**
-     * Applies committed entries before their write has ended (ADR 0031).
+     * Applies committed entries before their local write has completed (ADR 0031).
      *
      * @param digestEvery a digest is due at each multiple of this index; 0 for never
      */
@@ -309,14 +301,14 @@ final class Applier<S, C, R> {
                 reply.entry(), machine.outcome(reply), LeaderMetrics.isFencedToken(reply.result()));
     }
 
-    /** The snapshot follows. The answer names its entry now. */
+    /** The response to a snapshot request names the marker entry; the snapshot follows later. */
     private static Optional<LeaderMessage.Result> marked(Entry entry) {
         if (!(entry.content() instanceof Content.SnapshotMarker)) return Optional.empty();
         Outcome<Payload> outcome = new Outcome.Done<>(Payload.EMPTY, entry.id());
         return Optional.of(new LeaderMessage.Result(entry.id(), outcome, false));
     }
 
-    /** A client that has its answer also finds the change. */
+    /** Publishes the changes first, so that a client that has its response can also see them. */
     private List<LeaderMessage.Result> told(List<LeaderMessage.Result> results) {
         machine.tellChanges();
         wishes.results().ifPresent(l -> l.to().tell(new LeaderMessage.Results(results)));
@@ -343,7 +335,7 @@ final class Applier<S, C, R> {
         }
     }
 
-    /** What it has gets ever older, and would look like the state of a moment ago. */
+    /** A halted replica's state grows ever more stale, and must not pass for a recent one. */
     private void refuseQueries(String reason) {
         Outcome<Payload> refused = new Outcome.Rejected<>(new Rejection.NotServing(reason));
         queries.forEach(query -> LeaderReservations.tell(query, refused));

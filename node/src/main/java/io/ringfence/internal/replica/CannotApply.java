@@ -47,9 +47,7 @@ final class CannotApply extends RuntimeException {
                         + " Start the later release on this node");
     }
 
-    /**
-     * @param what "a command" or "an event"
-     */
+    /** {@code what} is "a command" or "an event". */
     static CannotApply unreadable(String what, Throwable thrown) {
         if (dependsOnJvm(thrown)) return ofJvm("decoding " + what, thrown);
         return new CannotApply(
@@ -74,9 +72,7 @@ final class CannotApply extends RuntimeException {
                         + " that the leader ran; if this node runs it already, correct apply");
     }
 
-    /**
-     * @param call such as "applying a command"
-     */
+    /** {@code call} describes the failed call, such as "applying a command". */
     static CannotApply ofJvm(String call, Throwable thrown) {
         return new CannotApply(
                 call

@@ -14,22 +14,22 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * The changes of the last commands on one replica, as many as fit into its limit. One thread
- * writes. Readers on other threads each have a position, and are told when they have fallen behind.
+ * The most recent changes on one replica, up to a size limit. One thread writes. Readers on other
+ * threads each keep a position, and learn when they have fallen behind.
  */
 public final class ChangeHistory<R> {
-    /** Roughly what a change that was read takes in memory beside its own bytes. */
+    /** Roughly the memory that a decoded change takes in addition to its bytes. */
     static final int OVERHEAD_BYTES = 256;
 
-    /** Read at once, so that the replica's thread waits for no long search. */
+    /** Changes per read, so that a reader never blocks the replica's thread for long. */
     static final int READ_MAX = 256;
 
     /**
-     * Some that are there.
+     * A page of changes.
      *
-     * @param first those from there on are kept
-     * @param changes in order, from the index that was asked for on
-     * @param next from where to read on
+     * @param first the oldest index from which changes are still kept
+     * @param changes in order, from the requested index on
+     * @param next the index at which to continue
      */
     record Section<R>(Index first, List<KeptChange<R>> changes, Index next) {}
 
@@ -46,10 +46,7 @@ public final class ChangeHistory<R> {
     private Index reached = Index.ZERO;
     private long bytes;
 
-    /**
-     * @param changeBytesMax of one change
-     * @param bytesMax of all that are kept; may change
-     */
+    /** {@code bytesMax} limits the total size of the kept changes, and may vary over time. */
     public ChangeHistory(Codec<?, R> codec, int changeBytesMax, LongSupplier bytesMax) {
         this.codec = codec;
         this.kept = new ChangeRing<>(codec);
@@ -57,39 +54,37 @@ public final class ChangeHistory<R> {
         this.bytesMax = bytesMax;
     }
 
-    /** From now on changes are encoded in that data format, by that codec. */
+    /** Switches to another data format and its codec, for later changes. */
     synchronized void use(int format, Codec<?, R> codec) {
         kept.use(codec);
         this.codec = codec;
         this.format = format;
     }
 
-    /** The active data format. On any thread. */
+    /** The active data format. Thread-safe. */
     int format() {
         return format;
     }
 
-    /** The largest size of a change, and of all changes in one answer. */
+    /** The maximum size of a change, and of all changes in one response. */
     int changeBytesMax() {
         return changeBytesMax;
     }
 
-    /** On any thread. */
-    Change<R> decoded(KeptChange<R> change) {
-        return change.change();
-    }
-
-    /** On any thread. */
+    /** Thread-safe. */
     Change<Payload> encoded(Change<R> change) {
         return new Change<>(change.at(), Payload.wrap(codec.encodeReply(change.what())));
     }
 
-    /** Called on the replica's thread when changes were added or removed. Must not block. */
+    /**
+     * Sets the callback for added or removed changes. It runs on the replica's thread, and must not
+     * block.
+     */
     public void reader(Runnable now) {
         reader = now;
     }
 
-    /** The state is that after this entry, from wherever it came: nothing before is known. */
+    /** Restarts the history after that entry, when the state was reset or restored. */
     void begin(EntryId after) {
         synchronized (this) {
             forgetUpTo(after.index());
@@ -108,7 +103,7 @@ public final class ChangeHistory<R> {
      * Adds the change of the entry, if it has one. A change that cannot be sent is not skipped
      * silently: watches have to start again after it.
      *
-     * @param failed gets what the state machine or its codec threw
+     * @param failed receives what the state machine or its codec threw
      */
     void add(EntryId at, Supplier<Optional<R>> change, Consumer<Throwable> failed) {
         try {
@@ -143,7 +138,7 @@ public final class ChangeHistory<R> {
         kept.removeOldest();
     }
 
-    /** All up to this entry may be read. */
+    /** Makes the changes up to this entry visible to readers. */
     void reach(EntryId applied) {
         synchronized (this) {
             reached = applied.index();
@@ -151,7 +146,7 @@ public final class ChangeHistory<R> {
         reader.run();
     }
 
-    /** Those from that index on, or the first of them. */
+    /** At most {@link #READ_MAX} changes, from that index on. */
     synchronized Section<R> read(Index from) {
         Index end = reached.next().max(from);
         int begin = place(from);
@@ -162,7 +157,7 @@ public final class ChangeHistory<R> {
                 first, IntStream.range(begin, begin + count).mapToObj(kept::get).toList(), next);
     }
 
-    /** Of the first change with that index or a later one; behind the last if there is none. */
+    /** The position of the first change at or after that index; the size if there is none. */
     private int place(Index index) {
         int low = 0;
         int high = kept.size();

@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * A queue of changes in the order of their indexes. Small changes are bytes in one circular buffer
- * until a watch reads them: most are never read, and each object that lives long is work for the
- * garbage collector. Not thread-safe.
+ * until a watch reads them: most are never read, and long-lived objects burden the garbage
+ * collector. Not thread-safe.
  */
 final class ChangeRing<R> {
     /** A larger change mostly shares its bytes with the state, and a copy would double them. */
@@ -59,9 +59,7 @@ final class ChangeRing<R> {
         return size;
     }
 
-    /**
-     * @param place 0 for the oldest change
-     */
+    /** The log index of a change. The oldest change is at position 0. */
     long index(int place) {
         return field(place, INDEX);
     }

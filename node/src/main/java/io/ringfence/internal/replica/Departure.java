@@ -17,22 +17,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out when this replica is no member of its group any more, or votes though its node was
- * started to be read from. When its log says so, or when a leader serves and sends it nothing, it
- * asks that leader.
+ * Detects that this replica was removed from its group, or is a voter although its node was started
+ * as a read-only replica. It checks with the leader when its own log suggests either, or when a
+ * serving leader sends it nothing.
  */
 final class Departure {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaActor.class);
     private static final Duration ANSWER = Duration.ofSeconds(5);
 
-    /** After a restart a replica may not have heard from the leader yet. */
+    /** After a restart, the leader's first heartbeat may take a while. */
     private static final long QUIET_MILLIS = 5_000;
 
     private final GroupContext shared;
     private final ActorRef<RouterMessage> router;
     private final boolean reader;
 
-    /** A replica that was added as a member is not told to wait for that. */
+    /** Whether the replica has been a member, so that not being one means it was removed. */
     private volatile boolean belonged;
 
     private volatile Optional<GroupActorMessage> end = Optional.empty();
@@ -40,7 +40,7 @@ final class Departure {
     private long quietSinceMillis;
 
     /**
-     * @param mayJoin see {@link Rosters#mayJoin}: then it waits until it is a member
+     * @param mayJoin whether the replica waits to be added as a member, see {@link Rosters#mayJoin}
      * @param reader see {@link Rosters#isReader}
      */
     Departure(
@@ -53,14 +53,14 @@ final class Departure {
     }
 
     /**
-     * Why this node is to end, once that is certain. Asked repeatedly.
+     * Why this node has to stop, once that is certain. Polled periodically.
      *
-     * @param hears whether a leader sends something to this replica
+     * @param hears whether this replica receives a leader's heartbeats
      */
     Optional<GroupActorMessage> noticed(boolean hears) {
         long now = shared.timers().nowMillis();
         boolean doubts = shared.members().removal().isPresent() || votesAsReader();
-        // Only members are sent anything.
+        // A leader sends heartbeats only to members.
         if (hears) belonged = true;
         if (hears && !doubts) {
             quietSinceMillis = now;
@@ -75,7 +75,7 @@ final class Departure {
         return end;
     }
 
-    /** As its own log says, which may be an old one. */
+    /** According to the replica's own log, which may be stale. */
     private boolean votesAsReader() {
         return reader
                 && shared.members()
@@ -91,7 +91,7 @@ final class Departure {
         router.tell(new RouterMessage.Take(question));
     }
 
-    /** Called by another thread. A leader that does not answer is asked again. */
+    /** Called on another thread. After a failure, a later poll repeats the request. */
     private void answered(Outcome<Payload> outcome) {
         if (!(outcome instanceof Outcome.Done<Payload> done)) return;
         Members members = MembersFormat.members(done);

@@ -18,11 +18,11 @@ import io.ringfence.protocol.session.DecidingState.Decision;
 import java.util.Optional;
 
 /**
- * Has an event-sourced state machine decide on commands, on the leader's thread. Whatever it throws
- * rejects the command, even an error of the JVM: the state is immutable, and no other replica
- * repeats the decision.
+ * Runs an event-sourced state machine's command handler on the leader's thread. Anything that it
+ * throws rejects the command, even a JVM error: the state is immutable, and no replica repeats the
+ * decision.
  *
- * @param bytesMax of the events and the reply of one command, together
+ * @param bytesMax the maximum total size of one command's events, effects and reply
  */
 record EventDecider<S, C>(
         EventSourcedMachine<S, C, ?, ?> machine,

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /**
  * Estimates whether a state that is being decoded fits into the heap. The estimates are generous,
- * because an {@link OutOfMemoryError} may hit any thread, and ends the node.
+ * because an {@link OutOfMemoryError} may hit any thread, and stops the node.
  *
  * @param usedBytes in use after the last garbage collection
  * @param copy whether the state is in the heap already, which limits the size of the decoded one
@@ -23,7 +23,7 @@ record HeapRoom(long maxBytes, long usedBytes, boolean copy) {
     /** A decoder may copy what it has collected once more, and the comparison needs room too. */
     private static final int COPIES = 2;
 
-    /** One such part of the heap counts as free in any case: what is in use includes garbage. */
+    /** At least 1/64 of the heap counts as free, because the used bytes include garbage. */
     private static final int FREE_PART = 64;
 
     private static final int SLICE_PART = 2_048;
@@ -47,12 +47,12 @@ record HeapRoom(long maxBytes, long usedBytes, boolean copy) {
         return new HeapRoom(maxBytes, usedBytes, true);
     }
 
-    /** Whether the state of that many bytes of records fits, however full the heap is. */
+    /** Whether a state with that many bytes of records fits, however full the heap is. */
     boolean isSmall(long recordBytes) {
         return recordBytes * EXPANSION <= maxBytes / FREE_PART;
     }
 
-    /** Whether the state of that many bytes of records is expected to fit. */
+    /** Whether a state with that many bytes of records is expected to fit. */
     boolean fits(long recordBytes) {
         return fits(recordBytes, recordBytes * EXPANSION);
     }
@@ -69,7 +69,7 @@ record HeapRoom(long maxBytes, long usedBytes, boolean copy) {
     }
 
     /**
-     * The same decoding, which ends with {@link Exhausted} when its thread has allocated more than
+     * Wraps a decoder, so that it throws {@link Exhausted} once its thread has allocated more than
      * fits. The decoder cannot retain more than it has allocated.
      */
     Consumer<Iterator<byte[]>> guarding(Consumer<Iterator<byte[]>> decoding) {
@@ -85,7 +85,7 @@ record HeapRoom(long maxBytes, long usedBytes, boolean copy) {
         };
     }
 
-    /** By the current thread so far; constant on a JVM that does not count. */
+    /** The current thread's allocations so far; constant on a JVM that does not track them. */
     private static long allocatedBytes() {
         return ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
                         && threads.isThreadAllocatedMemorySupported()

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /**
  * Holds messages back while the replica writes or recovers, and then delivers them in order, one by
  * one. Akka's own stash handles such messages by recursion: about 480 of them behind one slow write
- * overflow the stack and end the JVM (akka-core#29933, fixed in 2.9).
+ * overflow the stack and crash the JVM (akka-core#29933, fixed in 2.9).
  */
 final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
     private final ActorRef<ReplicaMessage> self;
@@ -44,12 +44,12 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
     private Optional<String> lost = Optional.empty();
 
     /**
-     * Closed at first.
+     * The inbox starts closed.
      *
-     * @param capacity of those that come when so many wait, each is a dead letter
-     * @param machine gets what is for the state machine alone, at once
-     * @param ahead gets the appends that wait, in their order, whenever there is another one
-     * @param ended is called when the replica ends, or begins again with other data
+     * @param capacity the maximum number of queued messages; further ones become dead letters
+     * @param machine receives the messages for the state machine, without delay
+     * @param ahead receives all queued appends in order, whenever another one arrives
+     * @param ended called when the replica stops, or restarts with other data
      */
     Inbox(
             ActorRef<ReplicaMessage> self,
@@ -65,18 +65,18 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
         this.ended = ended;
     }
 
-    /** It reads its journal again. */
+    /** The replica starts to replay its journal again. */
     void recover() {
         open = false;
         recovered = false;
     }
 
-    /** A write begins. */
+    /** A write starts. */
     void close() {
         open = false;
     }
 
-    /** Nothing is being written or read any more. */
+    /** The write or the recovery has completed. */
     void open() {
         open = true;
         recovered = true;
@@ -112,7 +112,7 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
         return Behaviors.same();
     }
 
-    /** Akka counts recoveries under way, so one that has begun comes to its end first. */
+    /** Akka limits concurrent recoveries, so a running one must finish before the restart. */
     private Behavior<ReplicaMessage> lose(String cause) {
         if (recovered) throw new OwnedReplica.DataLost(cause);
         lost = Optional.of(cause);
@@ -131,14 +131,14 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
     private Behavior<ReplicaMessage> takeNext(
             TypedActorContext<ReplicaMessage> context, ReceiveTarget<ReplicaMessage> replica) {
         called = false;
-        // An earlier one may have called, whose messages are gone.
+        // The wake-up may stem from the inbox before a restart, whose messages are gone.
         if (!open || waiting.isEmpty()) return Behaviors.same();
         Behavior<ReplicaMessage> after = take(context, next(), replica);
         callNext();
         return after;
     }
 
-    /** A leader's messages that need no write do not wait for the current one. */
+    /** If the message starts a write, committed entries are applied without waiting for it. */
     private Behavior<ReplicaMessage> take(
             TypedActorContext<ReplicaMessage> context,
             ReplicaMessage command,

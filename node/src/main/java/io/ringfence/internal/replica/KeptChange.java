@@ -4,10 +4,7 @@ import io.ringfence.api.Change;
 import io.ringfence.api.Codec;
 import io.ringfence.protocol.EntryId;
 
-/**
- * One change of a {@link ChangeHistory}. It is decoded by the first watch that reads it.
- * Thread-safe.
- */
+/** One change of a {@link ChangeHistory}, decoded by the first watch to read it. Thread-safe. */
 final class KeptChange<R> {
     private final EntryId at;
     private final int bytes;
@@ -28,12 +25,11 @@ final class KeptChange<R> {
         this.change = change;
     }
 
-    /** Its size as the codec encodes it. */
+    /** The encoded size. */
     int bytes() {
         return bytes;
     }
 
-    /** Decoded once, however many watches read it. */
     Change<R> change() {
         Change<R> known = change;
         return known == null ? decoded() : known;

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The last leader that spoke to a replica from each node, with its address. A stale leader does not
- * replace the live one.
+ * For each node, the last leader that contacted this replica from there, and its address. A stale
+ * leader on another node does not replace the live one.
  */
 final class KnownLeaders {
     private record Speaker(LeaderId id, ActorRef<LeaderMessage> ref) {}
@@ -22,14 +22,14 @@ final class KnownLeaders {
         byLocalReplica.put(id.replica(), new Speaker(id, ref));
     }
 
-    /** Empty when another leader spoke from there since. */
+    /** Empty if another leader on the same node has contacted this replica since. */
     Optional<ActorRef<LeaderMessage>> whereIs(LeaderId id) {
         return Optional.ofNullable(byLocalReplica.get(id.replica()))
                 .filter(last -> last.id().equals(id))
                 .map(Speaker::ref);
     }
 
-    /** A leader elsewhere just hears nothing from that replica for a while. */
+    /** Notifies only the leader on this node. A remote one just gets no responses for a while. */
     void tellOfLocalReplica(ReplicaId localReplica, Failure failure) {
         Optional.ofNullable(byLocalReplica.get(localReplica))
                 .ifPresent(here -> here.ref().tell(new LeaderMessage.LocalReplicaFailed(failure)));

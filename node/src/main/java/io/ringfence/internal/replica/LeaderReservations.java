@@ -22,7 +22,7 @@ import java.util.OptionalLong;
 /**
  * What the leader on this node has reserved in its epoch, such as timestamps, and the queries that
  * wait for more. A query arrives here only after a quorum confirmed the epoch, and a reservation
- * ends with its epoch. So an old leader gives nothing away.
+ * ends with its epoch. So a stale leader hands out nothing.
  */
 final class LeaderReservations<S, C, R> {
     private final Duration ahead;
@@ -31,21 +31,18 @@ final class LeaderReservations<S, C, R> {
     private Optional<ReplicaMessage.ReportResults> leader = Optional.empty();
     private Optional<Reservation<S, C, R>> held = Optional.empty();
 
-    /** The state machine has yet to give the reservation of this epoch. */
+    /** Whether this epoch's reservation has yet to be obtained from the state machine. */
     private boolean due;
 
-    /** A command that reserves more has no outcome yet. */
+    /** Whether a command that reserves more is in flight. */
     private boolean asked;
 
-    /**
-     * @param settled gets what became of the commands that reserve
-     */
+    /** {@code settled} receives the outcomes of the reserving commands. */
     LeaderReservations(Duration ahead, ActorRef<RouterMessage> settled) {
         this.ahead = ahead;
         this.settled = settled;
     }
 
-    /** Those of the replica with that actor. */
     static <S, C, R> LeaderReservations<S, C, R> of(
             ActorContext<ReplicaMessage> context, GroupContext shared) {
         return new LeaderReservations<>(
@@ -54,7 +51,7 @@ final class LeaderReservations<S, C, R> {
                         .unsafeUpcast());
     }
 
-    /** An epoch begins. Queries that waited in an earlier one have their outcome. */
+    /** Starts an epoch. Queries that waited in an earlier one have already been completed. */
     void begin(ReplicaMessage.ReportResults serving) {
         leader = Optional.of(serving);
         held = Optional.empty();
@@ -63,7 +60,7 @@ final class LeaderReservations<S, C, R> {
         waiting.clear();
     }
 
-    /** The answer to a query; empty while it waits for more to use up. */
+    /** The outcome of a query; empty if it has to wait for a larger reservation. */
     Optional<Outcome<Payload>> answer(ReplicaMessage.RunQuery query, Machine<S, C, R> machine) {
         if (query.clockMillis().isEmpty()) return Optional.of(machine.query(query.query()));
         long clockMillis = query.clockMillis().getAsLong();
@@ -79,7 +76,7 @@ final class LeaderReservations<S, C, R> {
         return answer;
     }
 
-    /** Asked for by the first query of an epoch, so that an exception rejects only that query. */
+    /** Obtained lazily by an epoch's first query, so that an exception rejects only that query. */
     private Optional<Reservation<S, C, R>> held(Machine<S, C, R> machine) {
         if (due) {
             held = requireNonNull(machine.rules().reservation(ahead), "reservation returned null");
@@ -94,7 +91,7 @@ final class LeaderReservations<S, C, R> {
         return use.reply();
     }
 
-    /** One at a time, by the number of its epoch: what an older one asked for is not ours. */
+    /** One command at a time. Its request id is the epoch, so that stale outcomes are ignored. */
     private void reserve(Payload command) {
         if (asked) return;
         asked = true;
@@ -103,7 +100,7 @@ final class LeaderReservations<S, C, R> {
         to.to().tell(new LeaderMessage.Submit(epoch, command, Optional.empty(), settled));
     }
 
-    /** Takes the outcome. Returns the queries that waited for it, which have to run again. */
+    /** Handles the outcome, and returns the waiting queries that have to run again. */
     List<ReplicaMessage.RunQuery> onReserved(RouterMessage.Settled m, Machine<S, C, R> machine) {
         if (leader.filter(l -> l.epoch().value() == m.id()).isEmpty()) return List.of();
         List<ReplicaMessage.RunQuery> released = release();
@@ -116,7 +113,7 @@ final class LeaderReservations<S, C, R> {
         return List.of();
     }
 
-    /** Why nothing was added, if so. Nobody was given any of it in either case. */
+    /** Extends the reservation, or returns why not. Nothing has been handed out in either case. */
     private Optional<Rejection> add(Outcome<Payload> outcome, Machine<S, C, R> machine) {
         if (outcome instanceof Outcome.Rejected<Payload> o) return Optional.of(o.rejection());
         if (outcome instanceof Outcome.Unknown<Payload> o) {
@@ -138,13 +135,13 @@ final class LeaderReservations<S, C, R> {
         query.replyTo().tell(new LeaderMessage.QueryAnswered(query.request(), outcome));
     }
 
-    /** What was just reserved is good for this query, at any time. */
+    /** A query that waited may use the new reservation, whatever the clock says. */
     private static ReplicaMessage.RunQuery thatWaited(ReplicaMessage.RunQuery q) {
         return new ReplicaMessage.RunQuery(
                 q.request(), q.at(), q.query(), OptionalLong.of(0), q.replyTo());
     }
 
-    /** Those who wait, who wait no more: when the replica begins again, an outcome may be lost. */
+    /** Removes and returns the waiting queries; also at a reset, which may lose the outcome. */
     List<ReplicaMessage.RunQuery> release() {
         List<ReplicaMessage.RunQuery> released = List.copyOf(waiting);
         waiting.clear();

@@ -5,14 +5,14 @@ import io.ringfence.internal.message.ReplicaMessage.ReportResults;
 import java.util.Optional;
 
 /**
- * What the leader on this node wants of the replica's state machine. It asks once, and the replica
- * may begin again meanwhile. Used by the replica's thread.
+ * The local leader's requests to the replica's state machine. They are sent only once, so they must
+ * survive a restart of the replica. Used by the replica's thread.
  */
 public final class LeaderWishes {
     private Optional<ReportResults> results = Optional.empty();
     private Optional<HandOverState> state = Optional.empty();
 
-    /** The leader that sits here now; there is one leader actor on a node, and the last counts. */
+    /** The most recent request, because a node runs one leader at a time. */
     Optional<ReportResults> results() {
         return results;
     }
@@ -21,7 +21,7 @@ public final class LeaderWishes {
         results = Optional.of(wanted);
     }
 
-    /** Empty once it has the state. */
+    /** Empty once the leader has the state. */
     Optional<HandOverState> state() {
         return state;
     }

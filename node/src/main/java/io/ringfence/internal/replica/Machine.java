@@ -38,9 +38,9 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * The user's state machine at one position of the log, together with the sessions of clients. An
- * exception of the machine is the answer to the command, on every replica alike. What another JVM
- * might not throw, such as a {@link StackOverflowError}, halts the replica instead.
+ * The user's state machine at one position of the log, together with the client sessions. An
+ * exception from the state machine is the command's result, on every replica alike. An error that
+ * another JVM might not throw, such as a {@link StackOverflowError}, halts the replica instead.
  */
 public final class Machine<S, C, R> {
     private static final String APPLYING = "applying a command";
@@ -57,10 +57,10 @@ public final class Machine<S, C, R> {
     private PendingEffects effects = PendingEffects.NONE;
     private EntryId applied = EntryId.ZERO;
 
-    /** The replicated time of that entry. */
+    /** The replicated time of the last applied entry. */
     private long stampMillis;
 
-    /** By which commands count here; 0 while there is none. */
+    /** The active state machine version; 0 while there is none. */
     private int version;
 
     /** The active data format. */
@@ -68,9 +68,6 @@ public final class Machine<S, C, R> {
 
     private Replies<C, R> replies;
 
-    /**
-     * @param decisions of the leader on this node
-     */
     public Machine(
             StateMachine<S, C, R> rules,
             int replyBytesMax,
@@ -101,7 +98,7 @@ public final class Machine<S, C, R> {
         return decisions.errors();
     }
 
-    /** The rejection of a request for which the state machine threw that. Thread-safe. */
+    /** The rejection for a request on which the state machine threw. Thread-safe. */
     public Rejection rejection(String call, Throwable thrown) {
         errors().logIfUnexpected(call, thrown);
         return new Rejection.Failed(FailureText.of(thrown));
@@ -112,7 +109,7 @@ public final class Machine<S, C, R> {
         return rules;
     }
 
-    /** The same machine before its first entry. */
+    /** A new instance in the initial state. Also clears the change history. */
     Machine<S, C, R> anew() {
         changes.begin(EntryId.ZERO);
         return new Machine<>(rules, replyBytesMax, changes, decisions);
@@ -121,7 +118,7 @@ public final class Machine<S, C, R> {
     /** The content of a snapshot. */
     record Image<S>(S state, Sessions sessions, PendingEffects effects) {}
 
-    /** The same machine, with what that snapshot holds and after its entry. */
+    /** A new instance with the snapshot's content, positioned after its entry. */
     Machine<S, C, R> at(Image<S> restored, Snapshot snapshot) {
         Machine<S, C, R> machine = anew();
         machine.state = restored.state();
@@ -143,9 +140,10 @@ public final class Machine<S, C, R> {
     }
 
     /**
-     * What a leader on this node decides by from here on, if the log has events.
+     * The initial speculative state for the local leader; empty unless the machine is
+     * event-sourced.
      *
-     * @param bytesMax as {@link EventDecider} has it
+     * @param bytesMax see {@link EventDecider}
      */
     Optional<StateAhead> ahead(int bytesMax, ReplicaMetrics metrics) {
         if (!(rules instanceof EventSourcedMachine<S, C, ?, R> machine)) return Optional.empty();
@@ -153,9 +151,7 @@ public final class Machine<S, C, R> {
         return Optional.of(new DecidingState<>(decider, state, sessions, format, effects));
     }
 
-    /**
-     * @throws CannotApply when that snapshot is of a version or a format that is not known here
-     */
+    /** Throws {@link CannotApply} if the snapshot's version or data format is unsupported here. */
     void checkKnown(Snapshot snapshot) {
         checkKnown(snapshot.position().version(), snapshot.position().format());
     }
@@ -177,36 +173,35 @@ public final class Machine<S, C, R> {
         return new Image<>(snapshots(at.format()).decode(records), open, records.effects());
     }
 
-    /** The running digest over what was applied. */
+    /** The running digest over the applied entries. */
     Digest chain() {
         return appliedDigest.digest();
     }
 
-    /** The changes that were made here. Thread-safe. */
+    /** Thread-safe. */
     public ChangeHistory<R> changes() {
         return changes;
     }
 
     /**
-     * What that watch waits for. Thread-safe.
+     * Starts a watch. Thread-safe.
      *
-     * @throws RuntimeException when there is nothing to watch by its query
+     * @throws RuntimeException if the query cannot be decoded or watched
      */
     public PendingWatch news(WatchFormat.OfChanges watch) {
-        // Watches ask the first instance, which a restart or a snapshot has replaced since.
+        // Watches use the first instance, whose format is stale after a restart or a restore.
         Codec<C, R> codec = MachineFormats.in(changes.format(), rules.codec());
         C query = codec.decodeCommand(watch.query().toByteArray());
         return new PendingChanges<>(
                 changes, requireNonNull(rules.watched(query), "watched returned null"), watch);
     }
 
-    /** Watches and outbox handlers may see what was applied. */
+    /** Makes the applied entries visible to watches and outbox handlers. */
     void tellChanges() {
         changes.reach(applied);
         decisions.effects().applied(effects);
     }
 
-    /** The last entry applied. */
     EntryId applied() {
         return applied;
     }
@@ -248,7 +243,7 @@ public final class Machine<S, C, R> {
                         .orElseGet(() -> execute(entry, command.payload()).commit()));
     }
 
-    /** What a leader decided on: it was applied before if its session says so. */
+    /** Applies a leader's decision, unless its session rejects it or marks it as a duplicate. */
     private Reply<R> decided(Entry entry, Content.Decided decided) {
         Remembered what = Remembered.of(entry.id(), decided);
         Optional<DecidingState<?>> computed = decisions.after(entry.id());
@@ -301,7 +296,7 @@ public final class Machine<S, C, R> {
         changes.add(entry.id(), change, e -> errors().log(CHANGING, e));
     }
 
-    @SuppressWarnings("unchecked") // the leader on this node had its first state from here
+    @SuppressWarnings("unchecked") // the local leader got its initial state from this machine
     private S own(DecidingState<?> computed) {
         return (S) computed.state();
     }
@@ -326,7 +321,7 @@ public final class Machine<S, C, R> {
         return Reply.told(entry.id(), new Outcome.Done<>(terms, entry.id()));
     }
 
-    /** A command of a session. Its outcome is remembered, and given again. */
+    /** Executes a session's command at most once, and stores its outcome for retries. */
     private Reply<R> once(Entry entry, Payload payload, InSession session) {
         Sessions.Verdict verdict = sessions.admit(session, entry.stampMillis());
         Optional<Outcome<Payload>> known = known(verdict);
@@ -338,7 +333,7 @@ public final class Machine<S, C, R> {
         return new Reply<>(entry.id(), reply.result(), reply.thrown(), Optional.of(kept.first()));
     }
 
-    /** The outcome of a command that is not executed now; empty when it is. */
+    /** The outcome of a duplicate or rejected command; empty if it has to be executed. */
     private Optional<Outcome<Payload>> known(Sessions.Verdict verdict) {
         if (verdict instanceof Sessions.Verdict.Execute) return Optional.empty();
         sessions = verdict.after();
@@ -366,8 +361,8 @@ public final class Machine<S, C, R> {
             command = read(entry, payload);
         } catch (Throwable e) {
             errors().logIfUnexpected("decoding a command", e);
-            // Once a version counts, leaders refuse what they cannot read. Before that it has
-            // failed, on every replica alike.
+            // Once a version is active, leaders reject commands that they cannot decode. Before
+            // that, such a command fails on every replica alike.
             if (version == 0 && !CannotApply.dependsOnJvm(e)) return Execution.thrown(entry, e);
             throw CannotApply.unreadable("a command", e);
         }
@@ -409,12 +404,12 @@ public final class Machine<S, C, R> {
         return replies.outcome(reply);
     }
 
-    /** The answer to a query, from the state as it is. */
+    /** Runs a query on the current state. */
     Outcome<Payload> query(Payload query) {
         return answer(query, (now, asked) -> Optional.of(ask(now, asked))).orElseThrow();
     }
 
-    /** What the state machine answers. Throws what it throws. */
+    /** Calls the state machine's query handler, and propagates its exceptions. */
     R ask(S now, C query) {
         R answer =
                 rules instanceof EventSourcedMachine<S, C, ?, R> machine
@@ -423,7 +418,7 @@ public final class Machine<S, C, R> {
         return requireNonNull(answer, "query returned null");
     }
 
-    /** The same as somebody finds it from the state and the query; empty when he does not yet. */
+    /** Runs a query with a custom handler; empty if the handler has no result yet. */
     Optional<Outcome<Payload>> answer(Payload query, BiFunction<S, C, Optional<R>> finding) {
         try {
             C decoded = codec().decodeCommand(query.toByteArray());

@@ -9,8 +9,8 @@ import io.ringfence.protocol.log.Entry;
 import java.util.List;
 
 /**
- * The calls of the user's code without whose result a replica cannot continue. If one fails, the
- * error is logged, and the replica halts with {@link CannotApply}.
+ * Calls into user code that must succeed for the replica to continue. If one fails, the error is
+ * logged, and the replica halts with {@link CannotApply}.
  */
 final class MachineCalls {
     static final String UPGRADING = "converting the state to the new data format";

@@ -39,7 +39,7 @@ final class OperatorReports {
                 after.commitIndex());
     }
 
-    /** Clients wait for a slow write, so it is named before they ask. */
+    /** Warns of a slow write, because it delays clients. */
     void wrote(long millis) {
         if (millis < SLOW_WRITE_MILLIS) return;
         log.warn(
@@ -48,7 +48,7 @@ final class OperatorReports {
                 millis);
     }
 
-    /** False when the action is no report. */
+    /** Logs a report; returns false for any other action. */
     boolean tell(Action action) {
         if (action instanceof Action.ReportDiscarded a) {
             metrics.discarded(a.entries().count());

@@ -16,21 +16,21 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs a replica while this process owns its data. When that is lost, the replica begins again with
- * the next ownership, and reads its journal, because another process may have written there. The
- * actor stays the same.
+ * Runs a replica while this process owns its data. After losing ownership, the replica waits to
+ * regain it, and replays its journal, because another process may have written to it. The actor
+ * reference stays valid.
  */
 public final class OwnedReplica {
     /** This process owns the replica's data now. */
     private record Owned(DataOwnership.Held held) implements ReplicaMessage {}
 
-    /** Another process has the data; a sentence for people. */
+    /** Another process owns the data; {@code by} is a message for the operator. */
     private record Taken(String by) implements ReplicaMessage {}
 
-    /** This process does not own the data any more, or that is not known. */
+    /** This process no longer owns the data, or cannot be sure that it does. */
     record Lost(String cause) implements ReplicaMessage {}
 
-    /** Has the replica begin again. */
+    /** Thrown to restart the replica. */
     static final class DataLost extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -42,9 +42,9 @@ public final class OwnedReplica {
     private OwnedReplica() {}
 
     /**
-     * @param data the present ownership of the replica's data, or the next one
-     * @param replica with that ownership
-     * @param siblings their group actor is told when another process has the data for good
+     * @param data supplies the current ownership of the replica's data, or the next one
+     * @param replica creates the replica's behavior for an ownership
+     * @param siblings the group actor is notified if another process has taken the data permanently
      */
     public static Behavior<ReplicaMessage> create(
             Supplier<CompletionStage<DataOwnership.Held>> data,
@@ -103,8 +103,8 @@ public final class OwnedReplica {
     }
 
     /**
-     * Of any type: the journal and the snapshot store still answer the replica that was there
-     * before, and these answers are no messages of a replica.
+     * Accepts any type, because the journal and the snapshot store may still respond to the
+     * previous behavior, and their responses are not replica messages.
      */
     private static <T> akka.japi.function.Function<T, Behavior<T>> ignored() {
         return message -> Behaviors.same();

@@ -44,14 +44,12 @@ final class PendingChanges<R> implements PendingWatch {
         }
     }
 
-    /**
-     * Takes the changes of the watch, as many as fit, and moves on. No part is larger than that.
-     */
+    /** Collects as many matching changes as fit into one response, and advances the position. */
     private List<Change<Payload>> take(ChangeHistory.Section<R> section) {
         List<Change<Payload>> told = new ArrayList<>();
         long bytes = 0;
         for (KeptChange<R> kept : section.changes()) {
-            Change<R> change = history.decoded(kept);
+            Change<R> change = kept.change();
             Optional<R> what = watched.apply(change.what());
             if (what.isEmpty()) continue;
             bytes += kept.bytes();

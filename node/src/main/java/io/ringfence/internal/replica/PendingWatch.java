@@ -7,13 +7,13 @@ import java.util.Optional;
 
 /** A watch that waits for something newer than its client has. For one thread at a time. */
 public interface PendingWatch {
-    /** The answer, once there is one. */
+    /** The response, once there is one. */
     Optional<Outcome<Payload>> look();
 
-    /** The answer when the time is over. */
+    /** The response after a timeout. */
     Outcome<Payload> none();
 
-    /** What to ask the other nodes for, if it is gone here. */
+    /** The request for other nodes, if this one no longer has the changes. */
     default Optional<WatchFormat.OfChanges> elsewhere() {
         return Optional.empty();
     }

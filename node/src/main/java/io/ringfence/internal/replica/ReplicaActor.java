@@ -69,12 +69,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/**
- * The actor of one replica. It persists what {@link ReplicaRules} decides, and acts only after
- * that.
- */
+/** The actor of one replica. It persists what {@link ReplicaRules} decides, and only then acts. */
 public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Event, ReplicaState> {
-    /** Actors on this node that receive this replica's news, and what the leader wants of it. */
+    /** The actors on this node that the replica notifies, and the local leader's requests. */
     public record Siblings(
             ActorRef<RouterMessage> router,
             ActorRef<GroupActorMessage> group,
@@ -235,7 +232,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 .build();
     }
 
-    /** All of it from one leader: one write does for all. */
+    /** All messages are from one leader, and share a single write. */
     private Effect<Event, ReplicaState> onDeliver(ReplicaState state, List<Deliver> said) {
         Deliver first = said.get(0);
         if (first.message() instanceof Message.FromLeader m) {
@@ -250,7 +247,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         return carryOut(decision, Optional.of(first.leader()));
     }
 
-    /** Only now is it certain that the group is new: see {@link TypeProblems}. */
+    /** Only a bootstrap makes it certain that the group is new: see {@link TypeProblems}. */
     private boolean refusesBootstrap(ReplicaState state, List<Message> messages) {
         if (!state.log().isEmpty()) return false;
         Optional<String> refusal =
@@ -343,7 +340,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         if (skips && !state.log().isSnapshotMarker(at)) snapshots.stagger();
     }
 
-    /** Durable is not enough: who was superseded while it was stopped says nothing. */
+    /** Proves ownership first: a process that was superseded during a pause must not respond. */
     private void answer(ActorRef<LeaderMessage> to, Response answer) {
         storage.ownership().prove(() -> to.tell(new LeaderMessage.Answered(answer)));
     }
@@ -351,7 +348,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private void show(ReplicaState state) {
         EntryId applied = applier.applied();
         EntryId last = state.log().lastId();
-        // The state machine may be ahead of the log. Readers see what both have.
+        // The state machine may be ahead of the log. Readers see the lower of the two positions.
         if (applied.index().isAfter(last.index())) applied = last;
         shared.published().replica(new PublishedState.View(state, volatileState, applied));
     }
@@ -375,7 +372,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         return decide(state, new Local.SnapshotLost(m.snapshot(), m.reason()));
     }
 
-    /** The sender of an open stream leads, so this node's clients are sent there. */
+    /** A new stream's sender is the leader, so this node's requests are routed to it. */
     private void keep(VolatileState now, Optional<ActorRef<LeaderMessage>> leader) {
         boolean another = now.leader().isPresent() && !now.leader().equals(volatileState.leader());
         volatileState = now;
@@ -416,9 +413,9 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     }
 
     /**
-     * A restart keeps this object, so the volatile state is reset here. It also cancels the actor's
-     * timers. Without a new one no time would pass for the rules, and the last leader would count
-     * as alive for ever.
+     * A restart keeps this object, so the volatile state is reset here. A restart also cancels the
+     * actor's timers. Without a new timer no time would pass for the rules, and the last leader
+     * would count as alive for ever.
      */
     private void onRecovered(ReplicaState state) {
         ticks.begin();
@@ -430,7 +427,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         decision.actions().forEach(action -> perform(state, action, Optional.empty()));
         show(state);
         context.getLog().info("recovered: {}", ReplicaLines.replica(state, volatileState));
-        // Answers name the incarnation, so a replica without one does not answer.
+        // Responses carry the incarnation, so the inbox stays closed until there is one.
         if (state.incarnation().isEmpty()) {
             context.getSelf().tell(new Begin(new Local.Start(UUID.randomUUID().toString())));
         } else {
@@ -455,7 +452,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         siblings.group().tell(new GroupActorMessage.RecoveryFailed(failed.getFailure()));
     }
 
-    /** It begins again after a pause, by reading its journal: what was in hand may be written. */
+    /** The actor restarts after a backoff and replays its journal: the write may have succeeded. */
     private void onJournalFailed() {
         inbox.recover();
         volatileState = VolatileState.NONE;

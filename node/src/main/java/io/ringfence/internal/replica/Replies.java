@@ -28,7 +28,7 @@ record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors 
     /**
      * The result of a session's command.
      *
-     * @param what the same on every replica, because they compare it
+     * @param what must be equal on every replica, because it is part of the compared state
      * @param first the first response, which may say more about a failure
      */
     record Kept(Remembered what, Outcome<Payload> first) {}

@@ -9,8 +9,8 @@ import java.util.Optional;
  * The outcome of a command.
  *
  * @param result null when it failed, or was not executed
- * @param thrown by the machine
- * @param told the outcome when the session decided it
+ * @param thrown by the state machine
+ * @param told the final outcome, if it is already known, for example from the session
  */
 record Reply<R>(
         EntryId entry, R result, Optional<Throwable> thrown, Optional<Outcome<Payload>> told) {

@@ -39,13 +39,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A replica's access to its chunk store, off the actor's thread. Operations run in the order of the
- * calls, and are retried while the database is away.
+ * calls, and are retried while the database is unavailable.
  */
 final class SnapshotChunks {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotChunks.class);
     private static final long RETRY_MILLIS = 500;
 
-    /** Between two lines of the log about the same work: a minute. */
+    /** Retries between two warnings about the same operation: one minute. */
     private static final int LOGGED_EVERY = 120;
 
     private final ReplicaId replica;
@@ -59,7 +59,7 @@ final class SnapshotChunks {
     /**
      * @param opening opens the store, and may block
      * @param executor with threads that may block
-     * @param tell gives results to the replica's rules; thread-safe
+     * @param tell passes results to the replica's rules; thread-safe
      */
     SnapshotChunks(
             ReplicaId replica,
@@ -79,7 +79,6 @@ final class SnapshotChunks {
         report("removing drafts", s -> s.list().thenCompose(held -> keepOnly(s, held)));
     }
 
-    /** Those of the replica with that actor. */
     static SnapshotChunks of(
             ActorContext<ReplicaMessage> context, GroupContext shared, Storage storage) {
         ActorRef<ReplicaMessage> self = context.getSelf();
@@ -89,12 +88,12 @@ final class SnapshotChunks {
                         storage.chunks(),
                         context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()),
                         message -> self.tell(new ReplicaMessage.Tell(message)));
-        // The threads of the actor system end before its actors are known to have ended.
+        // The actor system's threads may stop before the actor gets to close the store.
         context.getSystem().getWhenTerminated().thenRun(chunks::close);
         return chunks;
     }
 
-    /** This failure says nothing about any snapshot. */
+    /** Wraps the failure, so that it is not mistaken for a damaged snapshot. */
     private static ChunkStore unopened(Throwable failure) {
         Throwable cause = cause(failure);
         throw new IllegalStateException("the chunk store cannot be opened: " + cause, cause);
@@ -105,8 +104,8 @@ final class SnapshotChunks {
     }
 
     /**
-     * Writes the records of a state, after all earlier requests are done, so that nothing is
-     * removed that was written later. Cancelling the future ends it. Other requests do not wait.
+     * Writes a snapshot once all earlier requests are done, so that an earlier removal cannot
+     * delete its chunks. Cancelling the future aborts the write. Other requests do not wait for it.
      */
     CompletableFuture<ChunkedSnapshot> write(EntryId at, Supplier<SnapshotRecords> records) {
         CompletableFuture<ChunkedSnapshot> result = new CompletableFuture<>();
@@ -133,8 +132,8 @@ final class SnapshotChunks {
     }
 
     /**
-     * Reads a snapshot back on a thread that may block, and again while the database is down. Other
-     * requests do not wait. Thread-safe.
+     * Reads a snapshot back on a thread that may block, and retries while the database is down.
+     * Other requests do not wait. Thread-safe.
      */
     <T> CompletionStage<T> verify(
             ChunkedSnapshot snapshot,
@@ -166,7 +165,7 @@ final class SnapshotChunks {
                                 executor));
     }
 
-    /** True when what was written is not there any more; no other failure is the disk's. */
+    /** Whether stored chunks are corrupt or missing. No other failure counts as disk damage. */
     static boolean isDamage(Throwable failure) {
         Throwable cause = cause(failure);
         return cause instanceof ChunkFailure.Corrupt || cause instanceof ChunkFailure.Missing;
@@ -207,7 +206,7 @@ final class SnapshotChunks {
                 done -> new Local.ChunkStored(id, chunk));
     }
 
-    /** Whether the snapshot is whole, and what its name says. */
+    /** Checks that the snapshot is complete, and matches the digest in its id. */
     void check(Snapshot snapshot) {
         then(
                 "checking a snapshot",
@@ -218,7 +217,7 @@ final class SnapshotChunks {
     /**
      * Like {@link #check}, and decodes the state if the heap has room for it.
      *
-     * @param undecodable gets the codec's failure, and then the rules get no result from here
+     * @param undecodable receives the codec's failure, in which case no result is sent to the rules
      */
     void checkAndDecode(
             Snapshot snapshot, SnapshotCodec<?> codec, Consumer<Throwable> undecodable) {
@@ -277,16 +276,13 @@ final class SnapshotChunks {
                 replica, m.term(), m.leader(), m.snapshot(), m.chunk(), cause(failure).toString());
     }
 
-    /** The replica has ended, or begins again with other data. Waits for nothing. */
+    /** The replica has stopped, or restarts with other data. Does not block. */
     void end() {
         closed = true;
         store.thenAcceptAsync(this::closeOnce, executor);
     }
 
-    /**
-     * The actor system has ended, and its threads; a store that is just being opened is closed
-     * then.
-     */
+    /** The actor system's threads are gone. Closes the store now, or as soon as it is open. */
     void close() {
         closed = true;
         store.thenAccept(this::closeOnce);
@@ -296,7 +292,7 @@ final class SnapshotChunks {
         if (!storeClosed.getAndSet(true)) opened.close();
     }
 
-    /** Runs after all earlier requests, and repeats while the database is away. */
+    /** Runs after all earlier requests, and retries while the database is unavailable. */
     private <T> CompletionStage<T> inTurn(
             String what, Function<ChunkStore, CompletionStage<T>> work) {
         CompletionStage<T> done =
@@ -307,7 +303,7 @@ final class SnapshotChunks {
         return done;
     }
 
-    /** Other errors are not repeated. */
+    /** Retries only while the database is unavailable; any other error fails the future. */
     private <T> CompletableFuture<T> persistently(String what, Supplier<CompletionStage<T>> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         attempt(what, work, result, 0);

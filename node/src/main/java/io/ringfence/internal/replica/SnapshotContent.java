@@ -6,7 +6,7 @@ import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.session.Sessions;
 
 /**
- * The replicated state at one entry, with the codec that writes it. Its parts are values, so
+ * The replicated state at one entry, with the codec that writes it. Its parts are immutable, so
  * entries that are applied later do not change them.
  *
  * @param version the active state machine version at that entry

@@ -32,7 +32,7 @@ final class SnapshotFailures {
                         + " the JVM more heap (-Xmx)");
     }
 
-    /** Of a snapshot from another replica. */
+    /** For a snapshot from another replica. */
     static SnapshotFailure unreadable(EntryId at, Throwable cause) {
         return new SnapshotFailure(
                 at,

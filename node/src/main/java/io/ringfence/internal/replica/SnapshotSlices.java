@@ -20,9 +20,7 @@ final class SnapshotSlices {
 
     private SnapshotSlices() {}
 
-    /**
-     * @throws SnapshotVerifier.Unverifiable when a slice cannot be decoded, or does not fit
-     */
+    /** Throws {@link SnapshotVerifier.Unverifiable} if a slice is undecodable, or too large. */
     static void decode(SnapshotCodec<?> codec, Iterator<byte[]> records, HeapRoom room) {
         List<byte[]> header = take(records, HEADER_RECORDS, room);
         do {

@@ -77,7 +77,7 @@ final class SnapshotTaker {
         held = false;
     }
 
-    /** One at a time, and then the newest of those that were requested meanwhile. */
+    /** Starts the most recently requested snapshot, unless one is in progress or on hold. */
     void writeNext() {
         if (held || next.isEmpty() || !ended.isDone()) return;
         Request request = next.get();

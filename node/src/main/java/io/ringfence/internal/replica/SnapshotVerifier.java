@@ -40,7 +40,7 @@ final class SnapshotVerifier {
      * @param readers each one reads the snapshot from its start
      * @param bytes the size of the snapshot
      * @param room the room that the heap has at the time of the call
-     * @param cancelled asked before each record
+     * @param cancelled polled before each record
      */
     SnapshotVerifier(
             Supplier<SnapshotReader> readers,
@@ -135,7 +135,7 @@ final class SnapshotVerifier {
             reader.throwIfFailed();
             throw e;
         }
-        // The reader checks the digest of the whole with the last chunk.
+        // The reader checks the overall digest when it reaches the last chunk.
         while (records.hasNext()) records.next();
     }
 

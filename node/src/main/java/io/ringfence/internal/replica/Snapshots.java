@@ -40,7 +40,7 @@ final class Snapshots {
     private final SnapshotChunks chunks;
     private final Applier<?, ?, ?> applier;
 
-    /** This replica asks itself for them, so that the rules keep the snapshot meanwhile. */
+    /** Local chunk reads. They go through the rules, so that the snapshot is pinned meanwhile. */
     private final Map<Part, CompletableFuture<Payload>> readers = new ConcurrentHashMap<>();
 
     private record Part(SnapshotId snapshot, int chunk) {}
@@ -70,7 +70,7 @@ final class Snapshots {
         context.scheduleOnce(pause, context.getSelf(), new ReplicaMessage.SnapshotDue());
     }
 
-    /** The request for a chunk, whose answer is for that reader. */
+    /** Registers a local reader, and returns the request that fetches its chunk. */
     Message asked(ReplicaMessage.ReadChunk m) {
         readers.computeIfAbsent(
                         new Part(m.snapshot(), m.chunk()), part -> new CompletableFuture<>())
@@ -115,16 +115,15 @@ final class Snapshots {
             send(a.to(), a.message());
         } else if (action instanceof Action.SendChunk a) {
             ReplicaId to = a.asked().from();
-            chunks.piece(a.asked())
-                    .thenAccept(snapshotChunkMessage -> send(to, snapshotChunkMessage));
+            chunks.piece(a.asked()).thenAccept(message -> send(to, message));
         } else {
             throw new AssertionError("no way to do " + action);
         }
     }
 
     /**
-     * A received snapshot replaces the replica's own snapshots and log, so it is decoded first. Not
-     * so one of a later version: the replica stores that one, and its state machine halts.
+     * A received snapshot replaces the replica's own snapshots and log, so it is decoded first. One
+     * of a later version is not decoded: the replica stores it, and its state machine halts.
      */
     private void check(ReplicaState state, Snapshot snapshot) {
         LogPosition at = snapshot.position();
@@ -141,19 +140,19 @@ final class Snapshots {
                 cause -> self.tell(new ReplicaMessage.Undecodable(snapshot.id(), cause)));
     }
 
-    /** The rules fetch a snapshot again at once when they learn of a flaw, so they learn late. */
+    /** Reports to the rules with a delay, because they fetch a flawed snapshot again at once. */
     void on(ReplicaMessage.Undecodable m) {
         report(SnapshotFailures.unreadable(m.snapshot().at(), m.cause()), m.cause());
         later(new Local.SnapshotChecked(m.snapshot(), Optional.of("it cannot be decoded")));
     }
 
-    /** The rules never learn of that snapshot, so the log stays. */
+    /** The rules never learn of a failed snapshot, so the log is not compacted. */
     void on(ReplicaState state, ReplicaMessage.Unwritten m) {
         if (!applier.isCurrent(m.beginning())) return;
         m.stored().filter(id -> !state.snapshots().ids().contains(id)).ifPresent(chunks::drop);
         report(m.failure(), m.cause());
         applier.taker().writeNext();
-        // Without this very one its group cannot be founded.
+        // A recovery source retries, because its group cannot be bootstrapped without the snapshot.
         if (state.beginsAs().isPresent()) later(new Local.Recovered());
     }
 
@@ -168,20 +167,14 @@ final class Snapshots {
         context.scheduleOnce(shared.settings().restartMax(), context.getSelf(), tell);
     }
 
-    /** On any thread; a piece that is lost is asked for again. */
-    private void send(ReplicaId to, SnapshotChunkMessage snapshotChunkMessage) {
+    /** Thread-safe. A lost chunk is requested again. */
+    private void send(ReplicaId to, SnapshotChunkMessage message) {
         if (to.equals(shared.replica())) {
-            hand(snapshotChunkMessage);
+            hand(message);
             return;
         }
-        shared.metrics().replica().sent(snapshotChunkMessage);
-        GroupNodes.of(system, shared)
-                .node(to)
-                .ifPresent(
-                        node ->
-                                node.replica()
-                                        .tell(
-                                                new ReplicaMessage.DeliverChunk(
-                                                        snapshotChunkMessage)));
+        shared.metrics().replica().sent(message);
+        ReplicaMessage delivery = new ReplicaMessage.DeliverChunk(message);
+        GroupNodes.of(system, shared).node(to).ifPresent(node -> node.replica().tell(delivery));
     }
 }

@@ -23,11 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * A replica that no node runs, opened by its operator. It is read from its journal in an actor
- * system without a cluster. It has no state machine and sends nothing. The usual rules decide on
- * what it is told, and the result is written as a node would write it.
+ * A stopped replica, opened by an operator. It is read from its journal in an actor system without
+ * a cluster. It has no state machine and sends nothing. The usual rules handle its messages, and
+ * the resulting events are written as a node would write them.
  *
- * <p>Nothing here keeps a node from running the replica: who opens it holds its data directory.
+ * <p>This class does not keep a node from running the replica: the caller must lock the data
+ * directory.
  */
 public final class StoppedReplica implements AutoCloseable {
     private static final String SYSTEM = "ringfence-stopped";
@@ -43,7 +44,7 @@ public final class StoppedReplica implements AutoCloseable {
     }
 
     /**
-     * Begins to read the journal.
+     * Starts to read the journal.
      *
      * @param config with the replica's journal, as from {@link Journal#configure}, and without a
      *     cluster
@@ -58,7 +59,7 @@ public final class StoppedReplica implements AutoCloseable {
         return opened;
     }
 
-    /** Fails the future when the actor system ends. */
+    /** Fails the future when the actor system terminates. */
     private void endsWithTheSystem(CompletableFuture<ReplicaState> waiting) {
         system.getWhenTerminated()
                 .thenRun(
@@ -70,16 +71,16 @@ public final class StoppedReplica implements AutoCloseable {
     /**
      * The state of the replica. Blocks until its journal was read.
      *
-     * @throws CompletionException when that cannot be read
+     * @throws CompletionException if the journal cannot be read
      */
     public ReplicaState state() {
         return recovered.join();
     }
 
     /**
-     * Lets the rules decide on that, and returns what the replica remembers when it is durable.
+     * Passes a message to the rules, and returns the replica's state once the events are durable.
      *
-     * @throws CompletionException when it may be written or not
+     * @throws CompletionException if it is unknown whether the events were written
      */
     public ReplicaState tell(Local message) {
         CompletableFuture<ReplicaState> written = new CompletableFuture<>();
@@ -88,7 +89,7 @@ public final class StoppedReplica implements AutoCloseable {
         return written.join();
     }
 
-    /** Ends the actor system, and waits for its end. */
+    /** Terminates the actor system, and waits for that. */
     @Override
     public void close() {
         system.terminate();

@@ -8,10 +8,10 @@ import io.ringfence.persistence.Retention;
 import java.util.function.Supplier;
 
 /**
- * Where a replica's events are kept, and the chunks of its snapshots.
+ * Where a replica's events and snapshot chunks are stored.
  *
- * @param chunks opens the store of these; waits
- * @param ownership whether all that is this process's
+ * @param chunks opens the chunk store, and may block
+ * @param ownership proves that this process owns the data
  */
 public record Storage(
         String persistenceId,

@@ -16,11 +16,9 @@ import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.concurrent.CompletionException;
 
-/** What a replica has in its journal, before it runs. */
+/** Reads a replica's persistent state before the replica starts. */
 public final class StoredState {
-    /**
-     * No cluster, and nothing that the application starts in its own actor system, or at its end.
-     */
+    /** No cluster, none of the application's Akka extensions, and no effect on JVM shutdown. */
     private static final Config ALONE =
             ConfigFactory.parseString(
                     """
@@ -37,18 +35,14 @@ public final class StoredState {
      * Reads the journal of the replica, which must not run. Blocks.
      *
      * @param settings of the node's actor system
-     * @throws CompletionException when that cannot be read
+     * @throws CompletionException if the journal cannot be read
      */
     public static ReplicaState read(
             String group, ReplicaId replica, Config settings, Database database) {
         return read(group, replica, Journal.configure(settings, database, group, replica));
     }
 
-    /**
-     * The same with settings that have the replica's journal.
-     *
-     * @throws CompletionException when that cannot be read
-     */
+    /** Like the other overload, for settings that already configure the replica's journal. */
     public static ReplicaState read(String group, ReplicaId replica, Config settings) {
         Config config = ALONE.withFallback(settings);
         try (StoppedReplica stopped = StoppedReplica.open(config, group, replica)) {
@@ -57,8 +51,8 @@ public final class StoredState {
     }
 
     /**
-     * Refuses to start a replica whose log or snapshots have more in one piece than nodes can send
-     * with these settings. It would be dropped in silence, over and over.
+     * Prevents the start of a replica that has an entry or a snapshot chunk larger than the frame
+     * size. Akka would silently drop it on every retransmission.
      *
      * @throws StartupException which says what to set
      */
@@ -78,7 +72,7 @@ public final class StoredState {
                         .formatted(GuestConfig.FRAME, frame, replica, group, needed));
     }
 
-    /** In bytes, without what surrounds it in a message. */
+    /** The size in bytes of the largest entry or snapshot chunk, without the message envelope. */
     static long largest(ReplicaState state) {
         Log log = state.log();
         long largest = 0;

@@ -10,8 +10,8 @@ final class UnreadableState extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param written the version of the records that the snapshot has
-     * @param known the version that the machine here writes
+     * @param written the codec version that wrote the snapshot
+     * @param known the codec version of this node
      */
     UnreadableState(int written, int known, Throwable cause) {
         super(
@@ -33,7 +33,6 @@ final class UnreadableState extends RuntimeException {
                 + (written == known ? "" : versions);
     }
 
-    /** People see only the message. */
     @SuppressWarnings("OverrideThrowableToString") // people are shown the message alone
     @Override
     public String toString() {

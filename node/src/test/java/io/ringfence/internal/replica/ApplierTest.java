@@ -42,7 +42,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of the machine's state while another one is read, and of a halted replica. */
+/** The state during a restore, and the behavior of a halted replica. */
 class ApplierTest {
     private static final ReplicaId R1 = ReplicaId.of("r1");
     private static final int COLLECTIONS_MAX = 10;
@@ -96,7 +96,7 @@ class ApplierTest {
         if (!restoring) return state;
         for (int i = 0; i < COLLECTIONS_MAX && !last.refersTo(null); i++) System.gc();
         alone = last.refersTo(null);
-        // An object of its own, which nobody else has.
+        // A distinct object with no other references.
         Long fresh = Long.valueOf(1_000_000 + state);
         last = new WeakReference<>(fresh);
         return fresh;
@@ -112,7 +112,7 @@ class ApplierTest {
     }
 
     @Test
-    void theStateBeforeIsLetGoOfBeforeTheNextIsRead() {
+    void theOldStateIsReleasedBeforeTheNextIsRead() {
         applier.takeSnapshot(new LogPosition(EntryId.of(1, 1), 0, 0, List.of()));
         ReplicaMessage.Taken taken = replica.expectMessageClass(ReplicaMessage.Taken.class);
         Snapshot snapshot = ((Local.SnapshotWritten) taken.message()).snapshot();
@@ -181,7 +181,7 @@ class ApplierTest {
         assertThat(digests(applier, log)).isEqualTo(inTurn);
     }
 
-    /** As the rules ask for them after the write: at every second entry. */
+    /** The digests that the rules request after the write: at every second entry. */
     private List<Message> digests(Applier<?, ?, ?> applying, Log log) {
         List<Message> taken = new ArrayList<>();
         for (long index = 2; index <= 8; index += 2) {
@@ -192,7 +192,7 @@ class ApplierTest {
         return taken;
     }
 
-    /** Of an unknown version. Its entries share their bytes, and so take little heap. */
+    /** A log of an unknown version. Its entries share their bytes, and so take little heap. */
     private static Log haltingLog(long bytes) {
         Content command = new Content.Command(Payload.wrap(new byte[1 << 20]));
         List<Entry> entries = new ArrayList<>();

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a replica keeps of changes, and tells of them. */
+/** Which changes a replica keeps, and delivers to watches. */
 class ChangeHistoryTest {
     private static final long ROOM_FOR_THREE = 3 * (ChangeHistory.OVERHEAD_BYTES + 1);
 
@@ -38,12 +38,12 @@ class ChangeHistoryTest {
         machine.apply(entry(1, index, command));
     }
 
-    /** The indexes of what is told to who watches from there on, as long as there is any. */
+    /** The indexes of all changes that a watch from that index receives. */
     private List<Long> told(String query, long from) {
         ChangeHistory.Section<Long> section = history.read(Index.of(from));
         assertThat(section.first()).isLessThanOrEqualTo(Index.of(from));
         return section.changes().stream()
-                .map(history::decoded)
+                .map(KeptChange::change)
                 .filter(change -> new Counter().watched(query).apply(change.what()).isPresent())
                 .map(change -> change.at().index().value())
                 .toList();
@@ -62,7 +62,7 @@ class ChangeHistoryTest {
     }
 
     @Test
-    void whatIsAppliedIsToldOnceItIsAllApplied() {
+    void changesAreVisibleOnlyOncePublished() {
         apply(1, "1");
         assertThat(told("get", 1)).isEmpty();
         apply(2, "1");
@@ -73,7 +73,7 @@ class ChangeHistoryTest {
     }
 
     @Test
-    void whatChangesNothingIsNoChange() {
+    void aCommandWithoutEffectHasNoChange() {
         apply(1, "0");
         apply(2, "x");
         machine.apply(Entry.of(EntryId.of(1, 3), 1, new Content.NoOp()));
@@ -83,7 +83,7 @@ class ChangeHistoryTest {
     }
 
     @Test
-    void theOldestGoesWhenThereIsNoRoom() {
+    void theOldestChangeIsEvictedAtTheLimit() {
         for (int index = 1; index <= 4; index++) apply(index, "1");
         machine.tellChanges();
         assertThat(told("get", 2)).containsExactly(2L, 3L, 4L);
@@ -92,7 +92,7 @@ class ChangeHistoryTest {
     }
 
     @Test
-    void theLastOnesAreFoundAfterAnyNumberHasGone() {
+    void theNewestChangesAreFoundAfterAnyNumberOfEvictions() {
         for (long index = 10; index <= 200; index += 10) {
             apply(index, index % 20 == 0 ? "-1" : "1");
             machine.tellChanges();
@@ -103,8 +103,8 @@ class ChangeHistoryTest {
     }
 
     @Test
-    @DisplayName("C7 who is overtaken by more than is kept is told so, not given the rest")
-    void whoIsOvertakenIsToldSo() {
+    @DisplayName("C7 a watch that falls too far behind is notified, and does not skip changes")
+    void aWatchThatFallsBehindIsNotified() {
         PendingWatch pendingWatch = news(1);
         assertThat(pendingWatch.look()).isEmpty();
         for (int index = 1; index <= 4; index++) apply(index, "1");
@@ -112,8 +112,8 @@ class ChangeHistoryTest {
     }
 
     @Test
-    @DisplayName("C7 a snapshot that covers what is watched for is no silent gap")
-    void whatASnapshotCoversIsGone() {
+    @DisplayName("C7 a snapshot that covers watched changes leaves no silent gap")
+    void changesCoveredByASnapshotAreGone() {
         PendingWatch behind = news(7);
         PendingWatch at = news(8);
         history.begin(EntryId.of(1, 7));
@@ -125,7 +125,7 @@ class ChangeHistoryTest {
     }
 
     @Test
-    void whoIsAheadOfTheReplicaWaitsForIt() {
+    void aWatchAheadOfTheReplicaWaits() {
         PendingWatch pendingWatch = news(2);
         apply(1, "1");
         machine.tellChanges();
@@ -136,7 +136,7 @@ class ChangeHistoryTest {
     }
 
     @Test
-    void aChangeThatCannotBeToldIsNoSilentGap() {
+    void aChangeThatCannotBeSentLeavesNoSilentGap() {
         apply(1, "1");
         apply(2, "1000");
         apply(3, "-1000");
@@ -154,7 +154,7 @@ class ChangeHistoryTest {
     }
 
     @Test
-    void oneReadTakesNoMoreThanAFew() {
+    void oneReadReturnsALimitedNumberOfChanges() {
         ChangeHistory<Long> large = new ChangeHistory<>(new Counter().codec(), 100, () -> 1 << 20);
         int count = ChangeHistory.READ_MAX + 1;
         for (int i = 1; i <= count; i++) {
@@ -169,7 +169,7 @@ class ChangeHistoryTest {
     }
 
     @Test
-    void whoReadsIsToldThatThereIsMore() {
+    void theReaderIsNotifiedOfNewChanges() {
         AtomicInteger told = new AtomicInteger();
         history.reader(told::incrementAndGet);
         apply(1, "1");

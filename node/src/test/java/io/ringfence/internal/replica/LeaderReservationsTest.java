@@ -26,7 +26,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a leader's home gives away, of the timestamps that the leader reserved. */
+/** How the local replica hands out the timestamps that its leader reserved. */
 class LeaderReservationsTest {
     private static final long CLOCK = 5_000;
 
@@ -63,7 +63,7 @@ class LeaderReservationsTest {
         return ((Taken) TimestampOracle.codec().decodeReply(reply)).first();
     }
 
-    /** What the machine makes of it, once it is committed. */
+    /** The state machine's outcome for the command, once it is committed. */
     private Outcome<Payload> applied(Payload command) {
         EntryId id = EntryId.of(1, ++index);
         Entry entry = Entry.of(id, CLOCK, new Content.Command(command));
@@ -86,7 +86,7 @@ class LeaderReservationsTest {
     }
 
     @Test
-    void theFirstOnesWaitForOneCommand() {
+    void theFirstQueriesWaitForOneCommand() {
         begin(1);
         assertThat(given(1)).isEmpty();
         assertThat(given(2)).isEmpty();
@@ -103,7 +103,7 @@ class LeaderReservationsTest {
     }
 
     @Test
-    @DisplayName("C8 what an older epoch reserved is not given in a newer one")
+    @DisplayName("C8 an older epoch's reservation is not used in a newer one")
     void eachEpochReservesItsOwn() {
         begin(1);
         fill();
@@ -114,8 +114,8 @@ class LeaderReservationsTest {
     }
 
     @Test
-    @DisplayName("C8 nor is what an older epoch asked for and got too late")
-    void whatAnOlderEpochAskedForIsNotItsOwn() {
+    @DisplayName("C8 a reservation that an older epoch requested is ignored when it arrives late")
+    void anOlderEpochsLateReservationIsIgnored() {
         begin(1);
         assertThat(given(1)).isEmpty();
         LeaderMessage.Submit late = submitted();
@@ -126,13 +126,13 @@ class LeaderReservationsTest {
     }
 
     @Test
-    void whoWaitsIsToldWhyNothingWasReserved() {
+    void waitingQueriesLearnWhyNothingWasReserved() {
         begin(1);
         assertThat(given(1)).isEmpty();
         Rejection full = new Rejection.Overloaded(7);
         assertThat(settle(submitted(), new Outcome.Rejected<>(full))).isEmpty();
         assertThat(given(2)).isEmpty();
-        // Whether the command is applied or not, nobody has what it reserves.
+        // Whether the command is applied or not, its timestamps are never handed out.
         assertThat(settle(submitted(), new Outcome.Unknown<>("superseded"))).isEmpty();
         assertThat(answers.getAllReceived())
                 .containsExactly(
@@ -142,7 +142,7 @@ class LeaderReservationsTest {
     }
 
     @Test
-    void anAnswerThatIsNoneReservesNothing() {
+    void anInvalidReplyReservesNothing() {
         begin(1);
         assertThat(given(1)).isEmpty();
         EntryId at = EntryId.of(1, 1);
@@ -153,7 +153,7 @@ class LeaderReservationsTest {
     }
 
     @Test
-    void whoWaitedWhenTheReplicaBeganAgainAsksAnew() {
+    void waitingQueriesRunAgainAfterAReset() {
         begin(1);
         assertThat(given(1)).isEmpty();
         submitted();
@@ -164,8 +164,8 @@ class LeaderReservationsTest {
     }
 
     @Test
-    @DisplayName("C8 a replica that answers by itself gives no timestamps")
-    void withoutALeaderNothingIsGiven() {
+    @DisplayName("C8 a replica that serves a read by itself issues no timestamps")
+    void withoutALeaderNoTimestampIsIssued() {
         begin(1);
         fill();
         assertThat(ask(2, OptionalLong.empty()).orElseThrow().toString())

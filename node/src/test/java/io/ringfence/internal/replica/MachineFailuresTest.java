@@ -79,7 +79,7 @@ class MachineFailuresTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void whatIsThrownOnTheLeaderRejectsTheCommand(Throwable thrown) {
+    void anythingThrownOnTheLeaderRejectsTheCommand(Throwable thrown) {
         for (String method :
                 List.of("decodeCommand", "decide", "encode", "decode", "apply", "encodeReply")) {
             failure(decidedWith(events, () -> faults.throwIn(method, thrown)));
@@ -99,7 +99,7 @@ class MachineFailuresTest {
 
     @ParameterizedTest
     @MethodSource("deterministic")
-    void whatApplyThrowsOnEveryReplicaRejectsTheCommand(Throwable thrown) {
+    void aDeterministicFailureOfApplyRejectsTheCommand(Throwable thrown) {
         faults.throwIn("apply", thrown);
         failure(commands.submit("5"));
         failure(commands.apply(commands.inSession(1, "5")));
@@ -135,7 +135,7 @@ class MachineFailuresTest {
 
     @ParameterizedTest
     @MethodSource("ofOneJvm")
-    void whatOnlyOneJvmMayThrowHaltsTheReplica(Throwable thrown) {
+    void aJvmSpecificErrorHaltsTheReplica(Throwable thrown) {
         Entry decided = replicated(events.decide(events.inSession(1, "5")));
         for (String method : List.of("decodeCommand", "apply", "encodeReply", "decode")) {
             faults.throwIn(method, thrown);
@@ -206,7 +206,7 @@ class MachineFailuresTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void whatAQueryThrowsRejectsIt(Throwable thrown) {
+    void aQueryThatThrowsIsRejected(Throwable thrown) {
         for (String method : List.of("decodeCommand", "query", "encodeReply")) {
             faults.throwIn(method, thrown);
             failure(commands.machine().query(Payload.utf8("get")));
@@ -225,7 +225,7 @@ class MachineFailuresTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void whatChangeThrowsEndsOnlyTheWatches(Throwable thrown) {
+    void aFailureOfChangeEndsOnlyTheWatches(Throwable thrown) {
         faults.throwIn("change", thrown);
         for (MachineDriver<Long, String, Long> group : List.of(commands, events)) {
             assertThat(group.submit("5")).isInstanceOf(Outcome.Done.class);
@@ -255,7 +255,7 @@ class MachineFailuresTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void whatAReservationThrowsRejectsTheQuery(Throwable thrown) {
+    void aReservationThatThrowsRejectsTheQuery(Throwable thrown) {
         for (String method :
                 List.of("reservation", "use", "encodeCommand", "decodeReply", "plus")) {
             faults.throwIn(method, thrown);

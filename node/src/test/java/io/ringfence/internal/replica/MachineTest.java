@@ -30,7 +30,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The user's state machine at one place of the log. */
+/** The user's state machine at one position of the log. */
 class MachineTest {
     private final Machine<Long, String, Long> machine = Machines.of(new Counter(true), 3);
 
@@ -50,15 +50,16 @@ class MachineTest {
     }
 
     @Test
-    void anEntryThatIsNoCommandDoesNotReachTheMachine() {
+    void onlyCommandsReachTheMachine() {
         Entry fence = Entry.of(EntryId.of(1, 1), 1, new Content.NoOp());
         assertThat(machine.apply(fence)).isEmpty();
         assertThat(machine.applied()).isEqualTo(fence.id());
     }
 
     @Test
-    @DisplayName("C11 what the machine throws is its answer, and the state stays as it was")
-    void anExceptionIsAnAnswer() {
+    @DisplayName(
+            "C11 an exception from the state machine is the result, and the state is unchanged")
+    void anExceptionIsTheCommandsResult() {
         apply(entry(1, 1, "7"));
         assertThat(apply(entry(1, 2, "x"))).isEqualTo(failed("For input string: \"x\""));
         assertThat(machine.query(Payload.utf8("get")))
@@ -66,13 +67,13 @@ class MachineTest {
     }
 
     @Test
-    void anErrorOfTheJvmIsNoAnswer() {
+    void aJvmErrorIsNotAResult() {
         assertThatThrownBy(() -> machine.apply(entry(1, 1, "error")))
                 .isInstanceOf(CannotApply.class);
     }
 
     @Test
-    void aReplyOverTheLimitIsNoRejectionForTheCommandIsApplied() {
+    void anOversizedReplyIsNotARejectionBecauseTheCommandIsApplied() {
         assertThat(apply(entry(1, 1, "1234"))).isInstanceOf(Outcome.Unknown.class);
         assertThat(machine.query(Payload.utf8("get")))
                 .isEqualTo(failed("the answer of 4 bytes is larger than a reply may be, 3"));
@@ -84,7 +85,7 @@ class MachineTest {
     }
 
     @Test
-    void anewItIsBeforeItsFirstEntry() {
+    void aNewInstanceIsBeforeTheFirstEntry() {
         apply(entry(1, 1, "7"));
         assertThat(machine.anew().applied()).isEqualTo(EntryId.ZERO);
         assertThat(machine.anew().query(Payload.utf8("get")))
@@ -111,7 +112,8 @@ class MachineTest {
     }
 
     @Test
-    @DisplayName("C1 a command of a session that comes again is answered as before, not executed")
+    @DisplayName(
+            "C1 a retried command of a session gets its first reply, and is not executed again")
     void aCommandOfASessionIsExecutedOnce() {
         assertThat(apply(opening(1, 0))).isInstanceOf(Outcome.Done.class);
         Outcome<Payload> first = apply(inSession(2, 1, 1, "7"));
@@ -122,8 +124,8 @@ class MachineTest {
     }
 
     @Test
-    @DisplayName("C1 C11 what the machine threw is remembered, too")
-    void whatTheMachineThrewIsRemembered() {
+    @DisplayName("C1 C11 the session also remembers an exception from the state machine")
+    void anExceptionIsRemembered() {
         apply(opening(1, 0));
         assertThat(apply(inSession(2, 1, 1, "x"))).isEqualTo(failed("For input string: \"x\""));
         assertThat(apply(inSession(3, 2, 1, "7"))).isEqualTo(failed("For input string: \"x\""));
@@ -168,8 +170,8 @@ class MachineTest {
     }
 
     @Test
-    @DisplayName("E9 a command that nobody could read has failed, and stops no replica")
-    void anUnreadableCommandHasFailedWhereNoVersionCounts() {
+    @DisplayName("E9 a command that no replica can read fails, and halts no replica")
+    void anUnreadableCommandFailsWithoutAnActiveVersion() {
         Machine<Long, Long, Long> sum = numbers();
         assertThat(sum.outcome(sum.apply(entry(1, 1, "x")).orElseThrow()))
                 .isInstanceOf(Outcome.Rejected.class);
@@ -178,7 +180,7 @@ class MachineTest {
 
     @Test
     @DisplayName("E2 a command of a later release is not applied, and nothing after it")
-    void anUnreadableCommandIsOfALaterReleaseWhereAVersionCounts() {
+    void anUnreadableCommandHaltsTheReplicaWithAnActiveVersion() {
         Machine<Long, Long, Long> sum = numbers();
         sum.apply(raised(1, 1));
         Digest before = sum.chain();
@@ -188,8 +190,8 @@ class MachineTest {
     }
 
     @Test
-    @DisplayName("E4 a command counts by the version before it in the log")
-    void aCommandCountsByTheVersionBeforeIt() {
+    @DisplayName("E4 a command uses the version that precedes it in the log")
+    void aCommandUsesTheVersionThatIsActiveAtItsEntry() {
         Machine<Long, Long, Long> sum = numbers();
         for (Entry each : List.of(entry(1, 1, "5"), raised(2, 1), entry(1, 3, "5"), raised(4, 2))) {
             sum.apply(each);
@@ -203,8 +205,8 @@ class MachineTest {
     }
 
     @Test
-    @DisplayName("E6 what a leader refused is remembered by its session, and a first answer stays")
-    void whatALeaderRefusedIsRemembered() {
+    @DisplayName("E6 the session remembers a leader's rejection, and the first outcome stays")
+    void aLeadersRejectionIsRemembered() {
         apply(opening(1, 0));
         InSession session = new InSession(EntryId.of(1, 1), 1, 1);
         Content refused = Content.Decided.refused("unreadable", Optional.of(session));
@@ -217,7 +219,7 @@ class MachineTest {
     }
 
     @Test
-    void aTokenIsFencedOnceThoughASessionAsksTwice() {
+    void aRetriedCommandCountsAsOneFencedToken() {
         var leases = Machines.of(WriterLease.machine(), 1_000);
         leases.apply(opening(1, 0));
         Renew stale = new Renew("jobs", EntryId.of(1, 1), OptionalLong.empty());
@@ -245,7 +247,7 @@ class MachineTest {
     }
 
     @Test
-    void noMoreSessionsAreOpenThanMay() {
+    void theSessionLimitIsEnforced() {
         apply(opening(1, 0));
         assertThat(apply(opening(2, 100)))
                 .isEqualTo(
@@ -259,8 +261,8 @@ class MachineTest {
     }
 
     @Test
-    @DisplayName("C1 what is told of an exception of the JVM's own is the same on every replica")
-    void whatTheJvmSaysIsLeftOut() {
+    @DisplayName("C1 the text for an exception from the JVM itself is equal on every replica")
+    void jvmSpecificMessagesAreLeftOut() {
         assertThat(ExceptionText.steadily(new NullPointerException("because x is null")))
                 .isEqualTo("java.lang.NullPointerException");
         assertThat(ExceptionText.steadily(new IllegalStateException("no"))).isEqualTo("no");

@@ -3,7 +3,7 @@ package io.ringfence.internal.replica;
 import io.ringfence.api.StateMachine;
 import io.ringfence.internal.context.LeaderDecisions;
 
-/** State machines at the beginning of a log, of which few changes are kept. */
+/** State machines at the start of a log, with a small change history. */
 final class Machines {
     private static final int KEPT_BYTES = 10_000;
 

@@ -24,7 +24,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
 
-/** What leaders say in tests, in few words. */
+/** Short factories for the messages of leaders. */
 public final class Messages {
     private Messages() {}
 
@@ -70,7 +70,7 @@ public final class Messages {
         return serializer.manifest(event) + " " + HexFormat.of().formatHex(bytes);
     }
 
-    /** The same group, founded by another incarnation of r1 than the one it is. */
+    /** The same group, bootstrapped with another incarnation of r1. */
     static Founding before(Founding founding) {
         TreeMap<ReplicaId, Incarnation> voters = new TreeMap<>(founding.voters());
         voters.put(ReplicaId.of("r1"), Incarnation.first("before-the-wipe"));

@@ -35,7 +35,7 @@ class OwnedReplicaTest {
     }
 
     @Test
-    void aLateAnswerOfTheJournalFailsNoReplicaThatWaitsForItsData() {
+    void aLateJournalResponseDoesNotFailAReplicaThatWaitsForItsData() {
         CompletableFuture<DataOwnership.Held> first = new CompletableFuture<>();
         CompletableFuture<DataOwnership.Held> second = new CompletableFuture<>();
         var ownerships = new ConcurrentLinkedQueue<>(List.of(first, second));

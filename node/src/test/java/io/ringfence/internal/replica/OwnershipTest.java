@@ -22,12 +22,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The shell of a replica says nothing before it is known that this process is the replica. */
+/** A replica's actor sends no response until it has proven that this process owns the data. */
 class OwnershipTest {
     private final Asked asked = new Asked();
     private final ReplicaFixture r1 = new ReplicaFixture(asked);
 
-    /** Says so when the test does. */
+    /** Proves ownership only when the test allows it. */
     private static final class Asked implements Ownership {
         private final List<Runnable> waiting = new ArrayList<>();
 
@@ -63,7 +63,7 @@ class OwnershipTest {
     }
 
     @Test
-    @DisplayName("F18 a vote that is durable is not told before the process is known to own it")
+    @DisplayName("F18 a durable vote is not sent before ownership is proven")
     void aDurableVoteWaitsForTheProof() {
         r1.incarnation();
         int rows = r1.disk().size();
@@ -75,7 +75,7 @@ class OwnershipTest {
     }
 
     @Test
-    @DisplayName("F18 an epoch is confirmed, though nothing is written, only by who owns it")
+    @DisplayName("F18 confirming an epoch needs proof of ownership, although nothing is written")
     void aConfirmationWaitsForTheProof() {
         tellAndWait(vote(7, L1, ROSTER));
         asked.answer();
@@ -97,8 +97,8 @@ class OwnershipTest {
     }
 
     @Test
-    @DisplayName("F18 one that is superseded goes on taking what it is told, and says nothing")
-    void withoutAProofNothingIsSaid() {
+    @DisplayName("F18 a superseded replica still accepts messages, but does not respond")
+    void withoutAProofNothingIsSent() {
         tellAndWait(probe());
         tellAndWait(vote(7, L1, ROSTER));
         tellAndWait(vote(7, L2, ROSTER));

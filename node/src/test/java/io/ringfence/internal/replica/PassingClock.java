@@ -5,7 +5,7 @@ import io.ringfence.protocol.message.Local;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The system's clock, of which a test can let a while pass at once. */
+/** The system clock, which a test can advance. */
 public final class PassingClock implements Timers {
     private final Timers system = Timers.system();
     private final AtomicLong passedMillis = new AtomicLong();

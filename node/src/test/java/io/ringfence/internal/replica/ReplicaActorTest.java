@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The shell of a replica persists, and then acts. */
+/** The actor of a replica persists, and then acts. */
 class ReplicaActorTest {
     private static final Path OLDER_JOURNAL =
             Path.of("../persistence/src/test/resources/golden/journal-without-terms");
@@ -88,8 +88,8 @@ class ReplicaActorTest {
     }
 
     @Test
-    @DisplayName("V3 killed after the write and before the answer left, the vote is spent")
-    void aVoteIsSpentBeforeItIsTold() {
+    @DisplayName("V3 the vote is spent if the replica is killed between the write and the response")
+    void aVoteIsSpentBeforeItIsSent() {
         r1.incarnation();
         r1.disk().hang();
         r1.tell(vote(7, L1, ROSTER));
@@ -112,7 +112,7 @@ class ReplicaActorTest {
 
     @ParameterizedTest
     @MethodSource("changesOfTerm")
-    @DisplayName("V4 a term or vote is written before any message says it")
+    @DisplayName("V4 a term or vote is written before any message carries it")
     void theWriteComesFirst(Message message) {
         r1.incarnation();
         TestInbox<LeaderMessage> network = TestInbox.create();
@@ -133,7 +133,7 @@ class ReplicaActorTest {
 
     @ParameterizedTest
     @MethodSource("changesOfTerm")
-    @DisplayName("V5 when the write fails nothing is said, granted or adopted")
+    @DisplayName("V5 when the write fails nothing is sent, granted or adopted")
     void aWriteThatFailsChangesNothing(Message message) {
         ReplicaState before = r1.look().state();
         r1.disk().fail(1, Event.class);
@@ -155,8 +155,8 @@ class ReplicaActorTest {
     }
 
     @Test
-    @DisplayName("L2 a leader on the same node is told that a write failed, and nobody else is")
-    void theLeaderHereIsToldOfAFailedWrite() {
+    @DisplayName("L2 only a leader on the same node is notified of a failed write")
+    void theLocalLeaderIsNotifiedOfAFailedWrite() {
         LeaderId here = new LeaderId(ReplicaId.of("r1"), "L0");
         r1.incarnation();
         r1.disk().fail(1, Event.class);
@@ -172,8 +172,8 @@ class ReplicaActorTest {
     }
 
     @Test
-    @DisplayName("L2 the leader here is told also after a stale one elsewhere spoke")
-    void aStaleLeaderDoesNotTakeThePlaceOfTheOneHere() {
+    @DisplayName("L2 the local leader is notified even after a message from a stale remote one")
+    void aStaleLeaderDoesNotDisplaceTheLocalOne() {
         LeaderId here = new LeaderId(ReplicaId.of("r1"), "L0");
         TestInbox<LeaderMessage> elsewhere = TestInbox.create();
         r1.say(vote(7, here, ROSTER));
@@ -195,8 +195,8 @@ class ReplicaActorTest {
     }
 
     @Test
-    @DisplayName("V7 a corrupt record refuses to start, with the reason, and loses nothing")
-    void aCorruptRecordRefusesToStart() {
+    @DisplayName("V7 a corrupt record prevents the start, with the reason, and nothing is lost")
+    void aCorruptRecordPreventsTheStart() {
         r1.say(vote(7, L1, ROSTER));
         int rows = r1.disk().size();
         r1.disk().damage(rows - 1, ReplicaActorTest::flipped);
@@ -264,7 +264,7 @@ class ReplicaActorTest {
     @DisplayName(
             "V19 a recovering replica killed in the middle of its rebuild is still a recovering"
                     + " replica")
-    void aPatientInTheMiddleOfItsCureIsStillOne() {
+    void aReplicaKilledDuringItsRebuildIsStillRecovering() {
         r1.say(open(7, L1, before(r1.founding(1))));
         r1.say(append(7, L1, EntryId.ZERO, 0, entry(1, 1, "1"), entry(1, 2, "2")));
         assertThat(r1.look().state().log().lastId()).isEqualTo(EntryId.of(1, 2));
@@ -280,7 +280,7 @@ class ReplicaActorTest {
         r1.found();
         r1.say(append(1, L1, EntryId.ZERO, 2, entry(1, 1, "1"), entry(1, 2, "2")));
         r1.say(open(2, L2, r1.look().state().founding().get()));
-        // A leader whose log contradicts what is committed here: whichever is damaged, ours stops.
+        // The leader contradicts committed entries: whichever log is damaged, this one stops.
         r1.tell(append(2, L2, EntryId.of(1, 1), 2, entry(2, 2, "3")));
         r1.leader()
                 .awaitAssert(
@@ -310,8 +310,8 @@ class ReplicaActorTest {
     }
 
     @Test
-    @DisplayName("F11 what is dropped is counted, replaced by a leader or let go of for a rebuild")
-    void whatIsDroppedIsCounted() {
+    @DisplayName("F11 discarded entries are counted, whether replaced or dropped for a rebuild")
+    void discardedEntriesAreCounted() {
         r1.found();
         Founding group = r1.look().state().founding().get();
         r1.say(append(1, L1, EntryId.ZERO, 1, entry(1, 1, "1"), entry(1, 2, "2")));

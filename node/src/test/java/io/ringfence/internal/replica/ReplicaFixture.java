@@ -54,7 +54,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.slf4j.LoggerFactory;
 
-/** The shell of replica r1 of r1, r2, r3, with a disk of its own and probes around it. */
+/** The actor of replica r1 of r1, r2, r3, with its own disk and test probes around it. */
 public final class ReplicaFixture implements AutoCloseable {
     static final Roster ROSTER = Roster.of("counter", "r1", "r2", "r3");
     public static final LeaderId L1 = new LeaderId(ReplicaId.of("r2"), "L1");
@@ -134,7 +134,7 @@ public final class ReplicaFixture implements AutoCloseable {
         return clock;
     }
 
-    /** What the replica warns of meanwhile, in its order. */
+    /** The warnings that the replica logs meanwhile, in order. */
     static List<String> warnings(Runnable meanwhile) {
         ListAppender<ILoggingEvent> warnings = new ListAppender<>();
         Logger log = (Logger) LoggerFactory.getLogger(ReplicaActor.class);
@@ -185,7 +185,7 @@ public final class ReplicaFixture implements AutoCloseable {
         replica.tell(new ReplicaMessage.Deliver(from, message));
     }
 
-    /** Says something to the replica, and waits for what it answers. */
+    /** Sends a message to the replica, and waits for its response. */
     Response say(Message message) {
         tell(message);
         return answer();
@@ -193,24 +193,24 @@ public final class ReplicaFixture implements AutoCloseable {
 
     Response answer() {
         LeaderMessage told = leader.receiveMessage();
-        // What a leader on this node is told of a failed write is no answer.
+        // The notice of a failed write to the local leader is not a response.
         while (told instanceof LeaderMessage.LocalReplicaFailed) told = leader.receiveMessage();
         return ((LeaderMessage.Answered) told).answer();
     }
 
-    /** What it remembers; waits until it recovered and wrote what it had to. */
+    /** The replica's state, once it has recovered and finished its writes. */
     ReplicaView look() {
         return looks(1).receiveMessage();
     }
 
-    /** Asks that often what it remembers; who is returned hears it. */
+    /** Requests the replica's state that many times, and returns the probe that receives it. */
     TestProbe<ReplicaView> looks(int count) {
         TestProbe<ReplicaView> eye = kit.createTestProbe(ReplicaView.class);
         for (int i = 0; i < count; i++) replica.tell(new ReplicaMessage.Look(eye.getRef()));
         return eye;
     }
 
-    /** The group is founded, and L1 leads it in term 1. */
+    /** Bootstraps the group, with L1 as its leader in term 1. */
     void found() {
         say(Messages.vote(1, L1, ROSTER));
         assertThat(say(new Message.Found(Term.of(1), L1, founding(1))))
@@ -218,7 +218,7 @@ public final class ReplicaFixture implements AutoCloseable {
         say(Messages.open(1, L1, look().state().founding().get()));
     }
 
-    /** What the counter says once all up to there is applied. */
+    /** The counter's value once all entries up to that index are applied. */
     String sumAt(long index) {
         TestProbe<LeaderMessage.QueryAnswered> ear =
                 kit.createTestProbe(LeaderMessage.QueryAnswered.class);
@@ -237,7 +237,7 @@ public final class ReplicaFixture implements AutoCloseable {
         return look().state().incarnation().orElseThrow();
     }
 
-    /** A snapshot of a counter, all of whose pieces are in its store. */
+    /** A snapshot of a counter, with all its chunks in the replica's store. */
     Snapshot stored(EntryId at, long sum) {
         leader.awaitAssert(() -> assertThat(MemoryChunks.tidied(disk.name())).isEqualTo(starts));
         ChunkStore store = chunks.open("counter", ReplicaId.of("r1"), ownership);
@@ -253,7 +253,7 @@ public final class ReplicaFixture implements AutoCloseable {
                 written.bytes());
     }
 
-    /** A founding of the group by L1 in that term, with r1 as it is. */
+    /** A bootstrap of the group by L1 in that term, with r1's current incarnation. */
     Founding founding(long term) {
         Map<ReplicaId, Incarnation> voters = new TreeMap<>();
         for (ReplicaId replica : ROSTER.voters()) {

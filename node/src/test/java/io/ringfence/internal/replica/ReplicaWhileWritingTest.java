@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a replica does while it writes, and what becomes of what came meanwhile. */
+/** What a replica does during a write, and how it handles the messages that arrive meanwhile. */
 class ReplicaWhileWritingTest {
     private ReplicaFixture r1;
 
@@ -39,7 +39,7 @@ class ReplicaWhileWritingTest {
 
     @Test
     @DisplayName("thousands of messages that waited for a slow write are all answered")
-    void whatWaitedForAWriteIsAnswered() {
+    void queuedMessagesAreAllAnswered() {
         int count = 5_000;
         r1.look();
         r1.disk().hang();
@@ -53,8 +53,8 @@ class ReplicaWhileWritingTest {
     }
 
     @Test
-    @DisplayName("a write that takes a second or longer is named in the log, with its time")
-    void aSlowWriteIsNamed() {
+    @DisplayName("a write that takes a second or longer is logged with its duration")
+    void aSlowWriteIsLogged() {
         r1.look();
         List<String> warnings =
                 ReplicaFixture.warnings(
@@ -76,8 +76,8 @@ class ReplicaWhileWritingTest {
     }
 
     @Test
-    @DisplayName("what a quorum has is applied and can be read while an entry is written")
-    void whatIsCommittedNeedNotWaitForAWrite() {
+    @DisplayName("entries that a quorum has are applied and readable during the local write")
+    void committedEntriesDoNotWaitForTheLocalWrite() {
         r1.found();
         r1.say(append(1, L1, EntryId.ZERO, 0, entry(1, 1, "1")));
         r1.disk().hang();
@@ -91,7 +91,7 @@ class ReplicaWhileWritingTest {
     }
 
     @Test
-    @DisplayName("a machine that is ahead of the log goes on when the log has caught up")
+    @DisplayName("a state machine that is ahead of the log continues when the log has caught up")
     void aMachineMayBeAheadOfTheLog() {
         r1.found();
         r1.disk().hang();
@@ -109,8 +109,8 @@ class ReplicaWhileWritingTest {
     }
 
     @Test
-    @DisplayName("what was applied of a write that failed is applied anew, from what is durable")
-    void whatWasAppliedOfAFailedWriteIsForgotten() {
+    @DisplayName("after a failed write the state is rebuilt from the durable entries")
+    void entriesAppliedFromAFailedWriteAreForgotten() {
         r1.found();
         r1.say(append(1, L1, EntryId.ZERO, 0, entry(1, 1, "1")));
         r1.disk().hang();
@@ -128,7 +128,7 @@ class ReplicaWhileWritingTest {
 
     @Test
     @DisplayName("appends that waited for a write are written together, and each is answered")
-    void whatWaitedIsWrittenTogether() {
+    void queuedAppendsAreWrittenTogether() {
         r1.found();
         r1.disk().hang();
         r1.tell(append(1, L1, EntryId.ZERO, 0, entry(1, 1, "1")));

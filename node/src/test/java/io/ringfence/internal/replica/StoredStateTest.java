@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The largest piece of what a replica has, which it may have to send. */
+/** The largest entry or snapshot chunk that a replica may have to send. */
 class StoredStateTest {
     private static final EntryId AT = EntryId.of(1, 1);
 
@@ -51,7 +51,7 @@ class StoredStateTest {
     }
 
     @Test
-    void entriesCountByWhatTheyCarry() {
+    void entriesCountByTheirPayloads() {
         Content.Decided decided =
                 new Content.Decided(
                         List.of(bytes(10), bytes(20)),

@@ -17,10 +17,9 @@ public sealed interface Content {
     record NoOp() implements Content {}
 
     /**
-     * A command of the state machine's.
+     * A state machine command.
      *
-     * @param session which of a session's it is; empty for one that is applied as often as it is
-     *     sent
+     * @param session its session and sequence number; empty if it is applied each time it is sent
      */
     record Command(Payload payload, Optional<InSession> session) implements Content {
         public Command(Payload payload) {
@@ -31,8 +30,8 @@ public sealed interface Content {
     /**
      * Opens a session, whose id is the id of this entry.
      *
-     * @param takesRoom whether a silent session may end for it when there is no room: {@link
-     *     SessionLimits#silentMillis}. False in entries of versions that do not know this
+     * @param takesRoom whether an idle session may be evicted at the session limit, see {@link
+     *     SessionLimits#silentMillis}. False in entries from releases without eviction
      */
     record OpenSession(SessionLimits limits, boolean takesRoom) implements Content {
         public OpenSession(SessionLimits limits) {
@@ -41,14 +40,13 @@ public sealed interface Content {
     }
 
     /**
-     * What a leader decided on a command. No replica decides on it again.
+     * The leader's decision on a command. Replicas apply it, and do not run the command again.
      *
-     * @param events what it changes, in order, as the state machine encoded them; none when it
-     *     changes nothing
-     * @param reply as the state machine encoded it; empty when the command was refused
-     * @param refusal why it was refused, for its client; empty when it was not
-     * @param session as in {@link Command}. The command may have been applied before: then its
-     *     first reply counts, and this one has neither events nor a reply
+     * @param events in order, as the state machine encoded them; empty if nothing changes
+     * @param reply as the state machine encoded it; empty if the command was rejected
+     * @param refusal the reason for the client, if the command was rejected
+     * @param session as in {@link Command}. For a duplicate command the first reply applies, and
+     *     this entry has neither events nor a reply
      * @param effects on the timers and the outboxes
      */
     record Decided(
@@ -80,16 +78,16 @@ public sealed interface Content {
             return new Decided(events, Payload.EMPTY, Optional.empty(), Optional.empty(), effects);
         }
 
-        /** Of a command that was refused. */
+        /** The entry for a rejected command. */
         public static Decided refused(String why, Optional<InSession> session) {
             return new Decided(List.of(), Payload.EMPTY, Optional.of(why), session);
         }
     }
 
     /**
-     * From this entry on, commands count by that version of the state machine's rules, and data is
-     * written in that format (ADR 0049). At least one of the two is higher than before. Every
-     * member had reported that it knows what is raised.
+     * Activates a state machine version and a data format from this entry on (ADR 0049). At least
+     * one of the two is higher than before. Every member has reported that it supports the higher
+     * value.
      *
      * @param reorders whether each replica puts the maps and sets of its state into the order of a
      *     snapshot in data format 0. Such snapshots lose the order, so replicas that restored
@@ -115,18 +113,15 @@ public sealed interface Content {
         }
     }
 
-    /** Ends a session whose client sends nothing more. */
+    /** Closes a session. */
     record CloseSession(EntryId session) implements Content {}
 
-    /** A snapshot is taken here: an operator asked for one. */
+    /** Triggers a snapshot at this entry, at an operator's request. */
     record SnapshotMarker() implements Content {}
 
-    /** From this entry on, that incarnation is the voter of the replica. */
+    /** From this entry on, the replica votes as that incarnation. */
     record Readmitted(ReplicaId replica, Incarnation incarnation) implements Content {}
 
-    /**
-     * From this entry on, these are the members. It names all of them, so that no earlier entry is
-     * needed to know them.
-     */
+    /** The complete membership from this entry on, independent of earlier entries. */
     record MembersChanged(Members members) implements Content {}
 }

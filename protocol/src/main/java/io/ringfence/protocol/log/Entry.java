@@ -12,7 +12,7 @@ import java.util.Objects;
  * Immutable. The encoded form is kept, so that it is encoded once for the network and the journal.
  */
 public final class Entry {
-    /** A larger payload becomes a part of the encoded form, so that it is in memory once. */
+    /** A larger payload is shared with the encoded form, so that it is in memory only once. */
     private static final int COPIED_BYTES_MAX = 1_024;
 
     private final EntryId id;
@@ -25,7 +25,7 @@ public final class Entry {
     /** The bytes of the segment that ends with this entry, which a leader and its replica share. */
     Segment.Packed packed;
 
-    // Written by the leader's thread before the entry leaves it.
+    // Written by the leader's thread before it publishes the entry.
     private Object read;
 
     private Entry(EntryId id, long stampMillis, Content content) {
@@ -67,16 +67,13 @@ public final class Entry {
         return encoded == null ? null : format;
     }
 
-    /**
-     * Leaves what a leader read the content as to the state machine beside it, which need not read
-     * the same bytes again.
-     */
+    /** Attaches the leader's decoded content, so the local replica need not decode it again. */
     public Entry readAs(Object value) {
         read = value;
         return this;
     }
 
-    /** That value, once; null on other nodes, and when it was taken. */
+    /** Returns and clears the value from {@link #readAs}; null on other nodes. */
     public Object takeRead() {
         Object value = read;
         read = null;
@@ -95,7 +92,7 @@ public final class Entry {
         return id.epoch();
     }
 
-    /** Milliseconds since the Unix epoch on the replicated clock; never falls along a log. */
+    /** Milliseconds since the Unix epoch on the replicated clock; never decreases along a log. */
     public long stampMillis() {
         return stampMillis;
     }
@@ -105,8 +102,8 @@ public final class Entry {
     }
 
     /**
-     * A bound on the bytes that this entry takes in a batch. A function of what is replicated, the
-     * same for ever: where snapshots are taken depends on it.
+     * An upper bound on the bytes that this entry takes in a batch. It depends only on replicated
+     * data, and the formula must never change, because it determines where snapshots are taken.
      */
     public int sizeBytes() {
         if (content instanceof Content.Command c) {

@@ -45,15 +45,13 @@ final class EntryArray {
         return segments[place / Segment.SIZE].at(place % Segment.SIZE);
     }
 
-    /** The size of all entries up to that one, from the first one of the group on. */
+    /** The total size of the group's entries up to that position, including compacted ones. */
     long totalBytes(int position) {
         int place = offset + position;
         return segments[place / Segment.SIZE].totalBytes(place % Segment.SIZE);
     }
 
-    /**
-     * @param totalBytes of all entries before these
-     */
+    /** Appends entries. {@code totalBytes} is the size of all earlier ones. */
     EntryArray append(List<Entry> entries, long totalBytes) {
         Segment[] target = segments;
         int place = offset + size;
@@ -63,7 +61,8 @@ final class EntryArray {
             int slot = place % Segment.SIZE;
             total += entry.sizeBytes();
             if (number == target.length) target = Arrays.copyOf(target, 2 * number + 1);
-            // A decision is folded when it is made, and again when it is written.
+            // The slot may have this entry already: events are folded when decided and when
+            // written.
             if (target[number] != null && !target[number].offer(slot, entry, total)) {
                 target = branch(target, place);
             }
@@ -77,7 +76,7 @@ final class EntryArray {
         return new EntryArray(target, offset, place - offset);
     }
 
-    /** The segments before that place, of which only the full ones are shared. */
+    /** The segments before that position, of which only the full ones are shared. */
     private Segment[] branch(Segment[] shared, int place) {
         int open = place / Segment.SIZE;
         int first = open == 0 ? offset : 0;
@@ -94,7 +93,7 @@ final class EntryArray {
         }
     }
 
-    /** The same entries, for another thread to append to. */
+    /** A copy to which another thread may append. */
     EntryArray detached() {
         return new EntryArray(branch(segments, offset + size), offset, size);
     }

@@ -3,11 +3,11 @@ package io.ringfence.protocol.log;
 import io.ringfence.protocol.Index;
 
 /**
- * Indexes that no entry of a log has, since its group was founded anew: what clients know by them
- * was lost with the group before.
+ * A range of indexes that was skipped when the group was recovered or restored. Any entries that
+ * clients saw in this range were lost with the old group.
  *
- * @param after the last index before them
- * @param next the first index after them
+ * @param after the last index before the gap
+ * @param next the first index after the gap
  */
 public record Gap(Index after, Index next) {
     public Gap {

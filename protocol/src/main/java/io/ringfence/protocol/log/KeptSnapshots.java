@@ -9,11 +9,11 @@ import java.util.Optional;
  * The snapshots that a replica keeps: the newest, and the one before in case the newest is damaged
  * ({@code docs/adr/0016}).
  *
- * @param newest the log may be cut below it
- * @param before the log goes on from it too; empty when more lies between the two than may stay of
- *     a log
- * @param refused was the newest and could not be read; known until one at its entry or beyond is
- *     taken, which is compared with what it says
+ * @param newest the log may be compacted up to it
+ * @param before the log also reaches back to it; empty if the entries between the two exceed the
+ *     tail that a log may keep
+ * @param refused the former newest snapshot, which was unreadable; remembered for comparison until
+ *     a snapshot is taken at its entry or beyond
  */
 public record KeptSnapshots(
         Optional<Snapshot> newest, Optional<Snapshot> before, Optional<Snapshot> refused) {
@@ -37,12 +37,12 @@ public record KeptSnapshots(
         return a.index().isBefore(b.index());
     }
 
-    /** For a log that begins with that snapshot. */
+    /** For a log that starts at that snapshot. */
     public static KeptSnapshots only(Snapshot newest) {
         return new KeptSnapshots(Optional.of(newest), Optional.empty(), Optional.empty());
     }
 
-    /** After a newer snapshot. The earlier one is of use only if {@code log} reaches back to it. */
+    /** Adds a newer snapshot. The previous one is kept only if {@code log} reaches back to it. */
     public KeptSnapshots followedBy(Snapshot taken, Log log) {
         return new KeptSnapshots(
                 Optional.of(taken),
@@ -50,7 +50,7 @@ public record KeptSnapshots(
                 refused.filter(r -> isBefore(taken, r)));
     }
 
-    /** After the newest one was refused. The one before takes its place. */
+    /** Marks the newest snapshot as refused, and falls back to the previous one. */
     public KeptSnapshots withoutNewest() {
         return new KeptSnapshots(
                 /* newest= */ before, /* before= */ Optional.empty(), /* refused= */ newest);

@@ -62,35 +62,31 @@ public final class Log {
                 origin, none, noted, origin.stampMillis(), origin.version(), origin.format());
     }
 
-    /** The entry before the first one in the log: where it was cut, or {@link EntryId#ZERO}. */
+    /** The last compacted entry, or {@link EntryId#ZERO}. */
     public EntryId base() {
         return base;
     }
 
-    /**
-     * The position of {@link #base()}, with everything that the rules need to know about earlier
-     * entries.
-     */
+    /** The position of {@link #base()}, with the metadata of the compacted entries. */
     public LogPosition origin() {
         return origin;
     }
 
-    /** The id of the last entry; of an empty log, its base. */
+    /** The id of the last entry, or the base if there is none. */
     public EntryId lastId() {
         return lastId;
     }
 
-    /** True when nothing was ever written, be it here or in a snapshot. */
+    /** Whether the log has no entries, not even compacted ones. */
     public boolean isEmpty() {
         return lastId().equals(EntryId.ZERO);
     }
 
-    /** The number of entries in the log. */
     public int size() {
         return size;
     }
 
-    /** A bound on the bytes of the entries held. */
+    /** An upper bound on the bytes of the entries after the base. */
     public long sizeBytes() {
         return totalBytes(size) - origin.totalBytes();
     }
@@ -106,10 +102,7 @@ public final class Log {
         return totalBytes(count);
     }
 
-    /**
-     * The first index after the base with at least this many bytes up to it, or else the last
-     * index.
-     */
+    /** The first index after the base whose total size reaches {@code bytes}, or the last index. */
     Index firstWithTotalBytes(long bytes) {
         int low = 1;
         int high = size;
@@ -126,20 +119,17 @@ public final class Log {
         return stampMillis;
     }
 
-    /** The replicated time of an entry that is held, or of the base. */
+    /** The replicated time of an entry in the log, or of the base. */
     public long stampAt(Index index) {
         return index.equals(base.index()) ? origin.stampMillis() : entry(index).stampMillis();
     }
 
-    /**
-     * The version of the state machine's rules by which a command counts that follows the last
-     * entry; 0 while there is none.
-     */
+    /** The state machine version that is active after the last entry; 0 while there is none. */
     public int version() {
         return version;
     }
 
-    /** The same for a command that follows the entry at {@code last}. */
+    /** The state machine version that is active after the entry at {@code last}. */
     public int version(Index last) {
         return raised(last).map(Content.VersionRaised::version).orElse(origin.version());
     }
@@ -184,7 +174,7 @@ public final class Log {
                 format(index));
     }
 
-    /** Whether the log has that entry, and an operator requested a snapshot by it. */
+    /** Whether the log has that entry, and it is a snapshot marker. */
     public boolean isSnapshotMarker(EntryId id) {
         return holds(id) && newestMark(id.index()).equals(id.index());
     }
@@ -196,7 +186,7 @@ public final class Log {
         return n == null ? Index.ZERO : n.at().index();
     }
 
-    /** The id at an index, if that is the base or is held. */
+    /** The id at an index, if that is the base or in the log. */
     public Optional<EntryId> idAt(Index index) {
         long offset = index.minus(base.index());
         if (offset == 0) return Optional.of(base);
@@ -204,17 +194,17 @@ public final class Log {
         return Optional.of(at((int) offset - 1).id());
     }
 
-    /** True when the log holds that very id, its base included. */
+    /** Whether the log has an entry with this epoch and index, counting its base. */
     public boolean holds(EntryId id) {
         long offset = id.index().minus(base.index());
         if (offset == 0) return base.equals(id);
         return offset > 0 && offset <= size && at((int) offset - 1).id().equals(id);
     }
 
-    /** How many of those consecutive entries, from the first on, the log has. */
+    /** The length of the longest prefix of these consecutive entries that the log has. */
     public int countHeld(List<Entry> run) {
         if (run.isEmpty() || !holds(run.get(0).id())) return 0;
-        // Epochs never fall, so the entries between two of the same epoch need not be decoded.
+        // Epochs never decrease, so the entries between two of one epoch need not be decoded.
         Entry last = run.get(run.size() - 1);
         if (last.epoch().equals(run.get(0).epoch()) && holds(last.id())) return run.size();
         int held = 1;
@@ -222,14 +212,14 @@ public final class Log {
         return held;
     }
 
-    /** The entry at an index that is held. */
+    /** The entry at an index, which must be in the log. */
     public Entry entry(Index index) {
         long offset = index.minus(base.index());
         Invariants.check(offset >= 1 && offset <= size, "the log holds the index", index, this);
         return at((int) offset - 1);
     }
 
-    /** The first index held of the epoch of the entry at {@code index}. */
+    /** The first index in the log that has the same epoch as the entry at {@code index}. */
     public Index firstOfEpoch(Index index) {
         Term epoch = entry(index).epoch();
         int low = 0;
@@ -243,8 +233,8 @@ public final class Log {
     }
 
     /**
-     * Entries from {@code from} on, at most {@code entriesMax} and, but for the first, at most
-     * {@code bytesMax} bytes; empty at the end of the log.
+     * At most {@code entriesMax} entries and {@code bytesMax} bytes, starting at {@code from}. The
+     * first entry may exceed the size limit. Empty at the end of the log.
      */
     public List<Entry> slice(Index from, int entriesMax, int bytesMax) {
         int start = start(from);
@@ -258,10 +248,7 @@ public final class Log {
         return List.of(slice);
     }
 
-    /**
-     * Like {@link #slice}, for a reader in this process, to which the limits of a message do not
-     * apply.
-     */
+    /** Like {@link #slice}, for a reader in this process, where message limits do not apply. */
     public List<Entry> localSlice(Index from, int entriesMax, int bytesMax) {
         boolean whole = size > BATCHED_ENTRIES_MAX && start(from) == 0;
         return whole ? new LogSlice(this, 0, size) : slice(from, entriesMax, bytesMax);
@@ -280,7 +267,7 @@ public final class Log {
         return new LogSlice(this, start, (int) Math.min(to.minus(from) + 1, size - start));
     }
 
-    /** This log and then {@code more}, which must follow it index by index. */
+    /** Appends {@code more}, whose indexes must continue this log without a gap. */
     public Log append(List<Entry> more) {
         if (more.isEmpty()) return this;
         if (size == 0 && more instanceof LogSlice slice) {
@@ -340,7 +327,7 @@ public final class Log {
         Invariants.check(raised.format() >= format, "data formats never fall", format, raised);
     }
 
-    /** This log up to {@code last}, which it holds or which is its base. */
+    /** Truncates the entries after {@code last}, which must be in the log or be its base. */
     public Log cutAfter(Index last) {
         int kept = (int) last.minus(base.index());
         Invariants.check(kept >= 0 && kept <= size, "a cut lies in the log", last, this);
@@ -350,7 +337,7 @@ public final class Log {
                 origin, entries.first(kept), left, stampAt(last), version(last), format(last));
     }
 
-    /** This log without the entries up to {@code last}, which it holds or which is its base. */
+    /** Compacts the entries up to {@code last}, which must be in the log or be its base. */
     public Log cutBefore(Index last) {
         int cut = (int) last.minus(base.index());
         Invariants.check(cut >= 0 && cut <= size, "a cut lies in the log", last, this);
@@ -363,7 +350,7 @@ public final class Log {
         return new MemberHistory(noted, lastId.index());
     }
 
-    /** The ids after {@code last}: what a cut there would discard. */
+    /** The ids after {@code last}, which a truncation there would discard. */
     public List<EntryId> idsAfter(Index last) {
         List<EntryId> ids = new ArrayList<>();
         for (Entry entry : range(last.next(), lastId().index())) ids.add(entry.id());

@@ -8,7 +8,7 @@ import io.ringfence.protocol.effects.ScheduledTimer;
 import java.util.List;
 import java.util.Optional;
 
-/** The lines of {@link Describe} for what stands in a log. */
+/** Formats log entries and snapshots for {@link Describe}. */
 public final class LogLines {
     private LogLines() {}
 
@@ -87,7 +87,6 @@ public final class LogLines {
         return text.append(']').toString();
     }
 
-    /** A snapshot: what names it, and how much there is of it. */
     public static String snapshot(Snapshot s) {
         return "snapshot=" + s.id() + " chunks=" + s.chunks();
     }

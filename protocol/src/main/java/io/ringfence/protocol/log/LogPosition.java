@@ -9,18 +9,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A position in the log, with what the rules need to know of all entries before it. A log that was
- * cut begins at one.
+ * A position in the log, with the metadata that the rules need about all entries up to it. A
+ * compacted log starts at such a position.
  *
- * @param id the last entry before what follows
- * @param stampMillis its replicated time
- * @param totalBytes of all entries from the first one on, each {@link Entry#sizeBytes()}: where
- *     snapshots are taken depends on it, so it is never lost, whatever was cut or installed
- * @param readmissions the newest of each replica, by replica
- * @param members as the newest change named them; empty in a group whose members never changed
- * @param version of the state machine's rules, by which commands after it count; 0 in a group whose
- *     members did not all tell one yet
- * @param gaps in the order of the log; earlier builds know of none
+ * @param id the last entry that the position covers
+ * @param stampMillis the replicated time of that entry
+ * @param totalBytes the sum of {@link Entry#sizeBytes()} over all entries of the group. It
+ *     determines where snapshots are taken, so it survives compaction and snapshot installation
+ * @param readmissions the newest of each replica, sorted by replica
+ * @param members as of the newest membership change; empty if there was none
+ * @param version the active state machine version; 0 until all members have reported one
+ * @param gaps in log order; earlier builds do not record them
  * @param format the data format of a snapshot at this position, and of the entries after it
  */
 public record LogPosition(
@@ -87,7 +86,7 @@ public record LogPosition(
         this(id, stampMillis, totalBytes, readmissions, members, version, List.of());
     }
 
-    /** Where no version of the rules counts yet. */
+    /** Without an active state machine version. */
     public LogPosition(
             EntryId id,
             long stampMillis,
@@ -103,7 +102,7 @@ public record LogPosition(
         this(id, stampMillis, totalBytes, readmissions, Optional.empty());
     }
 
-    /** The same at a later entry and time, as if those between the two had done nothing. */
+    /** Moves this position to a later entry and time, and records the skipped indexes as a gap. */
     public LogPosition movedTo(EntryId later, long wallMillis) {
         long stamp = Math.max(stampMillis, wallMillis);
         List<Gap> all = new ArrayList<>(gaps);
@@ -112,7 +111,7 @@ public record LogPosition(
                 later, stamp, totalBytes, readmissions, members, version, all, format);
     }
 
-    /** Whether both say the same; of gaps, an earlier build may have said nothing. */
+    /** Equality that ignores gaps, which an earlier build may not have recorded. */
     public boolean agreesWith(LogPosition other) {
         return new LogPosition(
                         id,

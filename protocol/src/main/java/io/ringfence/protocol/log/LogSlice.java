@@ -12,9 +12,7 @@ public final class LogSlice extends AbstractList<Entry> implements RandomAccess 
     private final int first;
     private final int size;
 
-    /**
-     * @param first the position of the first entry in the log, from 0
-     */
+    /** {@code first} is the position of the first entry in the log, from 0. */
     LogSlice(Log log, int first, int size) {
         this.log = log;
         this.first = first;

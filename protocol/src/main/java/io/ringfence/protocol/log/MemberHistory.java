@@ -33,24 +33,24 @@ public final class MemberHistory {
     }
 
     /**
-     * Like {@link #readmissionOf(ReplicaId)}, but only for that group. Readmissions up to its
-     * origin belong to an earlier one.
+     * Like {@link #readmissionOf(ReplicaId)}, but ignores readmissions up to the group's origin,
+     * which belong to an earlier group.
      */
     public Optional<Readmission> readmissionOf(ReplicaId replica, Founding founding) {
         return readmissionOf(replica)
                 .filter(r -> r.at().index().isAfter(founding.origin().index()));
     }
 
-    /** The newest change of the group's members up to the log's end; empty without one. */
+    /** The newest membership change in the log; empty without one. */
     public Optional<NamedMembers> namedMembers(Founding founding) {
         return namedMembers(founding, end);
     }
 
-    /** The newest such change up to {@code last}. */
+    /** The newest membership change up to {@code last}. */
     public Optional<NamedMembers> namedMembers(Founding founding, Index last) {
         NotedEntry n = NotedEntry.upTo(noted, last);
         while (n != null && !(n.content() instanceof Content.MembersChanged)) n = n.earlier();
-        // What stands up to its origin belongs to an earlier group.
+        // Entries up to the origin belong to an earlier group.
         if (n == null || !n.at().index().isAfter(founding.origin().index())) {
             return Optional.empty();
         }
@@ -59,8 +59,8 @@ public final class MemberHistory {
     }
 
     /**
-     * The newest entry that names a replica as a voter, and as which incarnation. Empty when only
-     * the founding does, or when the replica does not vote.
+     * The newest entry that names a replica as a voter, with the incarnation that it names. Empty
+     * if only the bootstrap names the replica, or if it is not a voter.
      */
     public Optional<Readmission> naming(ReplicaId replica, Founding founding) {
         for (NotedEntry n = noted; n != null; n = n.earlier()) {
@@ -77,14 +77,14 @@ public final class MemberHistory {
     }
 
     /**
-     * The members as all entries name them, whether these are committed or not: the founding, the
-     * newest change, and the readmissions after that.
+     * The membership after all entries, committed or not: that of the bootstrap or the newest
+     * change, updated by later readmissions.
      */
     public Members members(Founding founding) {
         return members(founding, end);
     }
 
-    /** The same as the entries up to {@code last} name them. */
+    /** The membership after the entries up to {@code last}. */
     public Members members(Founding founding, Index last) {
         Optional<NamedMembers> named = namedMembers(founding, last);
         Index from = named.map(NamedMembers::at).orElse(founding.origin()).index();
@@ -99,7 +99,7 @@ public final class MemberHistory {
         return members.readmitted(readmitted);
     }
 
-    /** The incarnation of a replica that votes, as the founding and then this log name it. */
+    /** The incarnation as which a replica votes, according to the bootstrap and this log. */
     public Optional<Incarnation> voter(Founding founding, ReplicaId replica) {
         Optional<NamedMembers> named = namedMembers(founding);
         Index from = named.map(NamedMembers::at).orElse(founding.origin()).index();

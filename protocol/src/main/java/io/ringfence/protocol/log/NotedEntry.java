@@ -9,9 +9,9 @@ import java.util.Deque;
 import java.util.TreeMap;
 
 /**
- * An entry that the rules have to find without reading the log, and all such entries before it:
- * readmissions, changes of members, raised versions, and snapshot markers. Logs that grew from one
- * another share them.
+ * A linked list of the entries that the rules must find without scanning the log: readmissions,
+ * membership changes, version changes and snapshot markers. Logs that grew from one another share
+ * it.
  *
  * @param earlier the next older one; null for the first
  */
@@ -23,7 +23,7 @@ record NotedEntry(NotedEntry earlier, EntryId at, Content content) {
                 || content instanceof Content.SnapshotMarker;
     }
 
-    /** What a log that begins there has to know of earlier entries; null when that is nothing. */
+    /** The list for an empty log that starts at {@code origin}; null if it has no elements. */
     static NotedEntry upTo(LogPosition origin) {
         TreeMap<EntryId, Content> all = new TreeMap<>(Comparator.comparing(EntryId::index));
         for (Readmission r : origin.readmissions()) {
@@ -37,7 +37,7 @@ record NotedEntry(NotedEntry earlier, EntryId at, Content content) {
         return newest;
     }
 
-    /** The entries of a log that is compacted to that origin; null when there are none. */
+    /** The list for a log that is compacted to {@code origin}; null if it has no elements. */
     static NotedEntry after(LogPosition origin, NotedEntry newest) {
         Deque<NotedEntry> later = new ArrayDeque<>();
         for (NotedEntry n = newest;

@@ -41,7 +41,7 @@ final class Segment {
     /** The slots before this one have no entries. */
     private final int first;
 
-    /** For each entry, the size of all entries up to it, from the first one of the group on. */
+    /** For each slot, the total size of the group's entries up to it, including compacted ones. */
     private final long[] totals = new long[SIZE];
 
     /** An {@code Entry[]}, or {@link Packed}. */
@@ -66,7 +66,7 @@ final class Segment {
     /**
      * Adds the entry if that slot is the next free one.
      *
-     * @return whether the slot has that very entry now
+     * @return whether the slot contains this same object afterwards
      */
     @SuppressWarnings("ReferenceEquality") // the very same object is meant
     boolean offer(int slot, Entry entry, long totalBytes) {
@@ -85,9 +85,7 @@ final class Segment {
         return copy;
     }
 
-    /**
-     * A segment with the entries in {@code [from, to)}, and without the objects of earlier ones.
-     */
+    /** A segment with the entries in {@code [from, to)}, which retains no earlier entry objects. */
     Segment from(int from, int to) {
         return from > first && content instanceof Entry[] ? copy(from, to) : this;
     }

@@ -7,15 +7,13 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.SnapshotId;
 
 /**
- * The record of a snapshot: the state of the machine right after one entry. Its bytes are in the
- * chunk store.
+ * Describes a snapshot: the state right after one entry. Its bytes are in the chunk store.
  *
- * @param position where it was taken, stamped by the rules
- * @param chain the running digest over all entries up to there
- * @param state of the machine's state; {@link Digest#NONE} when the machine has none
- * @param content over the bytes of all chunks in order
- * @param chunks how many there are, numbered from 0
- * @param bytes of all chunks together
+ * @param chain the running digest over all entries up to its position
+ * @param state the digest of the state; {@link Digest#NONE} if the state machine has none
+ * @param content the digest of all chunks in order
+ * @param chunks the number of chunks, which are numbered from 0
+ * @param bytes the total size of all chunks
  */
 public record Snapshot(
         LogPosition position, Digest chain, Digest state, Digest content, int chunks, long bytes) {

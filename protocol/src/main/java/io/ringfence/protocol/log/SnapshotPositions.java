@@ -4,13 +4,13 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.SnapshotSettings;
 import java.util.Optional;
 
-/** Computes at which entries snapshots are taken, and where the log is cut behind them. */
+/** Computes at which entries snapshots are taken, and how far the log is then compacted. */
 public final class SnapshotPositions {
     private SnapshotPositions() {}
 
     /**
      * The newest index in {@code (from, to]} at which a snapshot is taken; zero without one. It
-     * depends only on the entries up to it, and not on where a log was cut or how entries arrived.
+     * depends only on the entries up to it, and not on compaction or on how entries were batched.
      */
     public static Index newest(SnapshotSettings settings, Log log, Index from, Index to) {
         Index newest = newestMarker(log, from, to);
@@ -38,7 +38,7 @@ public final class SnapshotPositions {
         return log.firstWithTotalBytes(passed * everyBytes);
     }
 
-    /** The last index that a log holds no more, once there is a snapshot at {@code at}. */
+    /** The last index to compact, once there is a snapshot at {@code at}. */
     public static Index cut(SnapshotSettings settings, Log log, Index at) {
         Index base = log.base().index();
         if (!at.isAfter(base)) return at;

@@ -9,8 +9,8 @@ import io.ringfence.protocol.SnapshotSettings;
  * position of the wider one, so replicas can still compare their snapshots.
  *
  * @param spacingBytesMax the most bytes of entries between two snapshots
- * @param busyMillis a position by entries is skipped if the entries since the previous one took
- *     less time than this
+ * @param busyMillis a position due by entry count is skipped if the entries since the previous one
+ *     took less time than this
  */
 public record SnapshotSkipping(long spacingBytesMax, long busyMillis) {
     /** Every snapshot is taken. */
@@ -25,7 +25,7 @@ public record SnapshotSkipping(long spacingBytesMax, long busyMillis) {
      * @param stateBytes the size of the replica's newest snapshot
      */
     public Index newest(SnapshotSettings settings, Log log, Index from, Index to, long stateBytes) {
-        // Without positions by size, nothing would limit the log.
+        // Without size-based positions, nothing would limit the log.
         if (equals(NONE) || settings.everyEntries() == 0 || settings.everyBytes() == 0) {
             return SnapshotPositions.newest(settings, log, from, to);
         }
@@ -39,7 +39,7 @@ public record SnapshotSkipping(long spacingBytesMax, long busyMillis) {
     }
 
     /**
-     * The bytes of entries between two positions by size, for a state of that size. It is the
+     * The bytes of entries between two size-based positions, for a state of that size. It is the
      * largest of 1, 2, 3, 4, 6, 8, 12, 16 … times {@code every-size} that is at most three times
      * the state.
      */
@@ -56,7 +56,7 @@ public record SnapshotSkipping(long spacingBytesMax, long busyMillis) {
     }
 
     private boolean isWorthwhile(SnapshotSettings settings, Log log, Index at, long stateBytes) {
-        // The start of a log has no time.
+        // Index 0 has no timestamp.
         Index previous =
                 Index.of(Math.max(1, at.value() - settings.everyEntries())).max(log.base().index());
         return log.stampAt(at) - log.stampAt(previous) >= busyMillis

@@ -1,12 +1,12 @@
 package io.ringfence.protocol.log;
 
 /**
- * What a leader decides on commands by. Where the log has events, it is the state after all entries
- * of the leader's log, committed or not, and ends with the leader's epoch. Immutable; for one
- * thread at a time.
+ * The speculative state in which a leader handles commands. For an event-sourced state machine, it
+ * is the state after all entries of the leader's log, committed or not, and is discarded when the
+ * epoch ends. Immutable; for one thread at a time.
  */
 public interface StateAhead {
-    /** Appends each command as it came. */
+    /** Appends each command unchanged. */
     StateAhead COMMANDS =
             new StateAhead() {
                 @Override
@@ -23,7 +23,7 @@ public interface StateAhead {
     /**
      * An entry that is to be appended, and the state after it.
      *
-     * @param entry of the same id and time as the command
+     * @param entry has the command's id and time
      */
     record Decided(Entry entry, StateAhead after) {}
 
@@ -31,11 +31,12 @@ public interface StateAhead {
      * Decides on the next command.
      *
      * @param command as an entry that was never appended
-     * @param version by which the command counts; 0 while some members may know none
+     * @param version the active state machine version; 0 while some members may not support
+     *     versions
      * @param format the data format in which the command is read, and the entry is written
      */
     Decided decide(Entry command, int version, int format);
 
-    /** The state after an entry on which nothing was decided here. */
+    /** The state after an entry that did not come from {@link #decide}. */
     StateAhead after(Entry entry);
 }

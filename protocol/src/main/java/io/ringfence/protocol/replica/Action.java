@@ -14,64 +14,58 @@ import java.util.List;
 
 /** An instruction to the replica's actor, to be carried out after the events are persisted. */
 public sealed interface Action {
-    /**
-     * Send the answer to the leader that it names. Results of snapshots also go to the leader,
-     * whose node {@link LeaderId#replica} names.
-     */
+    /** Send the response to the leader that it names, on the node of {@link LeaderId#replica}. */
     record Reply(Response answer) implements Action {}
 
-    /** Remember this of the leader until the process ends. */
+    /** Replace the replica's volatile state. */
     record Keep(VolatileState volatileState) implements Action {}
 
-    /** Let the state machine apply all entries up to {@code commitIndex} that it has not. */
+    /** Apply all remaining entries up to {@code commitIndex} to the state machine. */
     record Apply(Index commitIndex) implements Action {}
 
     /** Start with an empty state machine, because the log that it had applied was dropped. */
     record Reset() implements Action {}
 
-    /** Report and count what this replica dropped for a leader's. */
+    /** Log and count the entries that this replica discarded in favor of a leader's. */
     record ReportDiscarded(Discarded entries) implements Action {}
 
-    /** Report that this replica is damaged, at the highest level there is. */
+    /** Report that this replica is damaged, at the highest severity. */
     record ReportCritical(String sentence) implements Action {}
 
-    /** Report what an operator should know. */
+    /** Log a warning for the operator. */
     record Report(String sentence) implements Action {}
 
-    /** Take the digest when everything up to {@code at} is applied, and nothing after it. */
+    /** Take the digest of the entries up to exactly {@code at}. */
     record TakeFingerprint(EntryId at) implements Action {}
 
-    /**
-     * Write the state to the chunk store when everything up to there is applied, and nothing after
-     * it. Another thread writes. Report when it is durable.
-     */
+    /** Write the state at exactly {@code at} on another thread, and report when it is durable. */
     record TakeSnapshot(LogPosition at) implements Action {}
 
-    /** The machine's state is that of the snapshot, which is in the store. */
+    /** Restore the state machine from a snapshot in the chunk store. */
     record Restore(Snapshot snapshot) implements Action {}
 
-    /** Remove the chunks of all snapshots at or below {@code upTo} but these. */
+    /** Remove the chunks of all snapshots at or below {@code upTo}, except the listed ones. */
     record DropChunks(Index upTo, List<SnapshotId> except) implements Action {
         public DropChunks {
             except = List.copyOf(except);
         }
     }
 
-    /** Remove the chunks of that snapshot, which no event names. */
+    /** Remove the chunks of a snapshot that no event refers to. */
     record DropSnapshot(SnapshotId snapshot) implements Action {}
 
-    /** Say how many of the snapshot's pieces are in the store. */
+    /** Report how many of the snapshot's chunks are already stored. */
     record FindChunks(Snapshot snapshot) implements Action {}
 
     /** Send to another replica; may be lost. */
     record SendPiece(ReplicaId to, SnapshotChunkMessage message) implements Action {}
 
-    /** Read that piece and send it to who asked, or why it cannot be read. */
+    /** Read the requested chunk, and send it or the reason for a failure to the requester. */
     record SendChunk(SnapshotChunkMessage.FetchChunk asked) implements Action {}
 
     /** Write the chunk to the store, over an existing one, and report that. */
     record StoreChunk(SnapshotId snapshot, int chunk, Payload bytes) implements Action {}
 
-    /** Read the whole snapshot back and say whether it is what its digests say. */
+    /** Read the snapshot back, and report whether it matches its digests. */
     record CheckSnapshot(Snapshot snapshot) implements Action {}
 }

@@ -1,10 +1,10 @@
 package io.ringfence.protocol.replica;
 
 /**
- * A state from which a replica recovers without the journal's rows up to an event (ADR 0054). It
- * already includes a snapshot that a later event names, so that event is applied by {@link
+ * A state from which a replica recovers without the journal rows up to an event (ADR 0054). It
+ * already includes a snapshot that a later event records, so events must be applied with {@link
  * ReplicaState#replay}.
  *
- * @param number of the last event that it replaces, from 1
+ * @param number the sequence number of the last event that it replaces, from 1
  */
 public record Checkpoint(long number, ReplicaState state) {}

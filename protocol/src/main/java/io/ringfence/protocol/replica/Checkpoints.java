@@ -18,25 +18,20 @@ public final class Checkpoints {
 
     private final List<Started> started = new ArrayList<>();
 
-    /**
-     * A snapshot starts at that entry.
-     *
-     * @param number of the newest event, which is durable
-     * @param state after that event
-     */
+    /** A snapshot starts. {@code state} follows the newest durable event, {@code number}. */
     public void onStarted(EntryId at, long number, ReplicaState state) {
-        // The oldest may still be written, and the newest is the next one.
+        // Keep the oldest, which may still be in progress, and the newest, which is written next.
         if (started.size() == STARTED_MAX) started.remove(1);
         started.add(new Started(at, new Checkpoint(number, state)));
     }
 
-    /** Whether that event results in a checkpoint. */
+    /** Whether the event completes a checkpoint. */
     public boolean isCompletedBy(Event event) {
         return event instanceof Event.SnapshotTaken taken
                 && started.stream().anyMatch(each -> each.at().equals(taken.snapshot().at()));
     }
 
-    /** Call it for each event, once that is durable. */
+    /** Must be called for each event, once it is durable. */
     public Optional<Checkpoint> onWritten(Event event) {
         if (event instanceof Event.SnapshotTaken taken) return onTaken(taken);
         boolean independent =
@@ -63,7 +58,7 @@ public final class Checkpoints {
         return Optional.of(checkpoint);
     }
 
-    /** The replica restarts. */
+    /** Forgets all started snapshots, as when the replica restarts. */
     public void clear() {
         started.clear();
     }

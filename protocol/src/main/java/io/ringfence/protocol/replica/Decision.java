@@ -5,10 +5,9 @@ import java.util.List;
 
 /**
  * The events to persist, and then the actions to carry out in order. A crash in between loses the
- * actions; they never come early.
+ * actions, which never run before the events are durable.
  */
 public record Decision(List<Event> events, List<Action> actions) {
-    /** Nothing to write and nothing to do. */
     public static final Decision NOTHING = new Decision(List.of(), List.of());
 
     public Decision {
@@ -20,7 +19,7 @@ public record Decision(List<Event> events, List<Action> actions) {
         return new Decision(List.of(), List.of(actions));
     }
 
-    /** These events first, then what this decision says. */
+    /** This decision, with {@code first} prepended to its events. */
     public Decision after(List<Event> first) {
         if (first.isEmpty()) return this;
         List<Event> all = new ArrayList<>(first);
@@ -28,7 +27,7 @@ public record Decision(List<Event> events, List<Action> actions) {
         return new Decision(all, actions);
     }
 
-    /** The same decision, which first reports that it drops these entries. */
+    /** This decision, with a report of the discarded entries as its first action. */
     Decision reporting(Discarded entries) {
         List<Action> all = new ArrayList<>();
         all.add(new Action.ReportDiscarded(entries));

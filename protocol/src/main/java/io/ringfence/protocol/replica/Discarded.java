@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Entries that a replica dropped for a leader's log, and did not know to be committed. They are
- * always reported. Logs, metrics and {@code journal inspect} use this one rule.
+ * Entries that a replica discarded in favor of a leader's log, and did not know to be committed.
+ * They are always reported. Logs, metrics and {@code journal inspect} all use this definition.
  *
- * @param replaced entries of a newer leader stand in their place: they were never committed
- * @param doubtful it cannot tell what the leader has of them: some may be committed, and come back
+ * @param replaced overwritten by entries of a newer leader, so they were never committed
+ * @param doubtful the leader may have these, so some may be committed and be replicated again
  */
 public record Discarded(List<EntryId> replaced, List<EntryId> doubtful) {
     public Discarded {
@@ -19,13 +19,13 @@ public record Discarded(List<EntryId> replaced, List<EntryId> doubtful) {
         doubtful = List.copyOf(doubtful);
     }
 
-    /** The highest possible number of dropped entries. */
+    /** An upper bound on the number of lost entries. */
     public int count() {
         return replaced.size() + doubtful.size();
     }
 
     /**
-     * What that event drops; empty when it drops nothing.
+     * The entries that the event discards; empty if there are none.
      *
      * @param before the state before the event
      * @param commit the highest index that the replica knows to be committed
@@ -39,7 +39,7 @@ public record Discarded(List<EntryId> replaced, List<EntryId> doubtful) {
         if (event instanceof Event.SnapshotInstalled e) {
             return installed(e.snapshot().at(), log, uncommitted(log, commit));
         }
-        // Nothing of the leader's log is here yet.
+        // The replica has not received any of the leader's log yet.
         boolean dropped = event instanceof Event.RebuildStarted || event instanceof Event.Joined;
         if (dropped) return of(List.of(), uncommitted(log, commit));
         return Optional.empty();
@@ -55,8 +55,8 @@ public record Discarded(List<EntryId> replaced, List<EntryId> doubtful) {
     }
 
     /**
-     * A log that has the snapshot's entry loses nothing. Entries below it are part of the snapshot
-     * if they have the same epoch, and so the same leader. Otherwise this cannot be known here.
+     * A log that has the snapshot's entry loses nothing. Earlier entries are part of the snapshot
+     * if they have its epoch, and so the same leader. Otherwise their fate is unknown here.
      */
     private static Optional<Discarded> installed(EntryId at, Log log, List<EntryId> uncommitted) {
         if (log.holds(at)) return Optional.empty();

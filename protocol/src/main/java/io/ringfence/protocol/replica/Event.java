@@ -14,23 +14,21 @@ import io.ringfence.protocol.log.Snapshot;
 import java.util.List;
 import java.util.Optional;
 
-/** An event of one replica, as its journal has it. */
+/** An event in a replica's journal. */
 public sealed interface Event {
     /** The first start on an empty journal, as a new incarnation. */
     record Started(Incarnation incarnation) implements Event {}
 
-    /** The term is now {@code term}; no vote in it yet. */
+    /** The term advanced to {@code term}, in which the replica has not voted yet. */
     record TermAdvanced(Term term) implements Event {}
 
-    /** The term is now {@code term}, and its vote is spent on {@code leader}. */
+    /** The replica is in {@code term}, and its vote in that term went to {@code leader}. */
     record VoteGranted(Term term, LeaderId leader) implements Event {}
 
-    /** This replica is a voter of that group; provisional while its log is empty. */
+    /** This replica is a voter of the bootstrapped group; provisional while its log is empty. */
     record GroupFounded(Founding founding) implements Event {}
 
-    /**
-     * Replaces everything after {@code previous} by {@code entries}, and records the commit index.
-     */
+    /** Replaces all entries after {@code previous}, and records the commit index. */
     record EntriesAppended(EntryId previous, List<Entry> entries, Index commitIndex)
             implements Event {
         public EntriesAppended {
@@ -40,10 +38,10 @@ public sealed interface Event {
     }
 
     /**
-     * This replica is a recovering replica, and its next incarnation, until it is readmitted.
+     * This replica becomes a new incarnation, which is recovering until it is readmitted.
      *
-     * @param keeps whether its log has committed entries that its group lost: then it is dropped
-     *     for nobody
+     * @param keeps whether its log has committed entries that the group lost, in which case no
+     *     leader may make it drop the log
      */
     record Quarantined(String reason, boolean keeps) implements Event {
         public Quarantined(String reason) {
@@ -51,39 +49,33 @@ public sealed interface Event {
         }
     }
 
-    /** This replica, a recovering replica of that group, dropped its log to receive a leader's. */
+    /** This recovering replica dropped its log, to receive the log of the group's leader. */
     record RebuildStarted(Founding founding) implements Event {}
 
     /**
-     * This replica is in that group, where nobody voted under its id when it came. Up to {@code
-     * since} the log may name other lives of it.
+     * This replica joined the group while no voter had its id. Entries up to {@code since} may name
+     * earlier incarnations of it.
      */
     record Joined(Founding founding, EntryId since) implements Event {}
 
-    /** The log received is a leader's, and holds the readmission, committed: a voter again. */
+    /** The rebuilt log contains the replica's committed readmission, so it is a voter again. */
     record Rebuilt(EntryId readmission) implements Event {}
 
-    /**
-     * The machine's state at the snapshot's entry is whole in the chunk store; the log keeps what
-     * follows {@code base}.
-     */
+    /** A snapshot is completely stored, and the log is compacted up to {@code base}. */
     record SnapshotTaken(Snapshot snapshot, EntryId base) implements Event {}
 
-    /** The same, received from another replica: it replaces the log up to the snapshot's entry. */
+    /** A snapshot from another replica is stored, and replaces the log up to its entry. */
     record SnapshotInstalled(Snapshot snapshot) implements Event {}
 
-    /**
-     * The newest snapshot cannot be read. The one before is the newest again, and the state machine
-     * continues from there.
-     */
+    /** The newest snapshot is unreadable, so the replica falls back to the previous one. */
     record SnapshotRefused(SnapshotId snapshot, String reason) implements Event {}
 
     /**
-     * The operator chose this replica of the group {@code from} to recover the group. It is in no
-     * group now, is another incarnation, and the next group begins with its log.
+     * The operator chose this replica of the group {@code from} as the recovery source. It leaves
+     * the group and becomes a new incarnation. The next group is bootstrapped from its log.
      *
-     * @param since the entry as which its state begins the next group, above all that replicas
-     *     which are lost may have written; zero where the log goes on as it is
+     * @param since the entry id at which its state starts the next group, above any that the lost
+     *     replicas may have written; zero if the log continues without a gap
      */
     record SetApart(GroupId from, Incarnation incarnation, Term term, EntryId since)
             implements Event {
@@ -92,7 +84,7 @@ public sealed interface Event {
         }
     }
 
-    /** The term that the event says, if it says one. */
+    /** The term that the event records, if any. */
     static Optional<Term> termOf(Event event) {
         if (event instanceof TermAdvanced e) return Optional.of(e.term());
         if (event instanceof VoteGranted e) return Optional.of(e.term());

@@ -19,8 +19,8 @@ import java.util.Optional;
  */
 public final class FoundingAnew {
     /**
-     * The lost replicas may have used terms, written entries and given tokens that this one never
-     * heard of. What the new group gives is higher by at least this, also where clocks are behind.
+     * The lost replicas may have used terms, indexes and fencing tokens that this one never saw.
+     * The new group skips at least this many, even if clocks are behind.
      */
     private static final long SKIPPED = 1_000_000;
 
@@ -28,14 +28,16 @@ public final class FoundingAnew {
 
     private FoundingAnew() {}
 
-    /** Why a group cannot be founded from that replica; empty when it can. */
+    /** Why the replica cannot be a recovery source; empty if it can. */
     public static Optional<String> refusal(ReplicaState s) {
         return refusal(s, false);
     }
 
     /**
-     * The same, when no healthy replica is left and the operator takes a quarantined one: its log
-     * is there until a rebuild begins, and may be wrong in what it was quarantined for.
+     * Why the replica cannot be a recovery source; empty if it can.
+     *
+     * @param quarantined whether the operator accepts a quarantined replica because no healthy one
+     *     is left. Its log exists until a rebuild starts, but may be damaged
      */
     public static Optional<String> refusal(ReplicaState s, boolean quarantined) {
         if (s.log().isEmpty()) {
@@ -65,10 +67,10 @@ public final class FoundingAnew {
     }
 
     /**
-     * The entry as which a state begins a new group. Its epoch and its index are the time in
-     * microseconds since the Unix epoch: no group has that many elections, or writes that many
-     * entries. So whatever clients hold of the old group is lower, and so is what they hold of
-     * another group that began earlier with the same state.
+     * The entry id at which a state starts a new group. Its epoch and its index are the time in
+     * microseconds since the Unix epoch, and no group has that many elections or entries. So all
+     * ids that clients hold are lower: those of the old group, and those of any group that was
+     * started earlier from the same state.
      */
     static EntryId beginning(Term term, EntryId last, long wallMillis) {
         long known = Math.max(term.value(), Math.max(last.epoch().value(), last.index().value()));
@@ -76,12 +78,12 @@ public final class FoundingAnew {
         return EntryId.of(value, value);
     }
 
-    /** The position of a state that begins a group, whose clock goes on from that time. */
+    /** Moves a position to the first entry of a new group, and its clock to that entry's time. */
     static LogPosition moved(LogPosition position, EntryId beginning) {
         return position.movedTo(beginning, beginning.index().value() / MICROS_PER_MILLI);
     }
 
-    /** The snapshot of a backup as that of the first entry of a new group. */
+    /** Moves the snapshot of a backup to the first entry of a new group. */
     public static Snapshot begun(Snapshot saved, long wallMillis) {
         EntryId beginning = beginning(Term.ZERO, saved.at(), wallMillis);
         LogPosition position = moved(saved.position(), beginning);
@@ -94,14 +96,14 @@ public final class FoundingAnew {
                 saved.bytes());
     }
 
-    /** The origin of its group, if its log does not reach that yet. */
+    /** The origin of the replica's group, if its log does not reach that entry yet. */
     public static Optional<EntryId> lacking(ReplicaState s) {
         return s.founding()
                 .map(Founding::origin)
                 .filter(origin -> s.log().lastId().compareTo(origin) < 0);
     }
 
-    /** Without a time, the next group's entries follow the log as it is. */
+    /** If the message has no wall-clock time, the next group continues the log without a gap. */
     static Decision on(ReplicaState s, Local.FoundAnew m) {
         Optional<String> refusal = refusal(s, m.quarantined());
         if (refusal.isPresent()) {
@@ -118,8 +120,8 @@ public final class FoundingAnew {
     }
 
     /**
-     * What a replica does at its start that is to begin a group: its state machine applies all of
-     * its log, committed or not, and writes that state as the new group's first entry.
+     * The startup actions of a recovery source: apply the entire log, committed or not, and write
+     * the resulting state as a snapshot at the new group's first entry.
      */
     static List<Action> writing(ReplicaState s, EntryId as) {
         Index last = s.log().lastId().index();
@@ -127,14 +129,14 @@ public final class FoundingAnew {
         return List.of(new Action.Apply(last), new Action.TakeSnapshot(position));
     }
 
-    /** That state is durable, so the log goes on from there. */
+    /** The recovery source's snapshot is durable, so the log continues from it. */
     static Decision written(Snapshot written) {
         return new Decision(
                 List.of(new Event.SnapshotInstalled(written)),
                 List.of(new Action.Restore(written)));
     }
 
-    /** Why it cannot vote yet for who would found the group. */
+    /** Why the recovery source cannot vote for the new group's first leader yet. */
     static Optional<String> unready(ReplicaState s) {
         return s.beginsAs()
                 .map(
@@ -145,7 +147,7 @@ public final class FoundingAnew {
                                         + as);
     }
 
-    /** It has what the backup has, as if it had been a replica of that group, and is set apart. */
+    /** Installs the backup in an empty replica, and makes that replica the recovery source. */
     static Decision on(ReplicaState s, Local.RestoreBackup m) {
         if (s.incarnation().isPresent()) {
             return Decision.act(new Action.Report(s.replica() + " is not empty"));

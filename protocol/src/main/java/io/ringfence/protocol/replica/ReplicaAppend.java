@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rule for appends and heartbeats: check what the entries follow, append them, and advance the
- * commit index (Raft §5.3).
+ * Handles appends and heartbeats: checks the previous entry, appends, and advances the commit index
+ * (Raft §5.3).
  */
 final class ReplicaAppend {
     private static final int AHEAD_APPENDS_MAX = 32;
@@ -54,11 +54,12 @@ final class ReplicaAppend {
     }
 
     /**
-     * Entries that a majority has need not wait for a write here, because the state machine's state
-     * is not durable. They are applied up to the next snapshot. The caller keeps the digests that
-     * are due on the way, until {@link Action.TakeFingerprint} asks for them.
+     * Finds the entries that can be applied during a write. Entries that a quorum has need not wait
+     * for the local write, because the state machine's state is not durable. They are applied up to
+     * the next snapshot. The caller keeps the digests that fall due, until {@link
+     * Action.TakeFingerprint} requests them.
      *
-     * @param ahead the state with everything that is being written or waits
+     * @param ahead the state after all events that are being written or are queued
      */
     Optional<Committed> meanwhile(ReplicaState ahead, VolatileState volatileState, Append m) {
         Log log = ahead.log();
@@ -73,9 +74,10 @@ final class ReplicaAppend {
     }
 
     /**
-     * Whether too much waits to decide on it ahead of its write. That is done again for each append
-     * that arrives, and a leader repeats its appends while a write is slow. Without a limit, the
-     * work would delay the replica's response further, until the leader loses its quorum.
+     * Whether too many appends are queued to process them ahead of their write. That work is
+     * repeated for each append that arrives, and a leader retransmits while a write is slow.
+     * Without a limit, the work would delay the replica's response further, until the leader loses
+     * its quorum.
      */
     static boolean isBacklog(List<Append> waiting) {
         if (waiting.size() > AHEAD_APPENDS_MAX) return true;
@@ -91,7 +93,7 @@ final class ReplicaAppend {
                 + " rebuilt on another disk";
     }
 
-    /** Entries follow one another and are of no later epoch than their leader's. */
+    /** Entries must be consecutive, and their epochs must not exceed the leader's. */
     private static Optional<String> malformed(Append m) {
         EntryId last = m.previous();
         long stamp = 0;

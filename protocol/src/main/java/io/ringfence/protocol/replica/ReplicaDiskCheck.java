@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A replica that is about to vote reads its snapshot from the disk first. The state in its memory
- * does not show what decayed there: its next start would, when the group relies on it.
+ * Verifies a replica's snapshot on disk before the replica becomes a voter. Otherwise corruption
+ * would only show at its next start, when the group already relies on it.
  */
 final class ReplicaDiskCheck {
     private final SafetyRules rules;
@@ -21,7 +21,7 @@ final class ReplicaDiskCheck {
         this.restore = restore;
     }
 
-    /** Until then the leader is told that this replica has not read its state. */
+    /** While the check is pending, the replica reports to the leader that it is still restoring. */
     static boolean isAwaited(ReplicaState s, VolatileState volatileState) {
         return !volatileState.isDiskChecked() && isToVote(s);
     }
@@ -36,11 +36,11 @@ final class ReplicaDiskCheck {
                 .isPresent();
     }
 
-    /** With each append: whether a check is due may have changed. */
+    /** Called for each append, which may have changed whether a check is due. */
     static VolatileState next(ReplicaState s, VolatileState volatileState) {
         if (!isToVote(s)) return volatileState.with(DiskCheck.DUE);
         boolean due = volatileState.untold().check() == DiskCheck.DUE;
-        // What is being received is checked before it is installed.
+        // An incoming snapshot is checked anyway before it is installed.
         if (!due || volatileState.transfer().isPresent()) return volatileState;
         return volatileState.with(
                 s.snapshot().isPresent() ? DiskCheck.UNDER_WAY : DiskCheck.PASSED);
@@ -53,7 +53,7 @@ final class ReplicaDiskCheck {
         return begins ? List.of(new Action.CheckSnapshot(s.snapshot().orElseThrow())) : List.of();
     }
 
-    /** A damaged snapshot is what it would be at a start. */
+    /** A damaged snapshot is handled as it would be at startup. */
     Decision onChecked(ReplicaState s, VolatileState volatileState, SnapshotChecked m) {
         if (volatileState.untold().check() != DiskCheck.UNDER_WAY) return Decision.NOTHING;
         VolatileState again = volatileState.with(DiskCheck.DUE);

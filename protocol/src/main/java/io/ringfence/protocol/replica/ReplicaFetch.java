@@ -9,11 +9,11 @@ import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 
-/** The rule by which a new leader reads the log of a replica that voted for it. */
+/** Lets a new leader read the log of a replica that voted for it. */
 final class ReplicaFetch {
     private ReplicaFetch() {}
 
-    /** Only the leader that this very log was granted to gets it. */
+    /** Serves only the leader that has the vote, and only if the log has not changed since. */
     static Decision on(ReplicaState s, FetchLog m) {
         if (!isAsGranted(s, m)) {
             String reason = "the log here is no longer the one that was granted";
@@ -37,7 +37,8 @@ final class ReplicaFetch {
 
     /**
      * Safety does not depend on this check, because a leader adopts only a log that ends with the
-     * granted entry. It tells the leader at once that it has to campaign again.
+     * entry named in the vote. The check lets the leader know at once that it has to campaign
+     * again.
      */
     private static boolean isAsGranted(ReplicaState s, FetchLog m) {
         return s.vote().equals(Optional.of(m.leader()))

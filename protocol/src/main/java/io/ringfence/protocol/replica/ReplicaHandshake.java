@@ -11,9 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The rule for opening a stream: check the leader and the group, and tell what the log already has.
- */
+/** Opens a stream: checks the leader and the group, and reports where the log ends. */
 final class ReplicaHandshake {
     private final SafetyRules rules;
     private final ReplicaSnapshots snapshots;
@@ -73,7 +71,7 @@ final class ReplicaHandshake {
         return new Decision(events, actions);
     }
 
-    /** One vote a term and quorums that meet make two leaders of a term impossible. */
+    /** One vote per term and overlapping quorums should make a second leader impossible. */
     private static Decision second(ReplicaState s, VolatileState volatileState, OpenStream m) {
         String sentence =
                 "two leaders send messages in epoch "
@@ -89,8 +87,8 @@ final class ReplicaHandshake {
     }
 
     /**
-     * A log with entries belongs to its group for ever. Only an empty one can change groups. A log
-     * that an operator chose is never dropped either.
+     * A log with entries belongs to its group for ever, so only an empty replica can change groups.
+     * The log of a recovery source is never dropped either.
      */
     private static boolean isOfAnother(ReplicaState s, Founding theirs) {
         if (s.isApart()) return true;
@@ -113,10 +111,11 @@ final class ReplicaHandshake {
     }
 
     /**
-     * A replica that the founding names, by its current incarnation and with an empty log, has lost
-     * nothing. It accepts the founding late, and needs no rebuild. One under whose id nobody votes
-     * joins. Any other that is not of the leader's group drops its log once, and then receives the
-     * leader's; so does one whose provisional founding was replaced while it was away.
+     * The events that admit the replica to the leader's group. A replica with an empty log, whose
+     * current incarnation the bootstrap names, has lost nothing: it accepts the bootstrap late, and
+     * needs no rebuild. A replica whose id no voter has joins. Any other replica that is not a
+     * voter of that group drops its log once, and receives the leader's. That includes one whose
+     * provisional bootstrap was superseded while it was down.
      */
     private List<Event> admission(ReplicaState s, OpenStream m) {
         boolean sameGroup = s.founding().equals(Optional.of(m.founding()));
@@ -129,7 +128,7 @@ final class ReplicaHandshake {
         }
         Optional<EntryId> since = rules.joins(s, m);
         if (since.isPresent()) return List.of(new Event.Joined(m.founding(), since.get()));
-        // A rebuild that was interrupted goes on.
+        // An interrupted rebuild resumes.
         if (s.standing().isRecovering() && s.recovery().started() && sameGroup) return List.of();
         return List.of(new Event.RebuildStarted(m.founding()));
     }

@@ -22,11 +22,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rules of receiving a snapshot. The leader offers it, and the replica asks a source for the
- * chunks, a few at a time, until it is complete and checked.
+ * Receives a snapshot. The leader offers it, and the replica fetches the chunks from a source, a
+ * few at a time, until the snapshot is complete and verified.
  */
 final class ReplicaInstall {
-    /** A piece may take so many retransmissions to be written, before the store is looked at. */
+    /** Retransmission intervals that writing a chunk may take before the store is rescanned. */
     private static final int STUCK_RETRANSMISSIONS = 10;
 
     private final SafetyRules rules;
@@ -112,7 +112,7 @@ final class ReplicaInstall {
         List<Action> actions = new ArrayList<>();
         VolatileState now = volatileState.with(fresh);
         actions.add(new Action.Keep(now));
-        // At what is committed this replica may be writing that very one itself.
+        // Keep an old snapshot of a committed entry: this replica may be writing the same one.
         volatileState
                 .transfer()
                 .map(Transfer::snapshot)
@@ -136,7 +136,7 @@ final class ReplicaInstall {
                         t.trouble()));
     }
 
-    /** Remembers how far it is, and asks for what comes next. */
+    /** Saves the progress, and requests the next chunks. */
     private List<Action> going(ReplicaState s, VolatileState volatileState, Transfer t) {
         List<Integer> wanted = t.wanted(settings.chunksInFlightMax());
         Transfer asked = t.asked(wanted, volatileState.nowMillis());
@@ -173,18 +173,18 @@ final class ReplicaInstall {
         return t == null ? Decision.NOTHING : advanced(s, volatileState, t.found(m.stored()));
     }
 
-    /** The transfer that the message belongs to, at that stage; empty when the message is late. */
+    /** The transfer of that snapshot, if it is at that stage; null for a late message. */
     private static Transfer running(
             VolatileState volatileState, SnapshotId id, Transfer.Stage stage) {
         Transfer t = volatileState.transfer().orElse(null);
         return t != null && t.isOf(id) && t.stage() == stage ? t : null;
     }
 
-    /** A piece of an older term's offer, or of another snapshot, changes nothing. */
+    /** Ignores a chunk of an older term's offer, or of another snapshot. */
     Decision onFetched(ReplicaState s, VolatileState volatileState, ChunkFetched m) {
         Transfer t = asked(s, volatileState, m);
         if (t == null) return Decision.NOTHING;
-        // This replica may be writing that very one itself by now, or have named it.
+        // This replica may have started or finished writing the same snapshot itself.
         if (isCovered(s, volatileState, t)) return held(s, volatileState, t.snapshot());
         return Decision.act(
                 new Action.Keep(
@@ -192,7 +192,7 @@ final class ReplicaInstall {
                 new Action.StoreChunk(m.snapshot(), m.chunk(), m.bytes()));
     }
 
-    /** The leader may name another source. Until then, this one is asked again. */
+    /** The replica retries this source until the leader names another. */
     Decision onRefused(ReplicaState s, VolatileState volatileState, ChunkRefused m) {
         Transfer t = asked(s, volatileState, m);
         if (t == null || !t.source().equals(m.from())) return Decision.NOTHING;
@@ -217,13 +217,11 @@ final class ReplicaInstall {
         return advanced(s, volatileState, t.stored(m.chunk(), volatileState.nowMillis()));
     }
 
-    /**
-     * A sound snapshot replaces the log up to its entry. Otherwise all chunks are asked for again.
-     */
+    /** Installs an intact snapshot. Otherwise all chunks are fetched again. */
     Decision onChecked(ReplicaState s, VolatileState volatileState, SnapshotChecked m) {
         Transfer t = running(volatileState, m.snapshot(), Transfer.Stage.CHECKING);
         if (t == null) return diskCheck.onChecked(s, volatileState, m);
-        // Entries may have come another way meanwhile: what has that name may be our own.
+        // The entries may have arrived meanwhile, so the stored snapshot may be this replica's own.
         if (isCovered(s, volatileState, t)) return held(s, volatileState, t.snapshot());
         if (!rules.isSound(m)) {
             return restartTransfer(s, volatileState, t, m.flaw().orElse("it is not sound"));
@@ -248,7 +246,7 @@ final class ReplicaInstall {
         return new Decision(List.of(), actions);
     }
 
-    /** The same from its beginning; what is stored of it will be found. */
+    /** Restarts the transfer, which will find the chunks that are already stored. */
     private static Transfer begun(VolatileState volatileState, Transfer t) {
         return Transfer.begin(t.snapshot(), t.source(), volatileState.nowMillis());
     }
@@ -276,13 +274,13 @@ final class ReplicaInstall {
         return new Decision(events, actions);
     }
 
-    /** Asks again for what has not come. */
+    /** Requests overdue chunks again. */
     List<Action> onTick(ReplicaState s, VolatileState volatileState) {
         if (volatileState.transfer().isEmpty()) return List.of();
         Transfer t = volatileState.transfer().get();
         long limitMillis = STUCK_RETRANSMISSIONS * settings.retransmitMillis();
         if (t.isStuck(volatileState.nowMillis(), limitMillis)) {
-            // The store does one thing after another: what it finds then is all that will be there.
+            // The store works sequentially, so the scan sees the result of all earlier writes.
             VolatileState anew = volatileState.with(begun(volatileState, t));
             return List.of(new Action.Keep(anew), new Action.FindChunks(t.snapshot()));
         }

@@ -8,11 +8,10 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Snapshot;
 import java.util.Optional;
 
-/** The invariants of a replica: of its state, and of each step. */
+/** The invariants of a replica's state and of its transitions. */
 public final class ReplicaInvariants {
     private ReplicaInvariants() {}
 
-    /** Checks one state of a replica. */
     public static void checkState(ReplicaState s) {
         check(
                 !s.commitIndex().isAfter(s.log().lastId().index()),
@@ -27,7 +26,7 @@ public final class ReplicaInvariants {
         checkSnapshot(s);
     }
 
-    /** Entries that were cut off the log are committed, and in a snapshot. */
+    /** Compacted entries are committed, and covered by a snapshot. */
     private static void checkSnapshot(ReplicaState s) {
         EntryId base = s.log().base();
         if (s.snapshot().isEmpty()) {
@@ -47,7 +46,7 @@ public final class ReplicaInvariants {
                 "a log goes on from the snapshot before the newest, too",
                 before.map(Snapshot::at),
                 base);
-        // It is taken again from the entries after the one before, and compared.
+        // A refused snapshot is taken again by replaying from the previous one, and then compared.
         Optional<Snapshot> refused = s.snapshots().refused();
         check(
                 refused.isEmpty() || !refused.get().index().isAfter(s.commitIndex()),
@@ -56,9 +55,9 @@ public final class ReplicaInvariants {
                 s.commitIndex());
     }
 
-    /** Checks one step of a replica: the fold of one event. */
+    /** Checks the transition that one event causes. */
     public static void checkStep(ReplicaState before, Event event, ReplicaState after) {
-        // The term that is written: a log's epoch lifts the state's, and would hide that it falls.
+        // Use the event's term: the state's is raised to the log's epoch, which would hide a drop.
         Term said = Event.termOf(event).orElse(after.term());
         check(!said.isBefore(before.term()), "the term never falls", before.term(), said);
         boolean sameTerm = after.term().equals(before.term());
@@ -95,7 +94,7 @@ public final class ReplicaInvariants {
         checkState(after);
     }
 
-    /** A vote never changes its owner. A rebuild may make it nobody's. */
+    /** A vote never goes to another leader, but a rebuild may mark it as spent. */
     private static boolean keepsVote(ReplicaState before, ReplicaState after) {
         boolean spent = after.vote().equals(Optional.of(LeaderId.SPENT));
         return after.vote().equals(before.vote()) || spent;

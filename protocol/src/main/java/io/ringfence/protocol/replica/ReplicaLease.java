@@ -9,16 +9,15 @@ import io.ringfence.protocol.message.Response;
 import java.util.Optional;
 
 /**
- * The rule of holding a vote for a leader, so that it may answer reads by lease. In a group without
- * lease reads no vote is held.
+ * Withholds the replica's vote from other candidates while a leader has a read lease. Without lease
+ * reads, no vote is held.
  */
 final class ReplicaLease {
     private final SafetyRules rules;
+
+    /** The longest time for which a vote may be held here; 0 for none. */
     private final long leaseMillis;
 
-    /**
-     * @param leaseMillis the longest time for which a vote may be held here; 0 for none
-     */
     ReplicaLease(SafetyRules rules, long leaseMillis) {
         this.rules = rules;
         this.leaseMillis = leaseMillis;
@@ -46,14 +45,13 @@ final class ReplicaLease {
                                 s.standing(), s.term(), m.leader(), m.stream(), m.round())));
     }
 
-    /** The old leader confirms that it answers no more reads by lease. */
+    /** The old leader confirms that it serves no more lease reads. */
     private static Decision release(VolatileState volatileState, LeaderId leader) {
         boolean ours = volatileState.voteHold().to().equals(Optional.of(leader));
         if (!ours) return Decision.NOTHING;
         return Decision.act(new Action.Keep(volatileState.promising(VoteHold.NONE)));
     }
 
-    /** Then promises end with time. */
     boolean isOffered() {
         return leaseMillis > 0;
     }
@@ -71,8 +69,8 @@ final class ReplicaLease {
     }
 
     /**
-     * The leader for which the vote is held that {@code asker} wants. {@link ReplicaState#SPENT}
-     * when that was forgotten. A replica that never met a leader promised nothing.
+     * The leader for which the vote is withheld from the candidate, or {@link LeaderId#SPENT} if a
+     * restart lost its identity. A replica that has never seen a leader holds no vote.
      */
     Optional<LeaderId> holder(ReplicaState s, VolatileState volatileState, LeaderId asker) {
         boolean possible = leaseMillis > 0 && !s.term().equals(Term.ZERO);

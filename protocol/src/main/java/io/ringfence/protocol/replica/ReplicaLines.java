@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The lines of {@link Describe} for a replica, and for what its rules decide. */
+/** Formats a replica's state, events and actions for {@link Describe}. */
 public final class ReplicaLines {
     private ReplicaLines() {}
 
-    /** A replica: what it remembers, and what it knows to be committed. */
+    /** The replica's persistent state, with the highest commit index that it knows. */
     public static String replica(ReplicaState s, VolatileState volatileState) {
         Standing me = s.standing();
         String vote = s.vote().map(LeaderId::toString).orElse("none");

@@ -8,17 +8,17 @@ import io.ringfence.protocol.log.Gap;
 import io.ringfence.protocol.log.Log;
 import java.util.Optional;
 
-/** The rules of reads that a replica answers from its own state. */
+/** The rules for reads that a replica serves from its own state. */
 public final class ReplicaReads {
     /** What to do about a read now. */
     public sealed interface Verdict {
-        /** Answer it once all up to there is applied, which will come. */
+        /** Serve the read once the committed index {@code at} is applied. */
         record Run(Index at) implements Verdict {}
 
-        /** Look again later. */
+        /** Check again later. */
         record Wait() implements Verdict {}
 
-        /** Tell why not. */
+        /** Reject the read. */
         record Refuse(Rejection rejection) implements Verdict {}
     }
 
@@ -27,8 +27,7 @@ public final class ReplicaReads {
      *
      * @param epoch zero when only the index is known
      * @param index zero when any state will do
-     * @param committed how far the log was committed after the read arrived; empty while that is
-     *     unknown
+     * @param committed the commit index at some time after the read arrived; empty while unknown
      */
     public record Wanted(Term epoch, Index index, Optional<Index> committed) {}
 
@@ -37,9 +36,9 @@ public final class ReplicaReads {
     private ReplicaReads() {}
 
     /**
-     * A damaged state answers nothing, nor does one that was wiped and is being received.
+     * Decides on a read. A replica that is damaged or being rebuilt serves none.
      *
-     * @param applied the last entry that the replica's machine applied
+     * @param applied the last entry that the state machine applied
      */
     public static Verdict judge(ReplicaState s, EntryId applied, Wanted wanted) {
         if (!s.standing().isVoter()) {
@@ -71,16 +70,16 @@ public final class ReplicaReads {
     }
 
     /**
-     * Whether that is certain of a committed index before it is applied here. The gaps of a
-     * restored group come with its first state, and only the log shows where an earlier epoch
-     * ended.
+     * Whether a committed index is known to belong to this group's history before it is applied
+     * here. The gaps of a restored group arrive with its first snapshot, and only the log shows
+     * where an earlier epoch ended.
      */
     private static boolean isOfThisHistory(ReplicaState s, Wanted wanted) {
         return FoundingAnew.lacking(s).isEmpty()
                 && (wanted.epoch().equals(Term.ZERO) || wanted.epoch().equals(s.term()));
     }
 
-    /** Of entries that were cut off the log, only their order is known. */
+    /** For a compacted entry, all that is known is that its epoch is at most that of the base. */
     private static Optional<EntryId> contradiction(Log log, Wanted wanted) {
         boolean named = !wanted.epoch().equals(Term.ZERO);
         if (!named) return Optional.empty();

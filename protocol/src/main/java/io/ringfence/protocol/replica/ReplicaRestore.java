@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules at a start: the machine continues from the newest snapshot, or from the one before if
- * that is damaged. If both are, the replica has to be rebuilt ({@code docs/adr/0016}).
+ * Restores the state machine at startup from the newest snapshot, or from the previous one if the
+ * newest is damaged. If both are, the replica has to be rebuilt ({@code docs/adr/0016}).
  */
 final class ReplicaRestore {
     private final ReplicaSnapshots snapshots;
@@ -40,15 +40,12 @@ final class ReplicaRestore {
                 List.of(), idle ? List.of() : snapshots.applying(s, Index.ZERO, s.commitIndex()));
     }
 
-    /** A voter reports when its state machine has its state. A recovering replica does not. */
+    /** Only a voter reports to the leader that it is restoring its state. */
     private static VolatileState reading(ReplicaState s, VolatileState volatileState) {
         return s.standing().isVoter() ? volatileState.restoring() : volatileState;
     }
 
-    /**
-     * The refused snapshot stays until the one before turns out to be sound, because it may be all
-     * there is.
-     */
+    /** A refused snapshot stays until the previous one proves intact: it may be the last. */
     private List<Action> restoring(ReplicaState s, VolatileState volatileState, Index commit) {
         Snapshot newest = s.snapshot().orElseThrow();
         List<Action> actions = new ArrayList<>();
@@ -67,8 +64,8 @@ final class ReplicaRestore {
     }
 
     /**
-     * The refused snapshot is removed before it is taken again, because existing chunks with its
-     * name would stay. It is taken at its own entry first, where the digests can be compared.
+     * The refused snapshot is removed before it is taken again, because existing chunks with its id
+     * would be kept. It is retaken at the same entry, so that the digests can be compared.
      */
     private List<Action> remaking(ReplicaState s, Index commit) {
         Index from = s.snapshot().orElseThrow().index();
@@ -82,10 +79,10 @@ final class ReplicaRestore {
         return actions;
     }
 
-    /** Entries that were cut off the log are lost here, unless the snapshot before has them. */
+    /** Compacted entries are lost on this replica, unless it has a previous snapshot. */
     Decision onLost(ReplicaState s, VolatileState volatileState, SnapshotLost m) {
         boolean own = s.snapshot().map(Snapshot::id).equals(Optional.of(m.snapshot()));
-        // In the middle of a rebuild it is what the rebuild brought: that has to begin again.
+        // If a rebuild has started, the lost snapshot came from it, so the rebuild has to restart.
         boolean known = s.recovery().quarantine().isPresent() && !s.recovery().started();
         if (!own || known) return Decision.NOTHING;
         if (s.snapshots().before().isEmpty()) {
@@ -94,7 +91,7 @@ final class ReplicaRestore {
         return fallBack(s, volatileState, m);
     }
 
-    /** Nothing refers to the damaged snapshot any more. */
+    /** Drops all references to the damaged snapshot, and restores the previous one. */
     private Decision fallBack(ReplicaState s, VolatileState volatileState, SnapshotLost m) {
         List<Event> events = List.of(new Event.SnapshotRefused(m.snapshot(), m.reason()));
         ReplicaState after = ReplicaRules.fold(s, events);
@@ -112,7 +109,7 @@ final class ReplicaRestore {
                                 + "; the one before, "
                                 + before
                                 + ", is tried"));
-        // Entries that were to be applied since the start waited for a state that never came.
+        // Entries committed since startup were waiting for the restore that failed.
         actions.addAll(restoring(after, now, commit(s, volatileState)));
         return new Decision(events, actions);
     }
@@ -121,7 +118,7 @@ final class ReplicaRestore {
         return s.commitIndex().max(volatileState.commitIndex());
     }
 
-    /** Nobody else has a vote, and so nobody could lead and rebuild it. */
+    /** Whether this is the only voter, so that no other replica can lead and rebuild it. */
     private static boolean isAlone(ReplicaState s) {
         Set<ReplicaId> alone = Collections.singleton(s.replica());
         return s.founding()
@@ -142,7 +139,7 @@ final class ReplicaRestore {
                         : "");
     }
 
-    /** A fingerprint is reported, but for one that shows that what was made again differs. */
+    /** Queues a fingerprint for the leader, or quarantines if it contradicts a refused snapshot. */
     Decision onFingerprint(ReplicaState s, VolatileState volatileState, FingerprintTaken m) {
         // Reports from before the quarantine no longer count.
         if (!s.standing().isVoter()) return Decision.NOTHING;

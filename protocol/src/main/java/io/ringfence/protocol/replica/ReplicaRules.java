@@ -74,14 +74,11 @@ public final class ReplicaRules {
         this.lease = new ReplicaLease(rules, times.leaseMillis());
     }
 
-    /**
-     * @param roster the group as configured on this node
-     */
     public static ReplicaRules of(Roster roster, Follower.Times times, SnapshotSettings settings) {
         return new ReplicaRules(SafetyRules.ALL, roster, times, settings);
     }
 
-    /** The same of a process that tells the leader what it was started as. */
+    /** For a process that reports its role, state machine version and data format to the leader. */
     public static ReplicaRules of(
             Roster roster, Follower.Times times, SnapshotSettings settings, Program program) {
         return new ReplicaRules(SafetyRules.ALL, roster, times, settings, program);
@@ -98,12 +95,12 @@ public final class ReplicaRules {
         return of(roster, electionTimeoutMillis, SnapshotSettings.OFF);
     }
 
-    /** The volatile state after a tick, when a message arrives long after the last one. */
+    /** Advances the volatile state's clock, for a message that arrives long after the last tick. */
     public VolatileState at(VolatileState volatileState, long nowMillis) {
         return lease.onTick(volatileState.at(nowMillis));
     }
 
-    /** Whether a replica needs the time only when it receives a message. */
+    /** Whether no timeout is pending, so that the time matters only when a message arrives. */
     public boolean isCalm(VolatileState volatileState) {
         return volatileState.transfer().isEmpty()
                 && volatileState.snapshotPins().isEmpty()
@@ -116,7 +113,7 @@ public final class ReplicaRules {
         Index commit = state.commitIndex().max(volatileState.commitIndex());
         for (Event event : decision.events()) {
             Optional<Discarded> gone = Discarded.by(event, state, commit);
-            // One event of a decision changes the log, if any does.
+            // At most one event of a decision changes the log.
             if (gone.isPresent()) return decision.reporting(gone.get());
         }
         return decision;
@@ -124,7 +121,7 @@ public final class ReplicaRules {
 
     /**
      * Decides on several messages in order, as if the events of each were durable before the next.
-     * One write then does for all.
+     * A single write then covers all of them.
      */
     public Decision on(ReplicaState state, VolatileState volatileState, List<Message> messages) {
         if (messages.size() == 1) return on(state, volatileState, messages.get(0));
@@ -145,8 +142,8 @@ public final class ReplicaRules {
     }
 
     /**
-     * What can be applied at once of appends that arrive during a write. They are decided on
-     * afterwards.
+     * The entries that can be applied at once, given the appends that arrived during a write. The
+     * appends themselves are handled after the write.
      *
      * @param written the state with all events that are being written
      * @param volatileState from when that write began
@@ -228,13 +225,13 @@ public final class ReplicaRules {
         return new Decision(List.of(), actions);
     }
 
-    /** The gate: one for all that leaders say. */
+    /** Every message from a leader passes the term check here. */
     private Decision onLeader(ReplicaState s, VolatileState volatileState, FromLeader m) {
         TermFence.Verdict verdict = rules.classify(s, m.boundary(), m.term());
         if (verdict instanceof TermFence.Fenced fenced) return fence(s, m, fenced);
         if (m instanceof RequestVote vote) return onRequestVote(s, volatileState, vote);
-        // A replica spends its vote in a newer term on the leader that it meets, in the same write.
-        // This also holds when the rest is refused, because the term alone fences older leaders.
+        // The replica records a newer term and a vote for its leader in the same write. It does so
+        // even if it rejects the message, because the term alone fences older leaders.
         List<Event> adopted = rules.adopt(s, m.term(), m.leader());
         return admitted(fold(s, adopted), volatileState, m).after(adopted);
     }
@@ -257,12 +254,12 @@ public final class ReplicaRules {
     }
 
     private Decision onStart(ReplicaState s, Start m) {
-        // A journal that holds a first start has its incarnation; only an empty one draws another.
+        // Only a replica with an empty journal gets a new incarnation.
         if (s.incarnation().isPresent()) return Decision.NOTHING;
         return new Decision(List.of(new Event.Started(Incarnation.first(m.nonce()))), List.of());
     }
 
-    /** A probe never writes and never changes a term. */
+    /** A pre-vote never writes and never changes a term. */
     private Decision onProbe(ReplicaState s, VolatileState volatileState, Probe m) {
         Optional<String> misfit = misfit(s, m.roster(), m.changes());
         Optional<String> hindrance = misfit.or(() -> FoundingAnew.unready(s));
@@ -280,8 +277,8 @@ public final class ReplicaRules {
     }
 
     /**
-     * Stops waiting for a leader whose node was removed. This is only a hint. If it is wrong, a
-     * live leader is disturbed, and counts again with its next message. Votes decide who leads.
+     * Stops waiting for a leader whose node was removed. This is only a hint: if it is wrong, a
+     * live leader is disturbed until its next message arrives. Only votes decide leadership.
      */
     private Decision onLeaderNodeLost(
             VolatileState volatileState, MembershipMessage.LeaderNodeLost m) {
@@ -294,7 +291,7 @@ public final class ReplicaRules {
         return Decision.act(new Action.Keep(volatileState.unheardFor(electionTimeoutMillis)));
     }
 
-    /** The leader of the current term, if it was heard within the election timeout. */
+    /** The leader of the current term, if a message from it arrived within the election timeout. */
     public Optional<LeaderId> hears(ReplicaState s, VolatileState volatileState) {
         boolean recent =
                 volatileState.nowMillis() - volatileState.heardAtMillis() < electionTimeoutMillis;
@@ -303,10 +300,7 @@ public final class ReplicaRules {
                 : Optional.empty();
     }
 
-    /**
-     * A replica votes for at most one leader in a term, and writes the vote before it answers (Raft
-     * §5.2).
-     */
+    /** A replica votes at most once per term, and persists that before responding (Raft §5.2). */
     private Decision onRequestVote(ReplicaState s, VolatileState volatileState, RequestVote m) {
         boolean newer = m.term().isAfter(s.term());
         boolean again = !newer && s.vote().equals(Optional.of(m.leader()));
@@ -349,7 +343,7 @@ public final class ReplicaRules {
                         members(s, volatileState)));
     }
 
-    /** Only in a group whose members have changed: older versions know no others. */
+    /** Empty unless the membership has changed, because older releases cannot read this field. */
     private Optional<Members> members(ReplicaState s, VolatileState volatileState) {
         Index commit = s.commitIndex().max(volatileState.commitIndex());
         boolean joined = !s.since().equals(EntryId.ZERO);
@@ -359,10 +353,11 @@ public final class ReplicaRules {
     }
 
     /**
-     * Who founds a group together is configured alike. Later the log says who votes, and only the
-     * group's name is compared.
+     * Why the candidate's configuration is incompatible, if it is. Replicas that bootstrap a group
+     * must have the same roster. Later the log defines the voters, and only the group's name is
+     * compared.
      *
-     * @param changes whether the asker knows that members can change
+     * @param changes whether the candidate supports membership changes
      */
     private Optional<String> misfit(ReplicaState s, Roster asked, boolean changes) {
         boolean changed =
@@ -386,7 +381,7 @@ public final class ReplicaRules {
                         + asked);
     }
 
-    /** A founding is provisional while the log is empty; a newer one supersedes it. */
+    /** A bootstrap is provisional while the log is empty; a newer one supersedes it. */
     private Decision onFound(ReplicaState s, Found m) {
         if (!rules.acceptsFounding(s, m)) {
             String reason =
@@ -418,19 +413,16 @@ public final class ReplicaRules {
         return s.standing().isVoter() ? quarantine(volatileState, m.reason()) : Decision.NOTHING;
     }
 
-    /**
-     * The replica is damaged. It is recovering from now on, durably, and its answers no longer
-     * count.
-     */
+    /** Durably marks a damaged replica as recovering, so that its responses no longer count. */
     static Decision quarantine(VolatileState volatileState, String reason) {
         return quarantine(volatileState, new Event.Quarantined(reason));
     }
 
     /**
-     * No leader's log contradicts what is committed, unless its group lost that. So this log stays
-     * until its operator decides.
+     * A leader's log contradicts committed entries only if the group lost them. So this replica
+     * keeps its log until the operator intervenes.
      *
-     * @param conflict what the leader has in the place of an entry here
+     * @param conflict the leader's entry at the index where the logs differ
      */
     static Decision contradicted(
             ReplicaState s, VolatileState volatileState, EntryId conflict, Index commit) {
@@ -439,7 +431,7 @@ public final class ReplicaRules {
                         + conflict
                         + " contradicts the log here, which is committed up to "
                         + commit;
-        // What it received for its rebuild, others have too.
+        // Other replicas also have the entries that a recovering replica received.
         if (!s.standing().isVoter()) return quarantine(volatileState, contradiction);
         String lost =
                 ": the group lost the entries from "

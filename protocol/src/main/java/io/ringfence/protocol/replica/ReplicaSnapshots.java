@@ -19,14 +19,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The rules of a replica's own snapshots and digests: where they are taken, what stays of the log,
- * and who may read them.
+ * The rules for a replica's own snapshots and digests: where they are taken, how far the log is
+ * compacted, and which replicas may read them.
  */
 final class ReplicaSnapshots {
-    /** Older positions are of no use: each replica reports the newest that it passed. */
+    /** Older positions are useless, because each replica reports the newest that it passed. */
     private static final int FINGERPRINTS_MAX = 8;
 
-    /** A snapshot stays for a reader for this many retransmissions without a request. */
+    /** A snapshot stays pinned for this many retransmission intervals after the last request. */
     private static final int LENT_RETRANSMISSIONS = 10;
 
     private final SafetyRules rules;
@@ -38,8 +38,8 @@ final class ReplicaSnapshots {
     }
 
     /**
-     * Applies the entries after {@code from} up to {@code to}. It stops wherever a snapshot or
-     * digest is due, so that the state is that of this very entry.
+     * Applies the entries after {@code from} up to {@code to}. It pauses wherever a snapshot or
+     * digest is due, so that these reflect exactly that entry.
      */
     List<Action> applying(ReplicaState s, Index from, Index to) {
         return applying(s, from, to, rules.newestPosition(settings, s.log(), from, to));
@@ -56,7 +56,7 @@ final class ReplicaSnapshots {
         return applying(s, from, to, snapshot);
     }
 
-    /** An only voter needs the snapshot before its newest, because no replica can rebuild it. */
+    /** A sole voter needs its previous snapshot, because no other replica can rebuild it. */
     private static boolean maySkip(ReplicaState s, SnapshotSkipping skipping) {
         return !skipping.equals(SnapshotSkipping.NONE)
                 && s.founding()
@@ -65,14 +65,14 @@ final class ReplicaSnapshots {
     }
 
     /**
-     * True while nothing is applied: the state of the snapshot before is being read, and what was
-     * refused stays until that one turns out to be sound.
+     * Whether applying is suspended while the previous snapshot is restored. The refused snapshot
+     * stays until the previous one proves intact.
      */
     static boolean waits(ReplicaState s, VolatileState volatileState) {
         return volatileState.untold().restoring() && s.snapshots().refused().isPresent();
     }
 
-    /** Like {@link #applying}, and takes a snapshot at {@code to}, where there was one before. */
+    /** Like {@link #applying}, and retakes the refused snapshot at {@code to}. */
     List<Action> remaking(ReplicaState s, Index from, Index to) {
         return applying(s, from, to, to);
     }
@@ -96,10 +96,7 @@ final class ReplicaSnapshots {
         return actions;
     }
 
-    /**
-     * Whether a snapshot may be due after {@code from}, up to {@code to}. Whether it is skipped is
-     * decided only later.
-     */
+    /** Whether a snapshot position lies in {@code (from, to]}, even one that will be skipped. */
     boolean takes(ReplicaState s, Index from, Index to) {
         return rules.newestPosition(settings, s.log(), from, to).value() > 0;
     }
@@ -116,7 +113,7 @@ final class ReplicaSnapshots {
         return positions;
     }
 
-    /** It becomes real by the event that names it, and the log may be cut. */
+    /** Records a written snapshot with an event, which may also compact the log. */
     Decision onWritten(ReplicaState s, VolatileState volatileState, SnapshotWritten m) {
         Snapshot taken = m.snapshot();
         if (s.beginsAs().equals(Optional.of(taken.at()))) {
@@ -128,7 +125,7 @@ final class ReplicaSnapshots {
         }
         boolean newer =
                 s.snapshot().isEmpty() || s.snapshot().get().index().isBefore(taken.index());
-        // A rebuild that was begun meanwhile dropped the log that it was taken of.
+        // A rebuild may have started meanwhile, and dropped the log behind this snapshot.
         if (!newer || !s.standing().isVoter() || !s.log().holds(taken.at())) {
             return Decision.act(drop(s, volatileState, taken.index()));
         }
@@ -150,7 +147,7 @@ final class ReplicaSnapshots {
                         drop(after, volatileState, taken.index())));
     }
 
-    /** Two states of one entry differ. One is damaged, and nobody here can tell which. */
+    /** If a recomputed state differs from the refused snapshot, either one may be damaged. */
     Optional<String> difference(ReplicaState s, Fingerprint made) {
         return s.snapshots()
                 .refused()
@@ -165,8 +162,8 @@ final class ReplicaSnapshots {
     }
 
     /**
-     * Removes snapshots that no event names, that nobody reads, and that are not being received.
-     * Only up to the newest named one, because a later one may be about to be named.
+     * Removes snapshots that are not recorded, pinned or being received. It stops at {@code upTo},
+     * because a later snapshot may be about to be recorded.
      */
     Action drop(ReplicaState s, VolatileState volatileState, Index upTo) {
         List<SnapshotId> except = new ArrayList<>(rules.named(s.snapshots()));
@@ -177,7 +174,7 @@ final class ReplicaSnapshots {
         return new Action.DropChunks(upTo, except);
     }
 
-    /** A snapshot stays while somebody reads it. */
+    /** Releases expired pins, and removes the snapshots that only they kept. */
     List<Action> onTick(ReplicaState s, VolatileState volatileState) {
         long since = volatileState.nowMillis() - LENT_RETRANSMISSIONS * settings.retransmitMillis();
         VolatileState returned = volatileState.returned(loan -> loan.atMillis() <= since);
@@ -191,7 +188,7 @@ final class ReplicaSnapshots {
         return List.of(new Action.Keep(returned), drop(s, returned, upTo));
     }
 
-    /** Chunks are named by their content, so anybody gets them, in any term. */
+    /** Chunks are content-addressed, so any replica may fetch them, in any term. */
     Decision onFetchChunk(ReplicaState s, VolatileState volatileState, FetchChunk m) {
         boolean held =
                 s.snapshots().ids().contains(m.snapshot())
@@ -217,7 +214,7 @@ final class ReplicaSnapshots {
                                 reason)));
     }
 
-    /** Of a recovering replica only counts whether it can be readmitted. */
+    /** A recovering replica reports only whether it can be readmitted. */
     static Report report(ReplicaState s, VolatileState volatileState, boolean beat) {
         boolean unread = ReplicaDiskCheck.isAwaited(s, volatileState);
         if (!s.standing().isVoter()) {

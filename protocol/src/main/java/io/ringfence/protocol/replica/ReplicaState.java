@@ -22,18 +22,17 @@ import java.util.Optional;
 /**
  * The persistent state of a replica: the result of applying all events of its journal.
  *
- * @param replica which one it is
  * @param incarnation empty only before its first start
- * @param founding the group it is in; empty while it is in none
- * @param admitted the incarnation as which it was founded, readmitted, or joined, if it ever was
- * @param since the entry up to which its group's log may mean other lives of this replica, since it
- *     joined later; zero when it was founded. Of a replica that is set apart, the entry as which
- *     its state begins the next group
- * @param recovery what it is being rebuilt of; {@link Recovery#NONE} for a voter
- * @param term never falls
- * @param vote whom that term's vote is spent on; {@link LeaderId#SPENT} when on nobody known
+ * @param founding the bootstrap record of its group; empty while it is in none
+ * @param admitted the incarnation with which it was bootstrapped, was readmitted or joined, if any
+ * @param since for a replica that joined later, the entry up to which the log may name earlier
+ *     incarnations of it; zero for an initial voter. For a recovery source, the entry id at which
+ *     its state starts the next group
+ * @param recovery {@link Recovery#NONE} for a voter
+ * @param term never decreases
+ * @param vote the leader that has its vote in that term; {@link LeaderId#SPENT} if that is unknown
  * @param commitIndex as recorded with the last append; {@link VolatileState} may know a higher one
- * @param snapshots those that it names; the log goes on from the oldest of them, or from before
+ * @param snapshots the recorded snapshots; the log reaches back at least to the oldest
  */
 @RecordBuilder
 @RecordBuilder.Options(
@@ -52,9 +51,9 @@ public record ReplicaState(
         Index commitIndex,
         KeptSnapshots snapshots) {
     /**
-     * Why a replica is recovering, and how far it is.
+     * Why a replica is recovering, and its progress.
      *
-     * @param quarantine the damage it found; empty for an amnesiac
+     * @param quarantine the damage that was found; empty for a replica that lost its disk
      * @param started true when its old log is gone and a leader's is being received
      * @param keeps true when its log has committed entries that its group lost
      */
@@ -85,7 +84,7 @@ public record ReplicaState(
         this.since = since;
         this.recovery = recovery;
         // The term is never below the epoch of the last entry, even if the journal lost a record.
-        // That vote is spent.
+        // The vote in that epoch counts as spent.
         Term floor = log.lastId().epoch();
         this.term = term.max(floor);
         this.vote = floor.isAfter(term) ? Optional.of(LeaderId.SPENT) : vote;
@@ -96,7 +95,7 @@ public record ReplicaState(
         ReplicaInvariants.checkState(this);
     }
 
-    /** Of a replica that did not join later. */
+    /** For a replica that did not join later. */
     public ReplicaState(
             ReplicaId replica,
             Optional<Incarnation> incarnation,
@@ -137,12 +136,11 @@ public record ReplicaState(
                 KeptSnapshots.NONE);
     }
 
-    /** The newest that it names. */
     public Optional<Snapshot> snapshot() {
         return snapshots.newest();
     }
 
-    /** The standing that every answer of the replica has. */
+    /** The replica's status, which every response carries. */
     public Standing standing() {
         Incarnation now = incarnation.orElseGet(() -> Incarnation.first("unstarted"));
         if (founding.isPresent() && admitted.isPresent() && admitted.get().equals(now)) {
@@ -153,28 +151,26 @@ public record ReplicaState(
                 replica, now, recovering ? Standing.Kind.RECOVERING : Standing.Kind.UNFOUNDED);
     }
 
-    /** True when it holds a log and is of no group: the next one is to be founded from it. */
+    /** Whether this is a recovery source: it has a log, but is in no group. */
     public boolean isApart() {
         return standing().kind() == Standing.Kind.UNFOUNDED && !log.isEmpty();
     }
 
-    /** The entry as which its state is to begin the next group, until the log ends there. */
+    /** The entry id at which a recovery source starts the next group, until its log ends there. */
     public Optional<EntryId> beginsAs() {
         return isApart() && log.lastId().compareTo(since) < 0
                 ? Optional.of(since)
                 : Optional.empty();
     }
 
-    /** The state after one more durable fact; throws rather than let a wrong one be written. */
+    /** The state after the event. Throws if an invariant breaks, so the event is never written. */
     public ReplicaState apply(Event event) {
         ReplicaState after = fold(event);
         ReplicaInvariants.checkStep(this, event, after);
         return after;
     }
 
-    /**
-     * Like {@link #apply}, for an event of a journal: a {@link Checkpoint} may include it already.
-     */
+    /** Like {@link #apply}, for a stored event, which a {@link Checkpoint} may include already. */
     public ReplicaState replay(Event event) {
         boolean included =
                 event instanceof Event.SnapshotTaken e
@@ -246,8 +242,8 @@ public record ReplicaState(
     }
 
     /**
-     * Nobody votes under the id of the replica, so nothing that it forgot counts. An entry may have
-     * readmitted a recovering replica as the life that it is, so it begins another.
+     * No voter has the replica's id, so anything that it forgot is harmless. A recovering replica
+     * becomes a new incarnation, because an entry may have readmitted its current one.
      */
     private ReplicaState joined(Event.Joined e) {
         ReplicaStateBuilder draft = ReplicaStateBuilder.builder(this);
@@ -294,7 +290,7 @@ public record ReplicaState(
         return withLog(cut, commitIndex.max(s.index()), snapshots.followedBy(s, cut));
     }
 
-    /** If the log holds the snapshot's entry, what follows it stays; else all goes. */
+    /** Keeps the entries after the snapshot only if the log has the snapshot's entry. */
     private ReplicaState installed(Snapshot s) {
         boolean held = log.holds(s.at());
         Log rest = held ? log.cutBefore(s.index()) : Log.after(s.position());
@@ -306,7 +302,7 @@ public record ReplicaState(
         return withLog(rest, s.index(), KeptSnapshots.only(s));
     }
 
-    /** The log reaches back to the one before as well. Otherwise it would not have been kept. */
+    /** A previous snapshot is kept only if the log reaches back to it, so the log can stay. */
     private ReplicaState refused(Event.SnapshotRefused e) {
         boolean newest = snapshot().map(Snapshot::id).equals(Optional.of(e.snapshot()));
         Invariants.check(
@@ -338,12 +334,12 @@ public record ReplicaState(
         return new LogSummary(standing(), log.lastId(), founding);
     }
 
-    /** What this life promises from now on is kept. */
+    /** Admits the current incarnation, whose votes and acknowledgements count from here on. */
     private static ReplicaState admitted(ReplicaStateBuilder draft) {
         return draft.admitted(draft.incarnation()).recovery(Recovery.NONE).build();
     }
 
-    /** The votes of a wiped replica count for nobody, so they must not be given again. */
+    /** A vote cast before the wipe counts for no leader, but must not be cast again. */
     private static void dropLog(ReplicaStateBuilder draft) {
         draft.vote(draft.vote().map(granted -> LeaderId.SPENT))
                 .log(Log.EMPTY)

@@ -39,11 +39,11 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 
 /**
- * The decisions that safety depends on, each as a method of its own. Tests switch off one at a
- * time, and the simulator must then find a violation. Only this package can create other rules.
+ * The decisions that safety depends on, one method each. Mutation tests disable one at a time, and
+ * the simulator must then find a violation. Only this package can override them.
  */
 public class SafetyRules {
-    /** The rules as they are. */
+    /** The production rules. */
     public static final SafetyRules ALL = new SafetyRules();
 
     SafetyRules() {}
@@ -53,52 +53,47 @@ public class SafetyRules {
         return new TermFence(s.term()).classify(boundary, term);
     }
 
-    /** A term's vote is free, or already this leader's (Raft §5.2). */
+    /** Whether the term's vote is unspent, or already went to this leader (Raft §5.2). */
     boolean voteIsFree(ReplicaState s, LeaderId leader) {
         return s.vote().isEmpty() || s.vote().get().equals(leader);
     }
 
-    /**
-     * The vote is written before the answer is sent. A vote that is not durable could be given
-     * twice.
-     */
+    /** The vote is persisted before the response is sent, or it could be cast twice. */
     List<Event> recordVote(Term term, LeaderId leader) {
         return List.of(new Event.VoteGranted(term, leader));
     }
 
     /**
-     * When a replica meets a leader of its term or a newer one, it writes that term, with the vote
-     * spent on that leader. So a replica that is readmitted in this term cannot vote for another
-     * one.
+     * On first contact with a leader of its term or a newer one, a replica persists that term and a
+     * vote for that leader. So a replica that is readmitted in this term cannot vote for another
+     * candidate.
      */
     List<Event> adopt(ReplicaState s, Term term, LeaderId leader) {
         boolean known = term.equals(s.term()) && s.vote().isPresent();
         return known ? List.of() : List.of(new Event.VoteGranted(term, leader));
     }
 
-    /** A recovering replica grants nothing: what it once promised may be lost. */
+    /** A recovering replica does not vote, because it may have lost earlier votes and entries. */
     boolean mayGrant(ReplicaState s) {
         return !s.standing().isRecovering();
     }
 
-    /** Entries are accepted only after the very entry that they follow (Raft §5.3). */
+    /** Entries are accepted only if the log has the entry that precedes them (Raft §5.3). */
     boolean holdsPrevious(ReplicaState s, EntryId previous) {
         return s.log().holds(previous);
     }
 
-    /** What an append made durable: its own end, never the end of the log. */
+    /** The match index is the end of the append, never the end of the log. */
     Index match(Message.Append m, ReplicaState after) {
         return m.match();
     }
 
-    /**
-     * How far a replica may advance its commit index: no further than its log is known to match.
-     */
+    /** A follower's commit index never passes the index up to which its log is known to match. */
     Index followerCommit(Message.Append m, ReplicaState after) {
         return m.commitIndex().min(m.match());
     }
 
-    /** Only appends of the open stream are taken; a stream is forgotten with the process. */
+    /** Only appends on the open stream are accepted. A restart closes the stream. */
     boolean streamIsOpen(VolatileState volatileState, LeaderId leader, Term term, StreamId stream) {
         return volatileState.follows(leader, term, stream);
     }
@@ -108,20 +103,20 @@ public class SafetyRules {
         return log.lastId().epoch().equals(leader);
     }
 
-    /** A snapshot says where it was taken, and all that the entries up to there say. */
+    /** A snapshot records its entry, and the metadata of all entries up to there. */
     LogPosition stamp(Log log, Index at) {
         return log.position(at);
     }
 
     /**
-     * The local replica's machine takes over the state that a leader computed only after the very
-     * entry that made it. Of an entry at the same index another leader knows nothing.
+     * The local replica adopts a state that its leader computed only for exactly the same entry id.
+     * An entry of another epoch at the same index may have other content.
      */
     public boolean mayTakeOver(EntryId computed, EntryId applied) {
         return computed.equals(applied);
     }
 
-    /** Snapshots are taken at the same entries by all, so that they can be compared. */
+    /** All replicas take snapshots at the same entries, so that they can be compared. */
     Index newestPosition(SnapshotSettings settings, Log log, Index from, Index to) {
         return SnapshotPositions.newest(settings, log, from, to);
     }
@@ -131,10 +126,7 @@ public class SafetyRules {
         return !snapshot.index().isAfter(commit) || s.log().holds(snapshot);
     }
 
-    /**
-     * Snapshots that must stay. The one before the newest is for when the newest is damaged
-     * (docs/adr/0016).
-     */
+    /** The snapshots to keep. The previous one is a fallback for the newest (docs/adr/0016). */
     List<SnapshotId> named(KeptSnapshots kept) {
         return kept.ids();
     }
@@ -144,14 +136,15 @@ public class SafetyRules {
         return !made.contradicts(refused.fingerprint());
     }
 
-    /** Bytes that are not what their digest says are no snapshot. */
+    /** A snapshot is accepted only if its bytes match its digest. */
     boolean isSound(Local.SnapshotChecked m) {
         return m.flaw().isEmpty();
     }
 
     /**
-     * A replica accepts a founding only in the term of its vote for the founder, as the incarnation
-     * that the founding names, and with an empty log or the origin's.
+     * A replica accepts a bootstrap only in the term in which it voted for that leader, as the
+     * incarnation that the bootstrap names, and with a log that is empty or is the recovery
+     * source's.
      */
     boolean acceptsFounding(ReplicaState s, Message.Found m) {
         Standing me = s.standing();
@@ -177,17 +170,16 @@ public class SafetyRules {
     }
 
     /**
-     * A recovering replica drops its log only when the leader names its incarnation, because a
-     * majority can do without it. Otherwise it may be the last one with this log ({@code
-     * docs/adr/0028}).
+     * A recovering replica drops its log only when the leader names its incarnation, which means
+     * that a quorum can do without it. Otherwise it may have the last copy ({@code docs/adr/0028}).
      */
     boolean mayDrop(ReplicaState s, Message.OpenStream m) {
         return s.log().isEmpty() || m.rebuilds().equals(Optional.of(s.standing().incarnation()));
     }
 
     /**
-     * The entry up to which nobody votes under the id of this replica, if it may join. The leader's
-     * word may be a late copy: what this replica's own log says after that entry counts more.
+     * The entry as of which no voter has this replica's id, if the replica may join. The leader's
+     * message may be stale, so later entries in the replica's own log take precedence.
      */
     Optional<EntryId> joins(ReplicaState s, Message.OpenStream m) {
         return m.joins()
@@ -201,8 +193,8 @@ public class SafetyRules {
     }
 
     /**
-     * A committed entry names another incarnation of this replica, so its disk was replaced. A
-     * replica that joined later has nothing to do with what was named before.
+     * Whether a committed entry names another incarnation of this replica, so its disk was
+     * replaced. Entries from before the replica joined do not count.
      */
     boolean isSucceeded(ReplicaState s, Index commit) {
         Incarnation now = s.standing().incarnation();
@@ -216,7 +208,7 @@ public class SafetyRules {
                         .isPresent();
     }
 
-    /** The highest log: by its last entry id, epoch first. */
+    /** The most up-to-date log, by its last entry id: epoch first, then index. */
     public LogSummary best(List<LogSummary> logs, ReplicaId localReplica) {
         LogSummary best = logs.get(0);
         for (LogSummary each : logs) {
@@ -228,33 +220,33 @@ public class SafetyRules {
         return best;
     }
 
-    /** Nobody elects a leader whose log is lower than its own (Raft §5.4.1). */
+    /** A vote does not count for a log that is less up to date than the voter's (Raft §5.4.1). */
     public boolean elects(LogSummary vote, LogSummary log) {
         return vote.last().compareTo(log.last()) <= 0;
     }
 
-    /** Founding needs every voter: one not asked may hold a log. */
+    /** A bootstrap needs every voter, because a missing one may have a log. */
     public boolean mayFound(Roster roster, SortedMap<ReplicaId, Response.Granted> grants) {
         return !roster.isJoining() && grants.keySet().containsAll(roster.voters());
     }
 
     /**
-     * A recovered group may be led only with the log that it was recovered from. The other replicas
-     * began without it, and would otherwise continue without it.
+     * The leader of a recovered group must have the recovery source's log. The other replicas
+     * started empty, and would otherwise continue without it.
      */
     public boolean holdsOrigin(Founding group, EntryId last) {
         return last.compareTo(group.origin()) >= 0;
     }
 
     /**
-     * Who decides is what the last entries of a log say, committed or not. Otherwise voters from
-     * before a change and from after it could decide side by side.
+     * The latest membership in the log applies, committed or not. Otherwise the old and the new
+     * voters could form independent quorums.
      */
     public Members members(Log log, Founding founding, Index commit) {
         return log.memberHistory().members(founding);
     }
 
-    /** Decisions take a majority of the voters; while these change, also of those before. */
+    /** A quorum is a majority of the voters; in joint consensus, also of the old voters. */
     public Quorum quorum(Members members) {
         return members.quorum();
     }
@@ -275,24 +267,24 @@ public class SafetyRules {
     }
 
     /**
-     * Another change begins only when the one before is over and committed. Otherwise the voters of
-     * a leader may have nobody in common with those of the leader before.
+     * A membership change starts only after the previous one is finished and committed. Otherwise
+     * the quorums of successive leaders might not overlap.
      */
     public boolean mayBegin(Members members, Index named, Index commit) {
         return !members.areChanging() && !named.isAfter(commit);
     }
 
     /**
-     * The voters before a change count until both majorities have it. The new ones alone confirm
-     * that it is over.
+     * Joint consensus ends only after both majorities have the joint entry. The new voters alone
+     * commit the final entry.
      */
     public boolean mayFinish(Members members, Index named, Index commit) {
         return members.areChanging() && !named.isAfter(commit);
     }
 
     /**
-     * Only a leader that serves changes the members: the commit index that it inherited may be of
-     * other voters.
+     * Only a serving leader changes the membership, because the commit index that it inherited may
+     * stem from other voters.
      */
     public boolean mayChangeIn(LeaderPhase phase) {
         return phase == LeaderPhase.SERVING;
@@ -308,46 +300,44 @@ public class SafetyRules {
         return !fence.isAfter(commit);
     }
 
-    /** A read waits for a round that was allotted after it arrived. */
+    /** A read waits for a heartbeat round that was started after the read arrived. */
     public boolean readIsConfirmed(Round asked, Round confirmedByQuorum) {
         return !confirmedByQuorum.isBefore(asked);
     }
 
-    /** A round is answered by those who vote now. Others may have elected another leader. */
+    /** Only the current voters confirm a read, because they may have elected another leader. */
     public Members readVoters(Members now, Founding founding) {
         return now;
     }
 
-    /** A lease binds those who vote now. Who did when it began may have no say any more. */
+    /** A read lease needs the current voters. Those from its start may have been removed. */
     public Members leaseVoters(Members now, Founding founding) {
         return now;
     }
 
-    /** The next vote is held for a leader until its lease is over for certain. */
+    /** A vote stays held until the leader's read lease has certainly expired. */
     boolean isHeld(VoteHold voteHold, LeaderId asker, long nowMillis) {
         return voteHold.forbids(asker, nowMillis);
     }
 
-    /** A lease runs from the sending of its round, never from the answer. */
+    /** A lease starts when its round is sent, not when the response arrives. */
     public Moment leaseBegins(Moment sent, Moment answered) {
         return sent;
     }
 
-    /** Whether a lease is over is judged by the time after the read arrived. */
+    /** Lease expiry is checked against a time that was taken after the read arrived. */
     public Moment readAt(Moment lastTick, Local.LeaseRead m) {
         return new Moment(m.nowMillis(), m.wallMillis());
     }
 
-    /**
-     * What is known to match when a stream opens: the replica's last entry, if the leader has it.
-     */
+    /** The match index of a new stream: the replica's last entry, if the leader has it. */
     public Index matchAtOpening(Log log, EntryId last) {
         return log.holds(last) ? last.index() : Index.ZERO;
     }
 
     /**
-     * No replica takes over a minority's state. A majority's reports are enough. Without them,
-     * nobody may contradict, and silent voters are waited for.
+     * A replica must never receive a minority's state. Matching reports from a quorum suffice.
+     * Otherwise no report may contradict the snapshot, and no further report may be awaited.
      */
     public boolean mayResynchronise(
             boolean vouchedByQuorum, boolean contradicted, boolean awaited) {
@@ -382,7 +372,7 @@ public class SafetyRules {
         return false;
     }
 
-    /** The acknowledgements that count toward a majority. The local replica's is its own. */
+    /** The acknowledgements that count toward a quorum. The local replica must send its own. */
     public Map<ReplicaId, Index> counted(
             SortedMap<ReplicaId, Index> acknowledged, Log log, ReplicaId localReplica) {
         return acknowledged;

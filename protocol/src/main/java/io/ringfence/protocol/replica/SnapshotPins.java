@@ -11,20 +11,19 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Snapshots that other replicas are reading from this one. They are kept even when there are newer
- * ones.
+ * Snapshots that other replicas are reading from this one, and that are kept even when obsolete.
  *
  * @param loans by reader, at least one
  */
 record SnapshotPins(SortedMap<ReplicaId, Loan> loans) {
-    /** A snapshot, and when its chunks were last asked for. */
+    /** A pinned snapshot, and when one of its chunks was last requested. */
     record Loan(SnapshotId snapshot, long atMillis) {}
 
     SnapshotPins {
         loans = Collections.unmodifiableSortedMap(new TreeMap<>(loans));
     }
 
-    /** After {@code reader} asked for a piece: what it read before, it needs no more. */
+    /** Pins a snapshot for {@code reader}, and releases that reader's previous pin. */
     static SnapshotPins with(Optional<SnapshotPins> before, ReplicaId reader, Loan loan) {
         SortedMap<ReplicaId, Loan> more = new TreeMap<>();
         before.ifPresent(b -> more.putAll(b.loans));
@@ -39,7 +38,7 @@ record SnapshotPins(SortedMap<ReplicaId, Loan> loans) {
         return fewer.isEmpty() ? Optional.empty() : Optional.of(new SnapshotPins(fewer));
     }
 
-    /** Each once. */
+    /** Without duplicates. */
     List<SnapshotId> snapshots() {
         List<SnapshotId> all = new ArrayList<>();
         for (Loan loan : loans.values()) {

@@ -15,16 +15,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A snapshot that is being received. This is lost with the process; the stored chunks are found
- * again.
+ * A snapshot that is being received. A restart loses this state, but finds the stored chunks again.
  *
- * @param source who is asked for the pieces
- * @param stored all pieces below it are in the store
- * @param ahead further pieces that are
- * @param asked pieces asked for, with the time
- * @param storing pieces that arrived, and are being written
- * @param movedAtMillis when a piece last arrived or was written
- * @param trouble why the source is of no use; told until there is another one
+ * @param source the replica from which chunks are fetched
+ * @param stored all chunks below this number are stored
+ * @param ahead the stored chunks above that number
+ * @param asked the chunks in flight, and when each was requested
+ * @param storing the chunks that arrived, and are being written
+ * @param movedAtMillis when a chunk last arrived or was written
+ * @param trouble why the source is unusable; reported until the source changes
  */
 @RecordBuilder
 @RecordBuilder.Options(
@@ -40,13 +39,12 @@ record Transfer(
         SortedSet<Integer> storing,
         long movedAtMillis,
         Optional<String> trouble) {
-    /** The stage of a transfer. */
     enum Stage {
         /** Looking for chunks that are stored already. */
         FINDING,
-        /** Pieces are asked for and stored. */
+        /** Fetching and storing chunks. */
         FETCHING,
-        /** All pieces are stored; the whole is being checked. */
+        /** Verifying the complete snapshot. */
         CHECKING
     }
 
@@ -73,7 +71,7 @@ record Transfer(
         return snapshot.id().equals(id);
     }
 
-    /** The pieces may come from another one that holds that very snapshot. */
+    /** Switches to another replica that has the same snapshot. */
     Transfer from(ReplicaId other) {
         if (other.equals(source)) return this;
         return TransferBuilder.builder(this)
@@ -83,12 +81,11 @@ record Transfer(
                 .build();
     }
 
-    /** Its source turned out to be of no use. */
     Transfer troubled(String why) {
         return TransferBuilder.builder(this).trouble(Optional.of(why)).build();
     }
 
-    /** So many are in the store, without a gap. */
+    /** Records how many chunks, from the first on, are already stored. */
     Transfer found(int pieces) {
         return new Transfer(
                 snapshot,
@@ -102,7 +99,7 @@ record Transfer(
                 trouble);
     }
 
-    /** The pieces to ask for next, so that no more than {@code inFlightMax} are on their way. */
+    /** The chunks to request next, so that at most {@code inFlightMax} are in flight. */
     List<Integer> wanted(int inFlightMax) {
         List<Integer> wanted = new ArrayList<>();
         if (stage != Stage.FETCHING) return wanted;
@@ -115,7 +112,6 @@ record Transfer(
         return wanted;
     }
 
-    /** The pieces that were asked for long ago, and have not come. */
     List<Integer> overdue(long now, long retransmitMillis) {
         List<Integer> overdue = new ArrayList<>();
         asked.forEach(
@@ -125,7 +121,7 @@ record Transfer(
         return overdue;
     }
 
-    /** A piece that arrived was not written for so long that the write may have failed for good. */
+    /** Whether writing a chunk has taken so long that it may have failed permanently. */
     boolean isStuck(long now, long limitMillis) {
         return stage == Stage.FETCHING && !storing.isEmpty() && now - movedAtMillis >= limitMillis;
     }

@@ -16,16 +16,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The volatile state of a replica: the leader's stream, the commit index, and when the leader was
- * last heard. After a restart the leader tells it again.
+ * The volatile state of a replica: the leader's stream, the commit index, and the time of the
+ * leader's last message. After a restart the replica learns these from the leader again.
  *
- * @param leader whose stream is open, or last was; may differ from whom the replica voted for
+ * @param leader of the open or most recent stream; the replica may have voted for another
  * @param term of that leader
- * @param heardAtMillis when that leader was last heard, on the shell's monotonic clock
+ * @param heardAtMillis when that leader's last message arrived, on the actor's monotonic clock
  * @param transfer the snapshot that is being received
- * @param untold what is to be reported
- * @param snapshotPins snapshots that other replicas read
- * @param voteHold for whom the next vote is held
+ * @param untold what has yet to be reported to the leader
  * @param skipping which snapshots the replica skips at present
  */
 @RecordBuilder
@@ -50,7 +48,7 @@ public record VolatileState(
 
     private static final int UNTOLD_MAX = 8;
 
-    /** How far the check of the newest snapshot on the disk is, since the stream was opened. */
+    /** The progress of verifying the newest snapshot on disk, since the stream was opened. */
     enum DiskCheck {
         DUE,
         UNDER_WAY,
@@ -60,7 +58,7 @@ public record VolatileState(
     /**
      * Reports that the leader has not received yet.
      *
-     * @param halted why the machine applies nothing more, until the process ends
+     * @param halted why the state machine stopped applying entries
      */
     record Untold(
             List<Fingerprint> fingerprints,
@@ -71,7 +69,7 @@ public record VolatileState(
         static final Untold NONE =
                 new Untold(List.of(), true, false, Optional.empty(), DiskCheck.DUE);
 
-        /** While the state machine does not have its state, every answer says so. */
+        /** The restoring flag stays, so every response carries it until the restore is done. */
         Untold told() {
             return now(List.of(), false, restoring);
         }
@@ -116,7 +114,7 @@ public record VolatileState(
                 : VolatileStateBuilder.builder(this).skipping(now).build();
     }
 
-    /** A new stream knows nothing of a transfer; what is stored of it will be found. */
+    /** A new stream cancels any transfer. Its stored chunks will be found again. */
     VolatileState opened(LeaderId by, Term in, StreamId as, Index commit) {
         return with(untold.now(untold.fingerprints(), true, untold.restoring()).with(DiskCheck.DUE))
                 .leader(Optional.of(by))
@@ -135,13 +133,13 @@ public record VolatileState(
                 .build();
     }
 
-    /** Counts the leader as last heard that long ago. The stream stays open. */
+    /** Backdates the leader's last message by at least that long. The stream stays open. */
     VolatileState unheardFor(long millis) {
         long heard = Math.min(heardAtMillis, nowMillis - millis);
         return VolatileStateBuilder.builder(this).heardAtMillis(heard).build();
     }
 
-    /** At the start of a rebuild there is no stream, and no earlier commit index counts. */
+    /** A quarantine closes the stream, and invalidates the commit index. */
     VolatileState forgotten() {
         return with(untold.now(List.of(), true, false).with(DiskCheck.DUE))
                 .leader(Optional.empty())
@@ -152,7 +150,6 @@ public record VolatileState(
                 .build();
     }
 
-    /** After it was asked to hold the next vote, or asked no more. */
     VolatileState promising(VoteHold now) {
         return VolatileStateBuilder.builder(this).voteHold(now).build();
     }
@@ -170,12 +167,12 @@ public record VolatileState(
         return VolatileStateBuilder.builder(this).transfer(Optional.empty()).build();
     }
 
-    /** After a fingerprint was taken; the oldest are let go of. */
+    /** Queues a fingerprint for the leader, and drops the oldest if the queue is full. */
     VolatileState applied(Fingerprint fingerprint) {
         List<Fingerprint> more = new ArrayList<>(untold.fingerprints());
         if (more.size() == UNTOLD_MAX) more.remove(0);
         more.add(fingerprint);
-        // The machine goes on, if it was halted: a snapshot brought it past what it did not know.
+        // A fingerprint also ends a halt: a snapshot took the state machine past that entry.
         Untold now =
                 new Untold(
                         List.copyOf(more),
@@ -186,7 +183,7 @@ public record VolatileState(
         return with(now).build();
     }
 
-    /** After another snapshot became the newest. */
+    /** Marks that the newest snapshot changed, and has to be reported. */
     VolatileState holding() {
         return with(untold.now(untold.fingerprints(), true, false)).build();
     }
@@ -195,7 +192,7 @@ public record VolatileState(
         return with(untold.told()).build();
     }
 
-    /** While the machine's state is being read: a fingerprint shows that it is there. */
+    /** Marks the state as being restored. The next fingerprint clears the mark. */
     VolatileState restoring() {
         return with(untold.now(untold.fingerprints(), true, true)).build();
     }
@@ -209,7 +206,6 @@ public record VolatileState(
         return untold.check() == DiskCheck.PASSED;
     }
 
-    /** The machine applies nothing more, for that reason. */
     VolatileState halted(String reason) {
         Untold now =
                 new Untold(
@@ -221,7 +217,7 @@ public record VolatileState(
         return with(now).build();
     }
 
-    /** Why the state machine applies nothing more; empty while it does. */
+    /** Why the state machine has halted; empty while it runs. */
     public Optional<String> halted() {
         return untold.halted();
     }
@@ -233,7 +229,7 @@ public record VolatileState(
                 .build();
     }
 
-    /** After the loans that are over were taken back. */
+    /** Releases the pins that match. */
     VolatileState returned(Predicate<SnapshotPins.Loan> over) {
         return VolatileStateBuilder.builder(this)
                 .snapshotPins(snapshotPins.flatMap(l -> l.without(over)))
@@ -244,7 +240,7 @@ public record VolatileState(
         return VolatileStateBuilder.builder(this).untold(now);
     }
 
-    /** True when an append of that stream is the live leader's, as far as is known here. */
+    /** Whether that is the open stream of the current leader, as far as this replica knows. */
     boolean follows(LeaderId by, Term in, StreamId as) {
         return isOf(by, in) && stream.equals(as);
     }

@@ -4,19 +4,19 @@ import io.ringfence.protocol.LeaderId;
 import java.util.Optional;
 
 /**
- * The leader that a replica's next vote is held for, while that leader may answer reads by lease.
+ * The leader for which a replica holds its next vote, while that leader may serve lease reads.
  *
- * @param to empty when that is not known any more: the process restarted
- * @param untilMillis on the replica's monotonic clock; {@link #FROM_NEXT_TICK} while the time is
- *     not counted yet
+ * @param to empty if a restart lost the leader's identity
+ * @param untilMillis on the replica's monotonic clock; {@link #FROM_NEXT_TICK} until the hold's
+ *     timer starts
  */
 record VoteHold(Optional<LeaderId> to, long untilMillis) {
-    /** The last tick may be long past when a promise is made: time is counted from the next. */
+    /** The last tick may be long past when a hold starts, so its time counts from the next. */
     static final long FROM_NEXT_TICK = Long.MAX_VALUE;
 
     static final VoteHold NONE = new VoteHold(Optional.empty(), Long.MIN_VALUE);
 
-    /** After a restart: there may have been one. */
+    /** After a restart, the replica must assume that it was holding its vote. */
     static final VoteHold FORGOTTEN = new VoteHold(Optional.empty(), FROM_NEXT_TICK);
 
     static VoteHold to(LeaderId leader) {
@@ -28,8 +28,8 @@ record VoteHold(Optional<LeaderId> to, long untilMillis) {
     }
 
     /**
-     * Whether it forbids a vote for that leader. A node has one leader at a time, and a new one
-     * there does not use the lease of the one before.
+     * Whether the hold forbids a vote for the candidate. One from the lease holder's node is
+     * exempt: a node runs one leader at a time, and a new one does not use its predecessor's lease.
      */
     boolean forbids(LeaderId asker, long nowMillis) {
         boolean same = to.isPresent() && to.get().replica().equals(asker.replica());

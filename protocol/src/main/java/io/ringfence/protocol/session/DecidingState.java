@@ -16,13 +16,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The state ahead of a machine whose log has events, and the sessions of clients, which run ahead
- * as well: a command that is sent again before its first entry is committed is decided once.
+ * The leader's speculative state for an event-sourced state machine. The sessions are speculative
+ * too, so a command that is retried before its first entry is committed is decided only once.
  *
- * @param machine decides on the commands
- * @param sessions after the entries up to here
- * @param format the data format that is active here
- * @param effects the timers and the outboxes after the entries up to here
+ * @param format the active data format
+ * @param effects the timers and the outboxes
  */
 public record DecidingState<S>(
         Decider<S> machine, S state, Sessions sessions, int format, PendingEffects effects)
@@ -37,9 +35,7 @@ public record DecidingState<S>(
         this(machine, state, sessions, 0);
     }
 
-    /**
-     * Decides on a command in a state. May look at anything, because nobody decides on it again.
-     */
+    /** Decides on commands. It need not be deterministic, because no replica repeats a decision. */
     public interface Decider<S> {
         /**
          * @param command an entry that was never appended; its content is a {@link Content.Command}
@@ -47,12 +43,12 @@ public record DecidingState<S>(
          */
         Decision<S> decide(S state, Entry command, int version, int format);
 
-        /** The state with which the group leaves the first data format, as on every replica. */
+        /** Converts the state when the group leaves the first data format, as replicas do. */
         default DecidingState<S> upgraded(DecidingState<S> ahead) {
             return ahead;
         }
 
-        /** Decides on a timer that is due. A refusal postpones the timer. The reply is dropped. */
+        /** Decides on a due timer. A rejection postpones the timer. The reply is dropped. */
         default Decision<S> onTimer(
                 S state, String key, EntryId id, long stampMillis, int version, int format) {
             return Decision.refused("the state machine has no timers", state);
@@ -66,16 +62,14 @@ public record DecidingState<S>(
             return Long.MAX_VALUE;
         }
 
-        /**
-         * Whether the application is known to use timers or outboxes before a decision shows it.
-         */
+        /** Whether the application is known in advance to use timers or outboxes. */
         default boolean usesEffects() {
             return false;
         }
     }
 
     /**
-     * What a command came to.
+     * The result of a command.
      *
      * @param after the state after all its events
      * @param decoded the events, for {@link Entry#readAs}
@@ -97,7 +91,7 @@ public record DecidingState<S>(
             this(events, reply, refusal, after, decoded, EntryEffects.NONE);
         }
 
-        /** The state stays as it was. */
+        /** A rejection, which leaves the state unchanged. */
         public static <S> Decision<S> refused(String why, S state) {
             return new Decision<>(List.of(), Payload.EMPTY, Optional.of(why), state, List.of());
         }
@@ -128,7 +122,7 @@ public record DecidingState<S>(
         if (verdict instanceof Sessions.Verdict.Execute) {
             return decided(command, deciding.get(), verdict.after(), Optional.of(session));
         }
-        // Every replica finds the first outcome in the session, or why there is none.
+        // Every replica gets the original outcome, or the rejection, from its own sessions.
         Content none =
                 new Content.Decided(
                         List.of(), Payload.EMPTY, Optional.empty(), Optional.of(session));
@@ -163,7 +157,7 @@ public record DecidingState<S>(
     }
 
     /**
-     * Turns a decision that publishes to a full outbox into a refusal.
+     * Turns a decision that publishes to a full outbox into a rejection.
      *
      * @param exempt the outbox that the same entry acknowledges, which could otherwise never drain
      */
@@ -186,7 +180,7 @@ public record DecidingState<S>(
         return decision;
     }
 
-    /** Fires the next timer, which must be due, or postpones it if its decision is refused. */
+    /** Fires the next timer, which must be due, or postpones it if its decision is a rejection. */
     public Decided fire(EntryId id, long stampMillis, int version) {
         ScheduledTimer timer = effects.nextTimer().orElseThrow();
         Decision<S> decision =

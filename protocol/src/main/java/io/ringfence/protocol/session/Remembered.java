@@ -6,22 +6,22 @@ import io.ringfence.protocol.log.Content;
 
 /** The result of a session's command, kept for as long as the client may send it again. */
 public sealed interface Remembered {
-    /** Applied by that entry, with that reply, encoded. */
+    /** The command was applied by that entry, with this encoded reply. */
     record Kept(EntryId at, Payload reply) implements Remembered {}
 
-    /** The state machine threw: its answer, and its state is as it was. */
+    /** The state machine threw an exception with this message, and its state is unchanged. */
     record Failed(String message) implements Remembered {}
 
-    /** It is never applied again; that is all that is left to say, with the reason. */
+    /** The reply is unavailable for this reason, and the command is never applied again. */
     record Lost(String why) implements Remembered {}
 
-    /** What a decision comes to for its session. */
+    /** The result that a session stores for a decision. */
     public static Remembered of(EntryId at, Content.Decided decided) {
         if (decided.refusal().isPresent()) return new Failed(decided.refusal().get());
         return new Kept(at, decided.reply());
     }
 
-    /** A bound on the memory that it takes, the same on every replica. */
+    /** An upper bound on the memory that the result takes, equal on every replica. */
     default long sizeBytes() {
         int overhead = 64;
         if (this instanceof Kept r) return (long) overhead + r.reply().size();

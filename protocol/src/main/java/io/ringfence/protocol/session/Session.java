@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param id the entry that opened it
  * @param aliveAtMillis on the replicated clock, when its newest command was applied
  * @param acknowledgedBelow commands below this number are forgotten, and never executed
- * @param answers by their commands' numbers, lowest first
+ * @param answers sorted by sequence number
  */
 public record Session(
         EntryId id,
@@ -42,7 +42,7 @@ public record Session(
         return limits.ttlMillis() - (stampMillis - aliveAtMillis) + 1;
     }
 
-    /** At a command: it lives, and forgets what its client acknowledged. */
+    /** Renews the session, and forgets the results that the command acknowledges. */
     Session heard(InSession command, long stampMillis) {
         long below = Math.max(acknowledgedBelow, command.acknowledgedBelow());
         int forgotten = below == acknowledgedBelow ? 0 : firstFrom(below);
@@ -67,7 +67,7 @@ public record Session(
         return there ? Optional.of(answers.get(at).what()) : Optional.empty();
     }
 
-    /** Why another command cannot be remembered, if that is so. */
+    /** Why the session cannot store another result; empty if it can. */
     Optional<String> fullness() {
         boolean full = answers.size() >= limits.repliesMax() || bytes() >= limits.replyBytesMax();
         if (!full) return Optional.empty();
@@ -90,14 +90,14 @@ public record Session(
         return new Session(id, limits, aliveAtMillis, acknowledgedBelow, more);
     }
 
-    /** A bound on the memory that its answers take. */
+    /** An upper bound on the memory that the stored results take. */
     public long bytes() {
         long sum = 0;
         for (Answer answer : answers) sum += answer.what().sizeBytes();
         return sum;
     }
 
-    /** The position of the first answer whose number is not below that one. */
+    /** The position of the first result whose sequence number is at least {@code sequence}. */
     private int firstFrom(long sequence) {
         int from = 0;
         int to = answers.size();

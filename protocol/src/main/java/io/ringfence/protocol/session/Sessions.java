@@ -12,14 +12,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The sessions of a group after one entry. They are part of the replicated state, and depend on the
- * log alone; time is the time stamp of the entry. A session that has ended never executes anything
- * again.
+ * The sessions of a group after one entry. They are part of the replicated state, and depend only
+ * on the log, including its timestamps. A closed or expired session never executes a command again.
  */
 public final class Sessions {
     public static final Sessions NONE = new Sessions(List.of());
 
-    /** How long a client that can make room itself, by acknowledging answers, should wait. */
+    /** The minimum retry delay; also for a client that can free space by acknowledging. */
     private static final long RETRY_MILLIS = 1_000;
 
     /** In the order of their ids. */
@@ -32,7 +31,7 @@ public final class Sessions {
     /**
      * From a snapshot, in the order of {@link #all()}.
      *
-     * @throws IllegalArgumentException when they are in another
+     * @throws IllegalArgumentException if they are out of order
      */
     public static Sessions of(List<Session> sessions) {
         for (int i = 1; i < sessions.size(); i++) {
@@ -56,29 +55,29 @@ public final class Sessions {
     public sealed interface Verdict {
         Sessions after();
 
-        /** The session is open, and named by the entry. */
+        /** The session is open, and its id is that of the entry. */
         record Opened(Sessions after) implements Verdict {}
 
-        /** The command is new: execute it, then {@link Sessions#remember} what it came to. */
+        /** The command is new: execute it, then {@link Sessions#remember} its result. */
         record Execute(Sessions after) implements Verdict {}
 
-        /** The command was executed before, or never will be: this is its answer. */
+        /** The command was executed before, or never will be, and this is its result. */
         record Repeat(Sessions after, Remembered what) implements Verdict {}
 
         /** Nothing is executed. */
         record Refuse(Sessions after, Rejection rejection) implements Verdict {}
     }
 
-    /** The same as {@link #open(EntryId, long, SessionLimits, boolean)} without taking room. */
+    /** Opens a session without evicting an idle one. */
     public Verdict open(EntryId id, long stampMillis, SessionLimits limits) {
         return open(id, stampMillis, limits, false);
     }
 
     /**
-     * At the entry that opens a session. Expired ones make room.
+     * Opens a session, and removes the expired ones.
      *
-     * @param takesRoom whether the most silent one does too, if it was silent for {@link
-     *     SessionLimits#silentMillis}
+     * @param takesRoom whether, at the session limit, the longest idle session is evicted if it has
+     *     been idle for {@link SessionLimits#silentMillis}
      */
     public Verdict open(EntryId id, long stampMillis, SessionLimits limits, boolean takesRoom) {
         List<Session> alive = new ArrayList<>(all.size() + 1);
@@ -99,7 +98,7 @@ public final class Sessions {
         return new Verdict.Opened(new Sessions(alive));
     }
 
-    /** Drops the most silent one, if its last command was no later than that. */
+    /** Evicts the longest idle session, unless it had a command after {@code latestMillis}. */
     private static void dropSilent(List<Session> alive, long latestMillis) {
         Session silent = Collections.min(alive, Comparator.comparingLong(Session::aliveAtMillis));
         if (silent.aliveAtMillis() <= latestMillis) alive.remove(silent);
@@ -113,20 +112,20 @@ public final class Sessions {
         return Math.max(RETRY_MILLIS, soonest);
     }
 
-    /** Its client has no more commands; one that ended already stays so. */
+    /** Closes a session; does nothing if it is already gone. */
     public Sessions close(EntryId session) {
         int at = indexOf(session);
         return at < 0 ? this : without(at);
     }
 
-    /** How long until the first of them expires, if its client stays silent. */
+    /** How long until the first session expires, if it stays idle. */
     private static long roomAfter(List<Session> alive, long stampMillis) {
         long soonest = Long.MAX_VALUE;
         for (Session each : alive) soonest = Math.min(soonest, each.leftMillis(stampMillis));
         return Math.max(RETRY_MILLIS, soonest);
     }
 
-    /** At the entry of a command: any renews its session, one that was executed before too. */
+    /** Checks a command against its session. Every command renews the session, even a duplicate. */
     public Verdict admit(InSession command, long stampMillis) {
         int at = indexOf(command.session());
         boolean alive = at >= 0 && !all.get(at).isExpired(stampMillis);
@@ -146,7 +145,7 @@ public final class Sessions {
         return new Verdict.Execute(after);
     }
 
-    /** After a command that was admitted was executed, by the same entry. */
+    /** Stores the result of a command that {@link #admit} accepted for the same entry. */
     public Sessions remember(InSession command, Remembered what) {
         int at = indexOf(command.session());
         Invariants.check(at >= 0, "a command is executed in a session that lives", command);

@@ -27,7 +27,7 @@ class KeptSnapshotsTest {
     }
 
     @Test
-    void theyAreInOrderAndNoneIsWithoutANewest() {
+    void snapshotsMustBeInOrderAndIncludeANewest() {
         assertRefused(NONE, AT_2, NONE);
         assertRefused(NONE, NONE, AT_2);
         assertRefused(AT_2, AT_4, NONE);
@@ -36,7 +36,7 @@ class KeptSnapshotsTest {
     }
 
     @Test
-    void theOneBeforeIsKeptWhereTheLogReachesIt() {
+    void thePreviousSnapshotIsKeptIfTheLogReachesIt() {
         KeptSnapshots one = KeptSnapshots.only(AT_2.get());
         Log at = log(FIVE).cutBefore(Index.of(2));
         assertThat(one.followedBy(AT_4.get(), at).before()).isEqualTo(AT_2);
@@ -60,7 +60,7 @@ class KeptSnapshotsTest {
     }
 
     @Test
-    void aStateWhoseLogDoesNotReachTheOneBeforeIsNone() {
+    void aLogThatDoesNotReachThePreviousSnapshotIsAViolation() {
         Log behind = log(FIVE).cutBefore(Index.of(3));
         assertThatThrownBy(() -> voter(behind, new KeptSnapshots(AT_4, AT_2, NONE)))
                 .isInstanceOf(Invariants.Violation.class)
@@ -72,7 +72,7 @@ class KeptSnapshotsTest {
     }
 
     @Test
-    void onlyANewestThatHasOneBeforeItIsRefused() {
+    void onlyANewestSnapshotWithAPredecessorCanBeRefused() {
         ReplicaState alone = voter(log(FIVE), KeptSnapshots.only(AT_4.get()));
         assertThatThrownBy(
                         () -> alone.apply(new Event.SnapshotRefused(AT_4.get().id(), "it is torn")))

@@ -35,13 +35,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A log that begins behind entries which it no longer holds. */
+/** Compacted logs. */
 class LogCutTest {
     private static final Log WHOLE = log("1/1 1/2 3/3 3/4 3/5 6/6");
     private static final Log CUT = WHOLE.cutBefore(Index.of(3));
 
     @Test
-    void aCutLogHoldsWhatFollowsItsBase() {
+    void aCompactedLogHasTheEntriesAfterItsBase() {
         assertThat(CUT.base()).isEqualTo(id("3/3"));
         assertThat(CUT.size()).isEqualTo(3);
         assertThat(CUT.lastId()).isEqualTo(id("6/6"));
@@ -53,12 +53,12 @@ class LogCutTest {
 
     @ParameterizedTest
     @CsvSource({"3/3, true", "2/3, false", "3/4, true", "1/2, false", "6/6, true", "6/7, false"})
-    void itHoldsItsBaseAndNothingBefore(String id, boolean held) {
+    void aCompactedLogHoldsItsBaseAndNothingEarlier(String id, boolean held) {
         assertThat(CUT.holds(id(id))).isEqualTo(held);
     }
 
     @Test
-    void nothingBeforeTheBaseIsThere() {
+    void entriesBeforeTheBaseAreUnavailable() {
         assertThat(CUT.idAt(Index.of(2))).isEmpty();
         assertThat(CUT.idAt(Index.of(3))).contains(id("3/3"));
         assertThatThrownBy(() -> CUT.entry(Index.of(3))).isInstanceOf(Invariants.Violation.class);
@@ -71,7 +71,7 @@ class LogCutTest {
     }
 
     @Test
-    void aCutLeavesTheWholeLogAlone() {
+    void compactionLeavesTheOriginalLogUnchanged() {
         assertThat(WHOLE.size()).isEqualTo(6);
         assertThat(CUT.append(entries("6/7")).lastId()).isEqualTo(id("6/7"));
         assertThat(WHOLE.append(entries("7/7")).entry(Index.of(7))).isEqualTo(entry("7/7"));
@@ -79,7 +79,7 @@ class LogCutTest {
     }
 
     @Test
-    void aLogThatIsCutAtItsEndGoesOnFromThere() {
+    void aFullyCompactedLogContinuesFromItsBase() {
         Log none = WHOLE.cutBefore(Index.of(6));
         assertThat(none.size()).isZero();
         assertThat(none.isEmpty()).isFalse();
@@ -91,7 +91,7 @@ class LogCutTest {
     }
 
     @Test
-    void stampsAndEpochsGoOnFromTheBase() {
+    void timestampsAndEpochsContinueFromTheBase() {
         Log none = WHOLE.cutBefore(Index.of(6));
         Entry early = Entry.of(id("6/7"), 5, new Content.NoOp());
         assertThatThrownBy(() -> none.append(List.of(early)))
@@ -106,7 +106,7 @@ class LogCutTest {
     }
 
     @Test
-    void sizesAreOfWhatIsHeld() {
+    void sizesCountOnlyTheRemainingEntries() {
         int one = entry("1/1").sizeBytes();
         assertThat(WHOLE.sizeBytes()).isEqualTo(6L * one);
         assertThat(CUT.sizeBytes()).isEqualTo(3L * one);
@@ -115,7 +115,7 @@ class LogCutTest {
     }
 
     @Test
-    void theVersionOfTheRulesStaysWhateverIsCut() {
+    void theStateMachineVersionSurvivesCompaction() {
         Log raised =
                 log("1/1")
                         .append(List.of(Entry.of(id("1/2"), 2, new Content.VersionRaised(1))))
@@ -140,7 +140,7 @@ class LogCutTest {
                 .hasMessageContaining("versions rise along a log");
     }
 
-    /** r2 was readmitted twice, r3 once, behind that. */
+    /** r2 was readmitted twice, and then r3 once. */
     private static Log readmitted() {
         return log("1/1")
                 .append(
@@ -152,8 +152,8 @@ class LogCutTest {
     }
 
     @Test
-    @DisplayName("M21 A group that is founded anew forgets who voted up to its origin")
-    void aGroupFoundedAnewForgetsWhoVotedBefore() {
+    @DisplayName("M21 A recovered group forgets the voters up to its origin")
+    void aRecoveredGroupForgetsEarlierVoters() {
         TreeMap<ReplicaId, Incarnation> before = new TreeMap<>(Map.of(R3, secondLife(R3)));
         Members changed = new Members(before, new TreeMap<>(), new TreeMap<>());
         Entry change = Entry.of(id("2/6"), 6, new Content.MembersChanged(changed));
@@ -169,7 +169,7 @@ class LogCutTest {
     }
 
     @Test
-    void whoVotesIsKnownFromWhatWasCut() {
+    void votersAreKnownAfterCompaction() {
         Log cut = readmitted().cutBefore(Index.of(4));
         assertThat(cut.memberHistory().voter(FOUNDING, R2)).contains(secondLife(R2));
         assertThat(cut.memberHistory().readmissionOf(R2).map(Readmission::at)).contains(id("2/4"));
@@ -178,7 +178,7 @@ class LogCutTest {
     }
 
     @Test
-    void aPositionNamesTheNewestReadmissionOfEachUpToThere() {
+    void aPositionHasTheNewestReadmissionOfEachReplica() {
         assertThat(readmitted().position(Index.of(3)))
                 .isEqualTo(
                         new LogPosition(
@@ -197,7 +197,7 @@ class LogCutTest {
     }
 
     @Test
-    void aReadmissionBehindTheCutReplacesTheOneBefore() {
+    void aReadmissionAfterTheBaseReplacesTheEarlierOne() {
         Log cut = readmitted().cutBefore(Index.of(3));
         assertThat(cut.memberHistory().readmissionOf(R2).map(Readmission::at)).contains(id("2/4"));
         assertThat(cut.cutAfter(Index.of(3)).memberHistory().readmissionOf(R2).map(Readmission::at))
@@ -211,7 +211,7 @@ class LogCutTest {
     }
 
     @Test
-    void whatIsCutIsLetGoOf() {
+    void compactedEntriesAreReleased() {
         Entry cut = Entry.of(id("1/1"), 0, new Content.NoOp());
         WeakReference<Entry> seen = new WeakReference<>(cut);
         Log rest =
@@ -226,7 +226,7 @@ class LogCutTest {
     }
 
     @Test
-    void manyCutsAndAppendsLeaveOnlyTheTail() {
+    void repeatedCompactionLeavesOnlyTheTail() {
         Log log = Log.EMPTY;
         for (long i = 1; i <= 10_000; i++) {
             log = log.append(List.of(Entry.of(EntryId.of(1, i), 0, new Content.NoOp())));
@@ -237,7 +237,7 @@ class LogCutTest {
     }
 
     @Test
-    void whatWasWrittenBeforeACutCountsOn() {
+    void totalBytesIncludeCompactedEntries() {
         for (long i = 3; i <= 6; i++) {
             assertThat(CUT.totalBytes(Index.of(i))).isEqualTo(WHOLE.totalBytes(Index.of(i)));
         }

@@ -11,7 +11,7 @@ import io.ringfence.protocol.replica.FoundingAnew;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The data format of each place in a log. */
+/** The data format at each position in a log. */
 class LogDataFormatTest {
     private static final Log LOG =
             append(

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Logs that grew from one another share an array, and never see it. */
+/** Logs that grew from one another share an array, without any visible effect. */
 class LogSharingTest {
     private static final Content NO_OP = new Content.NoOp();
     private static final Term EPOCH = Term.of(1);
@@ -55,7 +55,7 @@ class LogSharingTest {
     }
 
     @Test
-    void twoWaysOnFromOneLogDoNotMeet() {
+    void twoBranchesOfOneLogAreIndependent() {
         Log fork = log("1/1 1/2");
         Log left = fork.append(entries("2/3 2/4"));
         Log right = fork.append(entries("3/3"));
@@ -67,7 +67,7 @@ class LogSharingTest {
     }
 
     @Test
-    void whatIsAppendedBehindACutLeavesTheUncutLogAlone() {
+    void anAppendAfterATruncationLeavesTheOriginalUnchanged() {
         Log uncut = log("1/1 1/2 1/3");
         Log cut = uncut.cutAfter(Index.of(1));
         Log other = cut.append(entries("2/2 2/3"));
@@ -110,13 +110,13 @@ class LogSharingTest {
     }
 
     @Test
-    void aPrefixOfWhatStandsBehindIsSharedAndADifferentEntryIsNot() {
+    void aCommonPrefixIsSharedAndADifferentEntryIsNot() {
         Log before = log("1/1");
         List<Entry> decided = entries("1/2 1/3");
         Log whole = before.append(decided);
         Log half = before.append(decided.subList(0, 1));
         assertThat(half).isEqualTo(log("1/1 1/2"));
-        // Equal, yet another object: it may not take the place of the one that stands there.
+        // An equal but distinct object must not replace the one in the shared array.
         Log equal = half.append(entries("1/3"));
         assertThat(equal).isEqualTo(whole);
         assertThat(half.append(entries("2/3"))).isEqualTo(log("1/1 1/2 2/3"));
@@ -133,7 +133,7 @@ class LogSharingTest {
                 .isEqualTo(Replicas.ids("2/4 2/5"));
     }
 
-    /** What is allocated counts the copies, whatever else the machine does meanwhile. */
+    /** Measures allocation, which counts the copies whatever the load on the machine. */
     @Test
     void appendingAMillionEntriesOneByOneIsLinear() {
         appendOneByOne(Log.EMPTY, 10_000);
@@ -144,7 +144,7 @@ class LogSharingTest {
     }
 
     @Test
-    void appendingAfterACutIsLinearAgain() {
+    void appendingAfterATruncationIsLinearAgain() {
         Log cut = appendOneByOne(Log.EMPTY, 100_000).cutAfter(Index.of(99_000));
         long bytes = allocatedBytes(() -> appendOneByOne(cut, 100_000));
         assertThat(bytes / 100_000).as("bytes for each entry").isLessThan(1_000);

@@ -42,7 +42,7 @@ class LogTest {
     }
 
     @Test
-    void appendedEntriesStandInTheirPlaces() {
+    void appendedEntriesAreFoundAtTheirIndexes() {
         assertThat(LOG.isEmpty()).isFalse();
         assertThat(LOG.size()).isEqualTo(6);
         assertThat(LOG.lastId()).isEqualTo(id("6/6"));
@@ -75,7 +75,7 @@ class LogTest {
     }
 
     @Test
-    void aStampThatFallsIsAViolation() {
+    void aDecreasingTimestampIsAViolation() {
         Entry early = Entry.of(id("6/7"), 5, new Content.NoOp());
         assertThatThrownBy(() -> LOG.append(List.of(early)))
                 .isInstanceOf(Invariants.Violation.class)
@@ -96,13 +96,13 @@ class LogTest {
         "7/6, false",
         "9/900, false"
     })
-    void aLogHoldsItsVeryIdsAndItsBase(String id, boolean held) {
+    void aLogHoldsExactlyItsIdsAndItsBase(String id, boolean held) {
         assertThat(LOG.holds(id(id))).isEqualTo(held);
     }
 
     @ParameterizedTest
     @CsvSource({"0, 0/0", "1, 1/1", "3, 3/3", "6, 6/6"})
-    void theIdAtAnIndexThatIsHeld(long index, String id) {
+    void anIdIsFoundByItsIndex(long index, String id) {
         assertThat(LOG.idAt(Index.of(index))).contains(id(id));
     }
 
@@ -123,19 +123,19 @@ class LogTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 1", "3, 3", "4, 3", "5, 3", "6, 6"})
-    void theFirstIndexOfAnEpoch(long index, long first) {
+    void theFirstIndexOfAnEpochIsFound(long index, long first) {
         assertThat(LOG.firstOfEpoch(Index.of(index))).isEqualTo(Index.of(first));
     }
 
     @ParameterizedTest
     @CsvSource({"1, 2, 1/1 1/2", "2, 3, 1/2 3/3 3/4", "5, 9, 3/5 6/6", "6, 1, 6/6"})
-    void aSliceHasAtMostSoManyEntries(long from, int entriesMax, String expected) {
+    void aSliceRespectsTheEntryLimit(long from, int entriesMax, String expected) {
         assertThat(LOG.slice(Index.of(from), entriesMax, Integer.MAX_VALUE))
                 .isEqualTo(entries(expected));
     }
 
     @Test
-    void aSliceHasAtMostSoManyBytesButForItsFirstEntry() {
+    void aSliceRespectsTheByteLimitExceptForItsFirstEntry() {
         int one = entry("1/1").sizeBytes();
         assertThat(LOG.slice(Index.of(1), 9, 2 * one)).isEqualTo(entries("1/1 1/2"));
         assertThat(LOG.slice(Index.of(1), 9, 2 * one - 1)).isEqualTo(entries("1/1"));
@@ -143,7 +143,7 @@ class LogTest {
     }
 
     @Test
-    void aSliceBehindTheEndIsEmptyAndFurtherIsAViolation() {
+    void aSliceAtTheEndIsEmptyAndOneBeyondIsAViolation() {
         assertThat(LOG.slice(Index.of(7), 9, 999)).isEmpty();
         assertThatThrownBy(() -> LOG.slice(Index.of(8), 9, 999))
                 .isInstanceOf(Invariants.Violation.class)
@@ -161,31 +161,31 @@ class LogTest {
 
     @ParameterizedTest
     @CsvSource({"0, ''", "2, 1/1 1/2", "6, 1/1 1/2 3/3 3/4 3/5 6/6"})
-    void aCutKeepsAllUpToAnIndex(long last, String kept) {
+    void aTruncationKeepsTheEntriesUpToAnIndex(long last, String kept) {
         assertThat(LOG.cutAfter(Index.of(last))).isEqualTo(log(kept));
     }
 
     @Test
-    void aCutOutsideTheLogIsAViolation() {
+    void aTruncationOutsideTheLogIsAViolation() {
         assertThatThrownBy(() -> LOG.cutAfter(Index.of(7)))
                 .isInstanceOf(Invariants.Violation.class)
                 .hasMessageContaining("a cut lies in the log");
     }
 
     @Test
-    void theIdsAfterAnIndexAreWhatACutWouldDiscard() {
+    void theIdsAfterAnIndexAreThoseATruncationWouldDiscard() {
         assertThat(LOG.idsAfter(Index.of(4))).isEqualTo(ids("3/5 6/6"));
         assertThat(LOG.idsAfter(Index.of(6))).isEmpty();
     }
 
     @Test
-    void theStampAfterACutIsThatOfTheNewLastEntry() {
+    void theTimestampAfterATruncationIsThatOfTheNewLastEntry() {
         assertThat(LOG.cutAfter(Index.of(4)).stampMillis()).isEqualTo(4);
         assertThat(LOG.cutAfter(Index.ZERO).stampMillis()).isZero();
     }
 
     @Test
-    void logsAreEqualByWhatTheyHold() {
+    void logsWithEqualEntriesAreEqual() {
         assertThat(log("1/1 1/2")).isEqualTo(log("1/1 1/2")).hasSameHashCodeAs(log("1/1 1/2"));
         assertThat(log("1/1 1/2")).isNotEqualTo(log("1/1"));
         assertThat(log("1/1 1/2")).isNotEqualTo(log("1/1 2/2"));
@@ -210,7 +210,7 @@ class LogTest {
     }
 
     @Test
-    void aCutForgetsTheReadmissionsBehindItAndNoOther() {
+    void aTruncationForgetsOnlyTheReadmissionsAfterIt() {
         Log readmitted =
                 log("1/1")
                         .append(List.of(readmission("2/2", R2, secondLife(R2))))

@@ -22,7 +22,7 @@ class SnapshotSettingsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void whatStaysOfALogIsWithinBothLimitsAndNoLess(long seed) {
+    void theTailIsAsLongAsBothLimitsAllow(long seed) {
         Random random = new Random(seed);
         List<Entry> entries = new ArrayList<>();
         for (int i = 1; i <= 40; i++) {
@@ -43,7 +43,7 @@ class SnapshotSettingsTest {
     }
 
     @Test
-    void whatLiesBehindTheSnapshotBeforeStaysIfItIsNoMoreThanTheTailsBytes() {
+    void entriesSinceThePreviousSnapshotStayIfTheyFitTheTail() {
         Log log = Replicas.log("1/1 1/2 1/3 1/4 1/5 1/6 1/7 1/8");
         Optional<Snapshot> before = Optional.of(Replicas.snapshot("1/4"));
         int four = 4 * (int) Replicas.ENTRY_BYTES;
@@ -62,7 +62,7 @@ class SnapshotSettingsTest {
         assertThat(SnapshotPositions.cut(tail(1, four), at, eight, before)).isEqualTo(Index.of(4));
     }
 
-    /** As long as there is room for one more, it stays. */
+    /** A reference implementation, which keeps one more entry for as long as it fits. */
     private static Index oneByOne(Log log, Index at, int tailEntries, int tailBytes) {
         Index cut = at;
         long bytes = 0;

@@ -68,7 +68,7 @@ class SnapshotSkippingTest {
     }
 
     @Test
-    void replicasWithAnyTwoSpacingsHaveEveryThirdPositionInCommonAtLeast() {
+    void anyTwoSpacingsShareAtLeastEveryThirdPosition() {
         SnapshotSkipping unlimited = new SnapshotSkipping(Long.MAX_VALUE, 1_000);
         for (long state = SETTINGS.everyBytes(); state < 1L << 40; state += state / 7) {
             long wider = unlimited.spacing(SETTINGS, state);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The values that snapshots are spoken of with. */
+/** Digests, fingerprints, snapshots and their positions. */
 class SnapshotTest {
     private static final Digest A = new Digest("aa");
     private static final Digest B = new Digest("bb");
@@ -50,7 +50,7 @@ class SnapshotTest {
         "1/4, '', '', 1/4, bb, '', false"
     })
     @DisplayName("§13.12 Digests are compared at equal indexes only, and only where both are known")
-    void whatContradicts(
+    void fingerprintsContradictOnlyAtTheSameIndex(
             String at,
             String chain,
             String state,
@@ -65,7 +65,7 @@ class SnapshotTest {
     }
 
     @Test
-    @DisplayName("§13.12 States in bytes of two versions say nothing of one another")
+    @DisplayName("§13.12 State digests of different codec versions are not compared")
     void versionsAreNotCompared() {
         Fingerprint before = new Fingerprint(id("1/4"), A, new Digest(1, "cc"));
         Fingerprint after = new Fingerprint(id("1/4"), A, new Digest(2, "dd"));
@@ -84,7 +84,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aSnapshotIsSomewhereAndHasAPiece() {
+    void aSnapshotNeedsAPositionAndAChunk() {
         assertThatThrownBy(() -> new Snapshot(LogPosition.ZERO, A, A, A, 1, 1))
                 .isInstanceOf(IllegalArgumentException.class);
         LogPosition here = new LogPosition(id("1/4"), 4, 400, List.of());
@@ -98,7 +98,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aPositionNamesReadmissionsInOrderAndUpToItself() {
+    void aPositionsReadmissionsAreSortedAndNotAfterIt() {
         Readmission r2 = new Readmission(R2, life(R2), id("1/2"));
         Readmission r3 = new Readmission(R3, life(R3), id("1/3"));
         assertThat(new LogPosition(id("1/3"), 3, 300, List.of(r2, r3)).readmissions()).hasSize(2);
@@ -168,7 +168,7 @@ class SnapshotTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0, 7, 6", "0, 0, 5, 3", "0, 3, 5, 0", "4, 0, 5, 4", "4, 3, 7, 6", "4, 6, 8, 8"})
-    void aMarkIsAPositionToo(int every, long from, long to, long newest) {
+    void aMarkerIsAPositionToo(int every, long from, long to, long newest) {
         SnapshotSettings settings = new SnapshotSettings(every, 0, 0, 2, 999, 0, 1, 1);
         Log whole =
                 log("1/1 1/2")
@@ -185,7 +185,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aMarkThatWasReplacedIsNone() {
+    void aReplacedMarkerIsNotAPosition() {
         Log marked =
                 log("1/1").append(List.of(Entry.of(id("1/2"), 2, new Content.SnapshotMarker())));
         Log replaced = marked.cutAfter(Index.of(1)).append(Replicas.entries("2/2"));
@@ -204,7 +204,7 @@ class SnapshotTest {
     }
 
     @Test
-    void settingsThatMakeNoSenseAreRefused() {
+    void invalidSettingsAreRejected() {
         assertThatThrownBy(() -> new SnapshotSettings(-1, 0, 0, 0, 0, 0, 1, 1))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new SnapshotSettings(1, -1, 0, 0, 0, 0, 1, 1))

@@ -12,7 +12,7 @@ import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Message;
 import java.util.Optional;
 
-/** The rules with one of those switched off that changes of the members depend on. */
+/** Mutants that each disable one of the safety rules for membership changes. */
 final class ChangeMutants {
     private ChangeMutants() {}
 

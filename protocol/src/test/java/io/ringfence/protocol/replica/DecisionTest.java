@@ -12,7 +12,7 @@ class DecisionTest {
     private static final Event SECOND = new Event.Quarantined("damage");
 
     @Test
-    void eventsPutBeforeADecisionAreWrittenFirst() {
+    void prependedEventsAreWrittenFirst() {
         Decision decision = new Decision(List.of(SECOND), List.of(new Action.Reset()));
         Decision after = decision.after(List.of(FIRST));
         assertThat(after.events()).isEqualTo(List.of(FIRST, SECOND));
@@ -21,14 +21,14 @@ class DecisionTest {
     }
 
     @Test
-    void nothingIsNoEventAndNoAction() {
+    void theEmptyDecisionHasNoEventsOrActions() {
         assertThat(Decision.NOTHING.events()).isEmpty();
         assertThat(Decision.NOTHING.actions()).isEmpty();
         assertThat(Decision.act(new Action.Reset()).events()).isEmpty();
     }
 
     @Test
-    void aDecisionKeepsItsOwnLists() {
+    void aDecisionCopiesItsLists() {
         List<Event> events = new ArrayList<>(List.of(FIRST));
         Decision decision = new Decision(events, List.of());
         events.clear();

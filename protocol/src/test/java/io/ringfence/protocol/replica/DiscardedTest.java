@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A replica that knows the first two entries of its log to be committed, and drops what follows.
  */
-@DisplayName("F11 what is dropped for a leader's and was not known to be committed")
+@DisplayName("F11 uncommitted entries that are discarded for a leader's log are reported")
 class DiscardedTest {
     private static final ReplicaState STATE =
             voter(R2, 5, Optional.of(L1), "1/1 1/2 1/3 2/4 2/5", 2);
@@ -39,30 +39,30 @@ class DiscardedTest {
     }
 
     @Test
-    void byEntriesInTheirPlace() {
+    void aConflictingAppendDiscardsEntries() {
         assertDiscarded(append("1/3", "5/4"), "2/4 2/5", "");
         assertNothing(append("2/5", "5/6"), 2);
     }
 
     @Test
-    void byASnapshot() {
+    void anInstalledSnapshotDiscardsEntries() {
         assertDiscarded(new Event.SnapshotInstalled(snapshot("5/4")), "2/4 2/5", "1/3");
         assertDiscarded(new Event.SnapshotInstalled(snapshot("5/9")), "", "1/3 2/4 2/5");
-        // Of the same leader's: it is part of the snapshot.
+        // An entry of the snapshot's epoch is part of the snapshot.
         assertNothing(new Event.SnapshotInstalled(snapshot("2/9")), 2);
         assertNothing(new Event.SnapshotInstalled(snapshot("2/4")), 2);
         assertNothing(new Event.SnapshotInstalled(snapshot("5/9")), 5);
     }
 
     @Test
-    void byACure() {
+    void aRebuildDiscardsEntries() {
         assertDiscarded(new Event.RebuildStarted(FOUNDING), "", "1/3 2/4 2/5");
         assertNothing(new Event.RebuildStarted(FOUNDING), 5);
         assertNothing(new Event.RebuildStarted(FOUNDING), 9);
     }
 
     @Test
-    void byNothingElse() {
+    void otherEventsDiscardNothing() {
         assertNothing(new Event.Quarantined("damage"), 2);
         assertNothing(new Event.TermAdvanced(Term.of(6)), 2);
     }

@@ -41,8 +41,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A replica that its operator chose to found its group anew from, and who is no such one. */
-@DisplayName("§13.15 a replica is set apart, to found its group anew from it")
+/** Which replicas an operator may choose as the recovery source, and what they then do. */
+@DisplayName("§13.15 a group is recovered from a recovery source")
 class FoundingAnewTest {
     private static final long TERM = 1_000_005;
     private static final ReplicaState CHOSEN = voter(R2, 5, Optional.of(L1), "1/1 3/2 5/3", 2);
@@ -51,7 +51,7 @@ class FoundingAnewTest {
         return ReplicaScene.of(CHOSEN).on(new Local.FoundAnew("r2i2"));
     }
 
-    /** By L1, at that term, of r2 as it is then. */
+    /** A bootstrap by L1 in that term, which names r2's current incarnation. */
     private static Message.Found found(long term, String origin) {
         TreeMap<ReplicaId, Incarnation> voters = new TreeMap<>();
         voters.put(R1, life(R1));
@@ -74,7 +74,7 @@ class FoundingAnewTest {
     }
 
     @Test
-    void itIsOfNoGroupAndKeepsAllThatItHolds() {
+    void theSourceLeavesItsGroupAndKeepsItsData() {
         ReplicaScene r2 = apart();
         assertThat(r2.events())
                 .isEqualTo(
@@ -91,7 +91,7 @@ class FoundingAnewTest {
     }
 
     @Test
-    void itsTermIsAboveAllThatItKnows() {
+    void theNewTermIsAboveAllKnownTerms() {
         ReplicaState floored = voter(R2, 3, "1/1 5/2");
         ReplicaScene r2 = ReplicaScene.of(floored).on(new Local.FoundAnew("r2i2"));
         assertThat(r2.state().term()).isEqualTo(FoundingAnew.term(floored));
@@ -106,7 +106,7 @@ class FoundingAnewTest {
     }
 
     @Test
-    void whatHoldsNothingOrIsNotTrustedIsRefused() {
+    void anEmptyOrUntrustedReplicaIsRejected() {
         assertRefused(ReplicaState.blank(R2), "its log is empty");
         assertRefused(unfounded(R2), "its log is empty");
         assertRefused(voter(R2, 5, ""), "its log is empty");
@@ -119,7 +119,7 @@ class FoundingAnewTest {
     }
 
     @Test
-    void aQuarantinedOneIsChosenWhenItsOperatorSaysSo() {
+    void theOperatorMayChooseAQuarantinedReplica() {
         ReplicaState damaged = CHOSEN.apply(new Event.Quarantined("damage"));
         Local.FoundAnew all = new Local.FoundAnew("r2i2", true, 0);
         ReplicaScene r2 = ReplicaScene.of(damaged).on(all);
@@ -136,7 +136,7 @@ class FoundingAnewTest {
     }
 
     @Test
-    void itAcceptsTheFoundingThatBeginsWithItsWholeLog() {
+    void theSourceAcceptsABootstrapFromItsEntireLog() {
         ReplicaScene r2 = founded();
         assertThat(r2.answer()).isInstanceOf(Response.FoundAccepted.class);
         assertThat(r2.state().standing().isVoter()).isTrue();
@@ -145,7 +145,7 @@ class FoundingAnewTest {
     }
 
     @Test
-    void aFoundingWithoutItsLogIsRefused() {
+    void aBootstrapWithoutTheSourcesLogIsRejected() {
         for (String origin : List.of("0/0", "3/2", "5/4")) {
             ReplicaScene r2 = apart().on(requestVote(TERM + 1, L1)).on(found(TERM + 1, origin));
             assertThat(r2.answer()).isInstanceOf(Response.Refused.class);
@@ -154,13 +154,13 @@ class FoundingAnewTest {
     }
 
     @Test
-    void aFoundingThatHasNoEntryYetIsSuperseded() {
+    void aBootstrapWithoutEntriesIsSuperseded() {
         ReplicaScene r2 = founded().on(requestVote(TERM + 2, L1)).on(found(TERM + 2, "5/3"));
         assertThat(r2.state().founding().orElseThrow().term()).isEqualTo(Term.of(TERM + 2));
     }
 
     @Test
-    void oneThatHasAnEntryIsNot() {
+    void aBootstrapWithEntriesIsNotSuperseded() {
         ReplicaState begun =
                 founded()
                         .state()
@@ -174,7 +174,7 @@ class FoundingAnewTest {
     }
 
     @Test
-    void itsLogIsDroppedForNobody() {
+    void theSourceNeverDropsItsLog() {
         ReplicaScene r2 =
                 apart().on(
                                 new Message.OpenStream(
@@ -185,14 +185,14 @@ class FoundingAnewTest {
     }
 
     @Test
-    void itMayBeChosenAgainAfterAFoundingThatCameToNothing() {
+    void theSourceMayBeChosenAgainAfterAFailedBootstrap() {
         ReplicaScene r2 = founded().on(new Local.FoundAnew("r2i3"));
         assertThat(r2.state().isApart()).isTrue();
         assertThat(r2.state().log()).isEqualTo(CHOSEN.log());
     }
 
     @Test
-    void whoHasNotReceivedAllOfItsGroupsOriginSaysSo() {
+    void aLogThatEndsBeforeTheOriginIsDetected() {
         Founding founding = found(TERM + 1, "5/3").founding();
         ReplicaState partial =
                 unfounded(R1)
@@ -207,7 +207,7 @@ class FoundingAnewTest {
     }
 
     @Test
-    void whomTheOldGroupReadmittedIsNoVoterOfTheNewOne() {
+    void aReadmissionInTheOldGroupDoesNotCountInTheNewOne() {
         List<Entry> all = new ArrayList<>(entries("1/1"));
         all.add(readmission("3/2", R3, secondLife(R3)));
         Log log = Log.EMPTY.append(all);
@@ -220,7 +220,7 @@ class FoundingAnewTest {
     }
 
     @Test
-    void aFoundingIsOfALaterTermThanItsOrigin() {
+    void aBootstrapHasALaterTermThanItsOrigin() {
         assertThatThrownBy(() -> found(5, "5/3"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("later term than its origin");
@@ -241,8 +241,8 @@ class FoundingAnewTest {
     }
 
     @Test
-    @DisplayName("its state begins the next group as an entry above all that was lost")
-    void itsStateBeginsTheNextGroupAboveAllThatWasLost() {
+    @DisplayName("the next group starts at an entry id above all lost entries")
+    void theNextGroupStartsAboveAllLostEntries() {
         ReplicaScene r2 = recovered(CHOSEN, 60_000);
         assertThat(r2.state().beginsAs()).contains(MINUTE);
         assertThat(r2.state().term()).isEqualTo(MINUTE.epoch());
@@ -267,14 +267,14 @@ class FoundingAnewTest {
     }
 
     @Test
-    void itBeginsAboveItsOwnLogWhereTheClockIsBehind() {
+    void theNextGroupStartsAboveTheLogEvenIfTheClockIsBehind() {
         ReplicaScene r2 = recovered(CHOSEN, 1);
         assertThat(r2.state().beginsAs()).contains(EntryId.of(1_000_005, 1_000_005));
     }
 
     @Test
-    @DisplayName("one backup that is restored twice begins two groups that share no entry")
-    void oneBackupBeginsGroupsThatShareNoEntry() {
+    @DisplayName("restoring one backup twice starts two groups that share no entry")
+    void twoRestoresOfOneBackupShareNoEntry() {
         Snapshot saved = snapshot("1/24");
         Snapshot first = FoundingAnew.begun(saved, 60_000);
         Snapshot second = FoundingAnew.begun(saved, 61_000);

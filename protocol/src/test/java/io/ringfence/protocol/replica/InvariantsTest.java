@@ -35,9 +35,7 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/**
- * Each check can fail, and then says in a plain sentence what should have been, with the values.
- */
+/** Each invariant check can fail, and then reports the invariant and the offending values. */
 class InvariantsTest {
     private static final ReplicaState VOTED = voter(R2, 5, Optional.of(L1), "1/1 1/2 5/3", 2);
 
@@ -56,7 +54,7 @@ class InvariantsTest {
     }
 
     @Test
-    void aCheckThatHoldsSaysNothingAndOneThatFailsNamesItsValues() {
+    void onlyAFailedCheckThrowsAndNamesItsValues() {
         assertThatCode(() -> Invariants.check(true, "all is well", 1)).doesNotThrowAnyException();
         assertViolation(
                         () -> Invariants.check(false, "all is well", Term.of(3), id("1/2")),
@@ -72,8 +70,8 @@ class InvariantsTest {
     }
 
     @Test
-    @DisplayName("V6 A term that falls is seen though the log's last epoch would lift it again")
-    void aFallingTermIsSeenThoughTheLogWouldLiftIt() {
+    @DisplayName("V6 A falling term is detected although the log's last epoch would raise it again")
+    void aFallingTermIsDetectedThoughTheLogWouldRaiseIt() {
         assertViolates(VOTED, new Event.TermAdvanced(Term.of(4)), "the term never falls [5, 4]");
         assertViolates(VOTED, new Event.VoteGranted(Term.of(4), L1), "the term never falls");
         ReplicaState free = voter(R2, 5, "1/1 1/2 5/3");
@@ -81,7 +79,7 @@ class InvariantsTest {
     }
 
     @Test
-    void aViolatedFoldLeavesTheStateAsItWas() {
+    void aViolationLeavesTheStateUnchanged() {
         ReplicaState voted = voter(R2, 5, Optional.of(L1), "1/1", 1);
         assertViolates(voted, new Event.TermAdvanced(Term.of(4)), "the term never falls");
         assertThat(voted).isEqualTo(voter(R2, 5, Optional.of(L1), "1/1", 1));
@@ -98,8 +96,8 @@ class InvariantsTest {
     }
 
     @Test
-    @DisplayName("V6 The vote of a term learnt from an entry is never spent on anyone")
-    void aFlooredVoteIsNeverSpent() {
+    @DisplayName("V6 No candidate gets the vote of a term that was learned from an entry")
+    void aTermLearnedFromAnEntryHasNoVoteLeft() {
         ReplicaState floored = voter(R2, 2, "1/1 5/2");
         assertViolates(
                 floored,
@@ -108,8 +106,8 @@ class InvariantsTest {
     }
 
     @Test
-    @DisplayName("F13 An entry at or below the commit index is never cut or changed")
-    void whatIsCommittedIsNeverCut() {
+    @DisplayName("F13 An entry at or below the commit index is never truncated or changed")
+    void committedEntriesAreNeverTruncated() {
         assertViolates(
                 VOTED,
                 appended("1/1", "5/2", 2),
@@ -124,7 +122,7 @@ class InvariantsTest {
     }
 
     @Test
-    void entriesStandOnlyInAGroup() {
+    void aLogGrowsOnlyInABootstrappedGroup() {
         assertViolates(
                 unfounded(R2),
                 appended("0/0", "1/1", 0),
@@ -132,7 +130,7 @@ class InvariantsTest {
     }
 
     @Test
-    void aGroupIsFoundedOnAnEmptyLogOnly() {
+    void aGroupIsBootstrappedOnlyOnAnEmptyLog() {
         assertViolates(
                 VOTED, new Event.GroupFounded(FOUNDING), "a group is founded on an empty log");
     }
@@ -143,7 +141,7 @@ class InvariantsTest {
     }
 
     @Test
-    void anAppendFollowsAnEntryThatIsHeld() {
+    void anAppendFollowsAnEntryInTheLog() {
         String sentence = "an append follows an entry";
         assertViolates(VOTED, appended("5/9", "5/10", 2), sentence);
         assertViolates(VOTED, appended("2/2", "5/3", 2), sentence);
@@ -164,7 +162,7 @@ class InvariantsTest {
 
     @Test
     @DisplayName("V15 A recovering replica is rebuilt by its newest readmission and no other")
-    void aPatientIsCuredByItsNewestReadmission() {
+    void aReplicaIsRebuiltByItsNewestReadmission() {
         String sentence = "a recovering replica is rebuilt by its newest readmission";
         assertViolates(recovering(R2, 5), new Event.Rebuilt(id("5/1")), sentence);
         ReplicaState twice =
@@ -185,8 +183,8 @@ class InvariantsTest {
     }
 
     @Test
-    @DisplayName("N1 A snapshot is taken at an entry that is held, stamped with what it says")
-    void aSnapshotIsStamped() {
+    @DisplayName("N1 A snapshot is taken at an entry in the log, and records that entry's position")
+    void aSnapshotMatchesItsLogPosition() {
         assertViolates(
                 VOTED,
                 new Event.SnapshotTaken(Replicas.snapshot("2/2"), id("1/1")),
@@ -227,7 +225,7 @@ class InvariantsTest {
     }
 
     @Test
-    void aLogIsCutOnlyBehindASnapshotOfWhatIsCommitted() {
+    void aLogIsCompactedOnlyBehindACommittedSnapshot() {
         Log cut = log("1/1 1/2 5/3").cutBefore(Index.of(1));
         assertViolation(() -> withLog(cut, 2, null), "a log is cut only behind a snapshot");
         assertViolation(
@@ -265,7 +263,7 @@ class InvariantsTest {
     }
 
     @Test
-    void anAnswerThatNobodyHasARuleForIsAnError() {
+    void aMessageWithoutARuleIsAnError() {
         Message answer = Samples.answers(Term.of(5), L1).get(0);
         assertThatThrownBy(() -> ReplicaScene.of(VOTED).on(answer))
                 .isInstanceOf(AssertionError.class)

@@ -34,11 +34,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/**
- * The rules with one of them switched off. The simulator must find out each: so it can fail (F20).
- */
+/** The safety rules with one of them disabled. The simulator must detect each mutant (F20). */
 public enum Mutant {
-    /** A stale term is taken for the current one. */
+    /** A stale term is treated as the current one. */
     FENCE_OFF(
             new SafetyRules() {
                 @Override
@@ -47,7 +45,7 @@ public enum Mutant {
                     return super.classify(s, boundary, term);
                 }
             }),
-    /** A vote is told and not written. */
+    /** A vote is granted without being persisted. */
     VOTE_NOT_DURABLE(
             new SafetyRules() {
                 @Override
@@ -55,7 +53,7 @@ public enum Mutant {
                     return List.of(new Event.TermAdvanced(term));
                 }
             }),
-    /** A term's vote is given to whoever asks. */
+    /** Every candidate gets the term's vote. */
     VOTE_TWICE(
             new SafetyRules() {
                 @Override
@@ -109,7 +107,7 @@ public enum Mutant {
                     return true;
                 }
             }),
-    /** A leader serves before its fence entry is committed. */
+    /** A leader serves before its no-op entry is committed. */
     SERVE_UNFENCED(
             new SafetyRules() {
                 @Override
@@ -117,7 +115,7 @@ public enum Mutant {
                     return true;
                 }
             }),
-    /** Entries are taken wherever they fit by index. */
+    /** Entries are accepted wherever their index fits. */
     NO_MATCH(
             new SafetyRules() {
                 @Override
@@ -125,7 +123,7 @@ public enum Mutant {
                     return !previous.index().isAfter(s.log().lastId().index());
                 }
             }),
-    /** An acknowledgement speaks of the end of the log. */
+    /** An acknowledgement reports the end of the log as matching. */
     MATCH_END_OF_LOG(
             new SafetyRules() {
                 @Override
@@ -133,7 +131,7 @@ public enum Mutant {
                     return after.log().lastId().index();
                 }
             }),
-    /** A follower takes the leader's commit index for its own log's. */
+    /** A follower adopts the leader's commit index beyond its match index. */
     COMMIT_UNMATCHED(
             new SafetyRules() {
                 @Override
@@ -141,7 +139,7 @@ public enum Mutant {
                     return m.commitIndex();
                 }
             }),
-    /** What a stream finds at its opening counts as matching by its index alone. */
+    /** A new stream's match index is taken from the last index, ignoring the epoch. */
     MATCH_AT_OPENING(
             new SafetyRules() {
                 @Override
@@ -149,7 +147,7 @@ public enum Mutant {
                     return last.index().min(log.lastId().index());
                 }
             }),
-    /** What is being written is taken for the leader's who says what is committed. */
+    /** Entries are applied early without checking that they are from the current leader. */
     LOG_OF_ANYBODY(
             new SafetyRules() {
                 @Override
@@ -157,7 +155,7 @@ public enum Mutant {
                     return true;
                 }
             }),
-    /** Whoever speaks is taken for the leader whose stream is open. */
+    /** Any sender is treated as the leader of the open stream. */
     STREAM_UNOPENED(
             new SafetyRules() {
                 @Override
@@ -166,7 +164,7 @@ public enum Mutant {
                     return true;
                 }
             }),
-    /** One fewer than a majority decides. */
+    /** A quorum is one voter less than a majority. */
     SMALL_QUORUM(
             new SafetyRules() {
                 @Override
@@ -175,7 +173,7 @@ public enum Mutant {
                     return new Quorum(majority.voters(), majority.needed() - 1);
                 }
             }),
-    /** A read is answered without asking anybody. */
+    /** A read is served without contacting a quorum. */
     READ_UNCONFIRMED(
             new SafetyRules() {
                 @Override
@@ -191,7 +189,7 @@ public enum Mutant {
                     return !confirmedByQuorum.next().isBefore(asked);
                 }
             }),
-    /** A quorum of the grantees is enough to found a group. */
+    /** Votes from a quorum are enough to bootstrap a group. */
     FOUND_BY_QUORUM(
             new SafetyRules() {
                 @Override
@@ -200,7 +198,7 @@ public enum Mutant {
                     return grants.size() >= roster.quorum();
                 }
             }),
-    /** A founding is accepted by whoever gets it, as the incarnation it now is. */
+    /** Any replica accepts a bootstrap, as its current incarnation. */
     FOUND_ANYHOW(
             new SafetyRules() {
                 @Override
@@ -208,7 +206,7 @@ public enum Mutant {
                     return s.log().isEmpty();
                 }
             }),
-    /** A group that was founded anew is led without the log that it was founded from. */
+    /** A recovered group is led without the recovery source's log. */
     ORIGIN_IGNORED(
             new SafetyRules() {
                 @Override
@@ -216,7 +214,7 @@ public enum Mutant {
                     return true;
                 }
             }),
-    /** A recovering replica votes, counts, and acknowledges like anybody. */
+    /** A recovering replica votes and acknowledges like a voter. */
     PATIENTS_COUNT(
             new SafetyRules() {
                 @Override
@@ -234,7 +232,7 @@ public enum Mutant {
                     return true;
                 }
             }),
-    /** An acknowledgement counts whoever it is from. */
+    /** An acknowledgement from any replica counts. */
     PATIENTS_ACKNOWLEDGE(
             new SafetyRules() {
                 @Override
@@ -242,7 +240,7 @@ public enum Mutant {
                     return true;
                 }
             }),
-    /** An old disk that returns goes on as if it were not replaced. */
+    /** A replaced disk that comes back continues as a voter. */
     OLD_DISK_STAYS(
             new SafetyRules() {
                 @Override
@@ -258,7 +256,7 @@ public enum Mutant {
                     return super.rebuiltBy(s, s.log().lastId().index());
                 }
             }),
-    /** A grant of a life that ended counts. */
+    /** A vote from an earlier incarnation counts. */
     OLD_INCARNATION_GRANTS(
             new SafetyRules() {
                 @Override
@@ -266,7 +264,7 @@ public enum Mutant {
                     return true;
                 }
             }),
-    /** Who meets a leader adopts its term and keeps the vote. */
+    /** A replica adopts a leader's term without spending its vote. */
     VOTE_KEPT_ON_ADOPTION(
             new SafetyRules() {
                 @Override
@@ -275,7 +273,7 @@ public enum Mutant {
                     return List.of(new Event.TermAdvanced(term));
                 }
             }),
-    /** The leader counts its local replica as having all that it has. */
+    /** The leader counts its local replica as up to date without an acknowledgement. */
     HOME_COUNTED_UNASKED(
             new SafetyRules() {
                 @Override
@@ -286,7 +284,7 @@ public enum Mutant {
                     return all;
                 }
             }),
-    /** A snapshot says that it holds one entry more than it does. */
+    /** A snapshot claims one entry more than it covers. */
     SNAPSHOT_TOO_HIGH(
             new SafetyRules() {
                 @Override
@@ -294,7 +292,7 @@ public enum Mutant {
                     return log.position(at.next().min(log.lastId().index()));
                 }
             }),
-    /** A snapshot says that it holds one entry less than it does. */
+    /** A snapshot claims one entry less than it covers. */
     SNAPSHOT_TOO_LOW(
             new SafetyRules() {
                 @Override
@@ -305,13 +303,13 @@ public enum Mutant {
             }),
     /** A snapshot forgets the replicated time of its entry. */
     SNAPSHOT_UNTIMED(stamping(p -> new LogPosition(p.id(), 0, p.totalBytes(), p.readmissions()))),
-    /** A snapshot forgets who was readmitted before it. */
+    /** A snapshot forgets earlier readmissions. */
     SNAPSHOT_FORGETS_VOTERS(
             stamping(p -> new LogPosition(p.id(), p.stampMillis(), p.totalBytes(), List.of()))),
-    /** A snapshot forgets how much was written up to it. */
+    /** A snapshot forgets the total size of its entries. */
     SNAPSHOT_FORGETS_SIZE(
             stamping(p -> new LogPosition(p.id(), p.stampMillis(), 0, p.readmissions()))),
-    /** What was cut off a log does not count where snapshots are taken. */
+    /** Snapshot positions ignore the size of compacted entries. */
     POSITIONS_FROM_THE_BASE(
             new SafetyRules() {
                 @Override
@@ -323,7 +321,7 @@ public enum Mutant {
                     return super.newestPosition(settings, Log.after(bare).append(held), from, to);
                 }
             }),
-    /** Only the newest snapshot is kept, though the one before is named. */
+    /** The previous snapshot is removed although it is still recorded. */
     SNAPSHOT_BEFORE_REMOVED(
             new SafetyRules() {
                 @Override
@@ -331,7 +329,7 @@ public enum Mutant {
                     return kept.newest().map(Snapshot::id).stream().toList();
                 }
             }),
-    /** Whatever arrived is installed. */
+    /** A received snapshot is installed without verification. */
     SNAPSHOT_UNCHECKED(
             new SafetyRules() {
                 @Override
@@ -339,7 +337,7 @@ public enum Mutant {
                     return true;
                 }
             }),
-    /** A snapshot replaces what is committed here. */
+    /** A snapshot replaces committed entries. */
     INSTALL_BELOW_COMMIT(
             new SafetyRules() {
                 @Override
@@ -347,7 +345,7 @@ public enum Mutant {
                     return false;
                 }
             }),
-    /** A recovering replica drops its log for whoever leads. */
+    /** A recovering replica drops its log for any leader. */
     DROPPED_FOR_ANYBODY(
             new SafetyRules() {
                 @Override
@@ -355,7 +353,7 @@ public enum Mutant {
                     return true;
                 }
             }),
-    /** Nobody who differs is found. */
+    /** Divergence is never detected. */
     DIVERGENCE_UNSEEN(
             new SafetyRules() {
                 @Override
@@ -364,7 +362,7 @@ public enum Mutant {
                     return List.of();
                 }
             }),
-    /** Who differs from anybody at all is taken for the damaged one. */
+    /** A replica that differs from any other one is considered damaged. */
     CONDEMNED_BY_ONE(
             new SafetyRules() {
                 @Override
@@ -373,7 +371,7 @@ public enum Mutant {
                     return super.diverged(here, new Quorum(quorum.voters(), 1));
                 }
             }),
-    /** What is made again of an older snapshot is taken for what was lost. */
+    /** A retaken snapshot is not compared with the refused one. */
     REMADE_UNCHECKED(
             new SafetyRules() {
                 @Override
@@ -381,7 +379,7 @@ public enum Mutant {
                     return true;
                 }
             }),
-    /** A replica is resynchronised from whatever state somebody holds. */
+    /** A replica is resynchronized from an unconfirmed state. */
     RESYNCHRONISED_FROM_ANYBODY(
             new SafetyRules() {
                 @Override
@@ -390,7 +388,7 @@ public enum Mutant {
                     return true;
                 }
             }),
-    /** A replica votes for another while the leader it confirmed answers by lease. */
+    /** A replica votes for another candidate during its leader's read lease. */
     VOTE_NOT_HELD(
             new SafetyRules() {
                 @Override
@@ -398,7 +396,7 @@ public enum Mutant {
                     return false;
                 }
             }),
-    /** What a replica promised is forgotten with its process. */
+    /** A restart forgets the vote hold. */
     PROMISE_FORGOTTEN(
             new SafetyRules() {
                 @Override
@@ -406,7 +404,7 @@ public enum Mutant {
                     return voteHold.to().isPresent() && super.isHeld(voteHold, asker, nowMillis);
                 }
             }),
-    /** A lease is counted from the answer's arrival. */
+    /** A lease is counted from the response's arrival. */
     LEASE_FROM_ANSWER(
             new SafetyRules() {
                 @Override
@@ -422,7 +420,7 @@ public enum Mutant {
                     return lastTick;
                 }
             }),
-    /** The local replica's machine takes over what a leader that ended had decided. */
+    /** The local replica adopts a state that a former leader computed for the same index. */
     TAKEN_OVER_BY_INDEX(
             new SafetyRules() {
                 @Override
@@ -430,29 +428,29 @@ public enum Mutant {
                     return computed.index().equals(applied.index());
                 }
             }),
-    /** While the voters change, the new ones decide alone. */
+    /** In joint consensus, the new voters alone form a quorum. */
     NEW_MAJORITY_ALONE(ChangeMutants.NEW_MAJORITY_ALONE),
-    /** New voters count only once it is committed that they vote. */
+    /** New voters count only once the membership change is committed. */
     VOTERS_AS_COMMITTED(ChangeMutants.VOTERS_AS_COMMITTED),
-    /** A leader ends a change by the commit index that it inherited. */
+    /** A leader finishes a membership change based on an inherited commit index. */
     CHANGED_BEFORE_FENCE(ChangeMutants.CHANGED_BEFORE_FENCE),
-    /** A change begins while another is under way. */
+    /** A membership change starts while another is in progress. */
     CHANGES_SIDE_BY_SIDE(ChangeMutants.CHANGES_SIDE_BY_SIDE),
-    /** The voters before a change are let go of at once. */
+    /** Joint consensus ends before its entry is committed. */
     FINISHED_UNCONFIRMED(ChangeMutants.FINISHED_UNCONFIRMED),
-    /** A leader is elected by replicas whose logs are higher than the one that it adopts. */
+    /** A leader is elected by replicas whose logs are more up to date than the adopted one. */
     ELECTED_FROM_ABOVE(ChangeMutants.ELECTED_FROM_ABOVE),
-    /** A grant counts for a voter's name, whichever life it is of. */
+    /** A vote counts by replica id, whatever its incarnation. */
     VOTER_BY_NAME(ChangeMutants.VOTER_BY_NAME),
-    /** A replica refuses its vote as long as its own log does not say that it votes. */
+    /** A replica does not vote until its own log names it as a voter. */
     UNAWARE_REFUSES(ChangeMutants.UNAWARE_REFUSES),
-    /** A recovering voter joins by a late word that nobody votes under its id. */
+    /** A recovering voter joins because a stale message says that no voter has its id. */
     JOINED_BY_LATE_WORD(ChangeMutants.JOINED_BY_LATE_WORD),
-    /** A replica that joined takes an earlier life of its id for its successor. */
+    /** A replica that joined mistakes an earlier incarnation for its successor. */
     SUCCEEDED_BY_ITS_PAST(ChangeMutants.SUCCEEDED_BY_ITS_PAST),
-    /** A read is confirmed by those who voted when the group was founded. */
+    /** A read is confirmed by the initial voters. */
     READ_BY_FORMER_VOTERS(ChangeMutants.READ_BY_FORMER_VOTERS),
-    /** A lease goes on by the promises of those who voted when the group was founded. */
+    /** A read lease is renewed by the initial voters. */
     LEASE_OF_FORMER_VOTERS(ChangeMutants.LEASE_OF_FORMER_VOTERS);
 
     private final SafetyRules rules;

@@ -43,11 +43,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A replica that is not a voter now: what it may not do, and how it becomes one again. */
+/** What a recovering replica must not do, and how it becomes a voter again. */
 class RecoveringReplicaTest {
     private static final Entry READMISSION = readmission("5/3", R2, secondLife(R2));
 
-    /** An amnesiac in the middle of its rebuild by L1 of term 5; its log is empty. */
+    /** A wiped replica that L1 is rebuilding in term 5; its log is empty. */
     private static ReplicaScene inCure() {
         return ReplicaScene.of(recovering(R2, 5)).on(open(5, L1, 1));
     }
@@ -64,7 +64,7 @@ class RecoveringReplicaTest {
 
     @Test
     @DisplayName("V13 A recovering replica grants no vote of any term")
-    void aPatientGrantsNothing() {
+    void aRecoveringReplicaGrantsNoVote() {
         for (long term : List.of(5L, 6L, 9L)) {
             ReplicaScene r2 = inCure().on(requestVote(term, L3));
             assertThat(r2.answer()).isInstanceOf(Response.Refused.class);
@@ -73,8 +73,8 @@ class RecoveringReplicaTest {
     }
 
     @Test
-    @DisplayName("V13 A recovering replica says in every answer that it is one")
-    void aPatientSaysSo() {
+    @DisplayName("V13 A recovering replica reports its status in every response")
+    void everyResponseCarriesTheRecoveringStatus() {
         ReplicaScene r2 = inCure();
         assertThat(r2.answer().from()).isEqualTo(asPatient(R2));
         r2.on(append(5, L1, "0/0", "1/1", 0));
@@ -86,8 +86,8 @@ class RecoveringReplicaTest {
     }
 
     @Test
-    @DisplayName("V13 A recovering replica hands its log to nobody")
-    void aPatientsLogIsNotFetched() {
+    @DisplayName("V13 A recovering replica lets no leader fetch its log")
+    void aRecoveringReplicasLogIsNotFetched() {
         ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1", 1));
         r2.on(
                 new Message.FetchLog(
@@ -96,8 +96,8 @@ class RecoveringReplicaTest {
     }
 
     @Test
-    @DisplayName("V18 A recovering replica accepts no founding")
-    void aPatientAcceptsNoFounding() {
+    @DisplayName("V18 A recovering replica accepts no bootstrap")
+    void aRecoveringReplicaAcceptsNoBootstrap() {
         ReplicaScene r2 = ReplicaScene.of(recovering(R2, 5));
         r2.on(new Message.Found(Term.of(5), L1, Replicas.founding("g9", 5)));
         assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.FOUNDING);
@@ -105,7 +105,7 @@ class RecoveringReplicaTest {
     }
 
     @Test
-    void aPatientTakesAppendsLikeAFollower() {
+    void aRecoveringReplicaAcceptsAppends() {
         ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1 5/2", 2));
         assertThat(r2.state().log()).isEqualTo(log("1/1 5/2"));
         assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(2));
@@ -115,8 +115,8 @@ class RecoveringReplicaTest {
     }
 
     @Test
-    @DisplayName("V15 The readmission alone rebuilds nobody: it must be committed")
-    void anUncommittedReadmissionDoesNotCure() {
+    @DisplayName("V15 A readmission must be committed to complete a rebuild")
+    void anUncommittedReadmissionDoesNotEndTheRebuild() {
         ReplicaScene r2 = readmitted(2);
         assertThat(r2.events()).hasSize(1);
         assertThat(r2.state().standing()).isEqualTo(asPatient(R2));
@@ -125,7 +125,7 @@ class RecoveringReplicaTest {
 
     @Test
     @DisplayName("V15 Rebuilt in the same write that brings the committed readmission")
-    void aCommittedReadmissionCures() {
+    void aCommittedReadmissionEndsTheRebuild() {
         ReplicaScene r2 = readmitted(3);
         assertThat(r2.events()).hasSize(2);
         assertThat(r2.events().get(1)).isEqualTo(new Event.Rebuilt(id("5/3")));
@@ -134,8 +134,8 @@ class RecoveringReplicaTest {
     }
 
     @Test
-    @DisplayName("V15 Rebuilt by the heartbeat that tells that the readmission is committed")
-    void aHeartbeatCuresOnceTheReadmissionIsCommitted() {
+    @DisplayName("V15 A heartbeat that commits the readmission completes the rebuild")
+    void aHeartbeatEndsTheRebuildOnceTheReadmissionIsCommitted() {
         ReplicaScene r2 = readmitted(2).on(append(5, L1, "5/3", "", 2));
         assertThat(r2.events()).isEmpty();
         r2.on(append(5, L1, "5/3", "", 3));
@@ -146,16 +146,16 @@ class RecoveringReplicaTest {
     }
 
     @Test
-    @DisplayName("V15 What is committed beyond the match does not rebuild")
-    void aCommitIndexBeyondTheMatchDoesNotCure() {
+    @DisplayName("V15 A commit index beyond the match index does not complete the rebuild")
+    void aCommitIndexBeyondTheMatchDoesNotEndTheRebuild() {
         ReplicaScene r2 = readmitted(2).on(append(5, L1, "5/2", "", 9));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state().standing().isRecovering()).isTrue();
     }
 
     @Test
-    @DisplayName("V16 The readmission of another life or of another replica rebuilds nobody")
-    void onlyItsOwnReadmissionCures() {
+    @DisplayName("V16 The readmission of another incarnation or replica completes no rebuild")
+    void onlyItsOwnReadmissionEndsTheRebuild() {
         for (Entry other :
                 List.of(
                         readmission("5/1", R2, life(R2)),
@@ -196,7 +196,7 @@ class RecoveringReplicaTest {
     }
 
     @Test
-    void aQuarantinedReplicaDropsItsLogOnceWhenItIsTold() {
+    void aQuarantinedReplicaDropsItsLogOnceAtTheLeadersRequest() {
         ReplicaScene r2 = ReplicaScene.of(quarantined()).on(recovery(5, L1, 1, life(R2).next()));
         assertThat(r2.events()).isEqualTo(List.of(new Event.RebuildStarted(FOUNDING)));
         assertThat(r2.actions().get(0)).isEqualTo(new Action.Reset());
@@ -208,8 +208,8 @@ class RecoveringReplicaTest {
     }
 
     @Test
-    @DisplayName("F11 A recovering replica says what it drops that it did not know to be committed")
-    void aPatientDropsNothingInSilence() {
+    @DisplayName("F11 A recovering replica reports the uncommitted entries that it drops")
+    void aRecoveringReplicaReportsDiscardedEntries() {
         ReplicaState state = voter(R2, 5, Optional.of(L1), "1/1 1/2 1/3 5/4", 2);
         ReplicaScene r2 = ReplicaScene.of(state.apply(new Event.Quarantined("damage")));
         r2.on(recovery(5, L1, 1, life(R2).next()));
@@ -219,15 +219,15 @@ class RecoveringReplicaTest {
     }
 
     @Test
-    void aQuarantinedReplicaTakesNothingBeforeItsCureBegan() {
+    void aQuarantinedReplicaAcceptsNothingBeforeItsRebuildStarts() {
         ReplicaScene r2 = ReplicaScene.of(quarantined()).on(append(5, L1, "1/2", "5/3", 3));
         assertThat(r2.answer()).isInstanceOf(Response.StreamUnknown.class);
         assertThat(r2.events()).isEmpty();
     }
 
     @Test
-    @DisplayName("V19 N6 A rebuild that was begun goes on where it stopped, after a restart too")
-    void aCureThatWasBegunGoesOn() {
+    @DisplayName("V19 N6 An interrupted rebuild resumes, even after a restart")
+    void anInterruptedRebuildResumes() {
         ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1 5/2", 1)).restarted();
         r2.on(open(5, L1, 2));
         assertThat(r2.events()).isEmpty();
@@ -237,14 +237,14 @@ class RecoveringReplicaTest {
     }
 
     @Test
-    void aCureGoesOnUnderTheNextLeaderOfTheGroup() {
+    void aRebuildResumesUnderTheNextLeader() {
         ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1 5/2", 1)).on(open(6, L2, 1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(6), L2)));
         assertThat(r2.answer(Response.StreamOpened.class).last()).isEqualTo(id("5/2"));
     }
 
     @Test
-    void aCureOfAnotherGroupBeginsAnew() {
+    void aRebuildRestartsForAnotherGroup() {
         Founding other = Replicas.founding("g9", 5);
         ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1 5/2", 1));
         Optional<Incarnation> rebuilds = Optional.of(secondLife(R2));
@@ -261,9 +261,9 @@ class RecoveringReplicaTest {
 
     @Test
     @DisplayName(
-            "F13 A recovering replica whose new log is contradicted is quarantined again, as one"
-                    + " life more")
-    void aPatientContradictedIsQuarantinedAgain() {
+            "F13 A recovering replica whose new log is contradicted is quarantined again, as a new"
+                    + " incarnation")
+    void aContradictedRecoveringReplicaIsQuarantinedAgain() {
         ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1 1/2", 2));
         r2.on(append(5, L1, "1/1", "5/2", 2));
         assertThat(r2.events().get(0)).isInstanceOf(Event.Quarantined.class);
@@ -274,7 +274,7 @@ class RecoveringReplicaTest {
 
     @Test
     @DisplayName("V19 The cause of a quarantine is kept until the rebuild")
-    void theCauseOfAQuarantineIsKeptUntilTheCure() {
+    void theCauseOfAQuarantineIsKeptUntilTheRebuild() {
         ReplicaScene r2 = ReplicaScene.of(quarantined()).on(recovery(5, L1, 1, life(R2).next()));
         assertThat(r2.state().recovery().quarantine()).contains("damage");
         r2.on(append(5, L1, "0/0", List.of(readmission("5/1", R2, life(R2).next())), 1));
@@ -283,8 +283,8 @@ class RecoveringReplicaTest {
     }
 
     @Test
-    @DisplayName("V16 An old disk is given up once another life's readmission is committed")
-    void anOldDiskIsGivenUpForWhatIsCommitted() {
+    @DisplayName("V16 A stale disk is given up once another incarnation's readmission is committed")
+    void aStaleDiskIsQuarantinedOnceItsSuccessorIsCommitted() {
         ReplicaScene r2 = ReplicaScene.following(5, "1/1", 1);
         r2.on(append(5, L1, "1/1", List.of(readmission("5/2", R2, secondLife(R2))), 1));
         r2.on(append(5, L1, "5/2", "", 1));

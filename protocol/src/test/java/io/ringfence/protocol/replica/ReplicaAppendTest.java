@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Appends: what is written, what is answered, what counts as committed (Raft §5.3). */
+/** Appends: what is written, acknowledged and committed (Raft §5.3). */
 class ReplicaAppendTest {
     private static ReplicaScene r2(String log, long commit) {
         return following(5, log, commit);
@@ -45,7 +45,7 @@ class ReplicaAppendTest {
     }
 
     @Test
-    void entriesBehindTheEndAreWrittenAndAcknowledged() {
+    void newEntriesAreWrittenAndAcknowledged() {
         ReplicaScene r2 = r2("1/1 1/2", 1).at(70).on(append(5, L1, "1/2", "5/3 5/4", 1));
         assertThat(r2.events()).isEqualTo(List.of(appended("1/2", "5/3 5/4", 1)));
         assertThat(r2.answer())
@@ -81,9 +81,9 @@ class ReplicaAppendTest {
 
     @Test
     @DisplayName(
-            "§13.4 §13.2 An append that ends before the log does cuts nothing, and matches to its"
-                    + " own end")
-    void anAppendShorterThanTheLogCutsNothing() {
+            "§13.4 §13.2 An append that ends before the log does truncates nothing, and matches up"
+                    + " to its own end")
+    void anAppendShorterThanTheLogTruncatesNothing() {
         ReplicaScene r2 = r2("1/1 1/2 1/3 1/4", 0).on(append(5, L1, "1/1", "1/2", 0));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state().log()).isEqualTo(log("1/1 1/2 1/3 1/4"));
@@ -91,8 +91,8 @@ class ReplicaAppendTest {
     }
 
     @Test
-    @DisplayName("§13.4 An empty append cuts nothing, and matches no further than its previous")
-    void anEmptyAppendCutsNothing() {
+    @DisplayName("§13.4 An empty append truncates nothing, and matches up to its previous entry")
+    void anEmptyAppendTruncatesNothing() {
         ReplicaScene r2 = r2("1/1 1/2 1/3", 0).on(append(5, L1, "1/1", "", 0));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state().log()).isEqualTo(log("1/1 1/2 1/3"));
@@ -100,9 +100,8 @@ class ReplicaAppendTest {
     }
 
     @Test
-    @DisplayName(
-            "§13.4 Entries already held are dropped: the event begins with the first that is new")
-    void theEventBeginsWithTheFirstNewEntry() {
+    @DisplayName("§13.4 Duplicate entries are skipped: the event starts with the first new one")
+    void theEventStartsWithTheFirstNewEntry() {
         ReplicaScene r2 = r2("1/1 1/2 1/3", 0).on(append(5, L1, "1/1", "1/2 1/3 5/4", 0));
         assertThat(r2.events()).isEqualTo(List.of(appended("1/3", "5/4", 0)));
         assertThat(r2.actions(Action.ReportDiscarded.class)).isEmpty();
@@ -174,8 +173,8 @@ class ReplicaAppendTest {
     }
 
     @Test
-    @DisplayName("F13 What is known to be committed but not yet written so is protected as well")
-    void aCommitIndexThatIsOnlyKnownProtectsTheLog() {
+    @DisplayName("F13 A commit index that is not persisted yet also protects the log")
+    void anUnpersistedCommitIndexAlsoProtectsTheLog() {
         ReplicaScene r2 = r2("1/1 2/2 2/3", 0).on(append(5, L1, "2/3", "", 3));
         assertThat(r2.state().commitIndex()).isEqualTo(Index.ZERO);
         r2.on(append(5, L1, "2/2", "5/3", 3));
@@ -203,7 +202,8 @@ class ReplicaAppendTest {
     })
     @DisplayName(
             "§13.3 The commit index recorded is min(leader's, match), and never lower than before")
-    void theCommitIndexRecorded(long leaders, String previous, String entries, long recorded) {
+    void theRecordedCommitIndexIsCappedByTheMatch(
+            long leaders, String previous, String entries, long recorded) {
         ReplicaScene r2 = r2("1/1 1/2", 1).on(append(5, L1, previous, entries, leaders));
         Event.EntriesAppended event = (Event.EntriesAppended) r2.events().get(0);
         assertThat(event.commitIndex()).isEqualTo(Index.of(recorded));
@@ -233,7 +233,7 @@ class ReplicaAppendTest {
     }
 
     @Test
-    void whatIsCommittedIsAppliedOnce() {
+    void committedEntriesAreAppliedOnce() {
         ReplicaScene r2 = r2("1/1", 0).on(append(5, L1, "1/1", "5/2", 2));
         assertThat(r2.actions(Action.Apply.class))
                 .isEqualTo(List.of(new Action.Apply(Index.of(2))));
@@ -245,7 +245,7 @@ class ReplicaAppendTest {
     @CsvSource({
         "1/4, 4", "5/9, 4", "4/3, 2", "5/2, 2", "2/1, 1",
     })
-    void aLogThatLacksThePreviousAnswersAHint(String previous, long hint) {
+    void aLogThatLacksThePreviousEntryRespondsWithAHint(String previous, long hint) {
         ReplicaScene r2 = r2("1/1 3/2 3/3", 0).on(append(5, L1, previous, "", 0));
         assertThat(r2.answer())
                 .isEqualTo(
@@ -268,7 +268,7 @@ class ReplicaAppendTest {
     }
 
     @Test
-    void aMismatchIsAWordFromTheLeaderAndCommitsNothing() {
+    void aMismatchCountsAsAHeartbeatAndCommitsNothing() {
         ReplicaScene r2 = r2("1/1", 0).at(80).on(append(5, L1, "5/7", "5/8", 8));
         assertThat(r2.volatileState().heardAtMillis()).isEqualTo(80);
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.ZERO);
@@ -276,7 +276,7 @@ class ReplicaAppendTest {
     }
 
     @Test
-    void aQuietAppendIsAnsweredOnlyWhenItIsNotAccepted() {
+    void aQuietAppendGetsAResponseOnlyIfRejected() {
         ReplicaScene r2 = r2("1/1", 0).on(quiet("1/1", 1));
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.of(1));
         assertThat(r2.actions(Action.Apply.class)).hasSize(1);
@@ -313,8 +313,8 @@ class ReplicaAppendTest {
 
     @Test
     @DisplayName(
-            "§13.9 An append of an unknown stream, or of another leader in the term, is not taken")
-    void anAppendOfAnUnknownStreamIsNotTaken() {
+            "§13.9 An append on an unknown stream, or from another leader in the term, is rejected")
+    void anAppendOnAnUnknownStreamIsRejected() {
         ReplicaScene r2 = r2("1/1", 0).on(open(5, L1, 2));
         VolatileState volatileState = r2.volatileState();
         for (Message m : List.of(append(5, L1, "1/1", "5/2", 1), append(5, L2, "1/1", "5/2", 1))) {
@@ -327,9 +327,8 @@ class ReplicaAppendTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"5/3", "5/2 5/4", "5/2 5/2", "5/2 4/3", "6/2", "5/2 6/3", "1/1"})
-    @DisplayName(
-            "F8 Entries that do not follow one another, or are newer than their term, are refused")
-    void aMalformedAppendIsRefused(String entries) {
+    @DisplayName("F8 Entries that are not consecutive, or are newer than their term, are rejected")
+    void aMalformedAppendIsRejected(String entries) {
         ReplicaScene r2 = r2("1/1", 0).on(append(5, L1, "1/1", entries, 1));
         assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.APPLY);
         assertThat(r2.events()).isEmpty();
@@ -343,8 +342,8 @@ class ReplicaAppendTest {
     }
 
     @Test
-    @DisplayName("F8 A stamp that falls is bad input: refused, not a violation")
-    void aFallingStampIsRefused() {
+    @DisplayName("F8 A decreasing timestamp is rejected as bad input, and is not a violation")
+    void aDecreasingTimestampIsRejected() {
         Entry early = Entry.of(id("5/3"), 1, new Content.NoOp());
         ReplicaScene behind = r2("1/1 1/2", 0);
         behind.on(append(5, L1, "1/2", List.of(early), 0));
@@ -358,7 +357,7 @@ class ReplicaAppendTest {
     }
 
     @Test
-    void equalStampsFollowOneAnother() {
+    void equalTimestampsAreAccepted() {
         Entry first = Entry.of(id("5/2"), 1, new Content.NoOp());
         Entry second = Entry.of(id("5/3"), 1, new Content.NoOp());
         ReplicaScene r2 = r2("1/1", 0).on(append(5, L1, "1/1", List.of(first, second), 0));

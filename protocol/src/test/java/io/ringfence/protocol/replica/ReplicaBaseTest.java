@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Appends and fetches at a replica whose log begins behind 3/3, and ends with 3/5. */
+/** Appends and fetches at a replica whose log is compacted up to 3/3, and ends with 3/5. */
 class ReplicaBaseTest {
     private static final Log WHOLE = log("1/1 1/2 3/3 3/4 3/5");
 
@@ -47,8 +47,8 @@ class ReplicaBaseTest {
         "1/1, 1/2 3/3, 3",
         "3/3, '', 3"
     })
-    @DisplayName("§13.5 What the base covers is skipped, and the rest is appended")
-    void whatTheBaseCoversIsSkipped(String previous, String entries, long match) {
+    @DisplayName("§13.5 Compacted entries are skipped, and the rest is appended")
+    void compactedEntriesAreSkipped(String previous, String entries, long match) {
         r2.on(append(5, L1, previous, entries, 3));
         assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(match));
         assertThat(r2.state().log().base()).isEqualTo(id("3/3"));
@@ -58,8 +58,8 @@ class ReplicaBaseTest {
 
     @ParameterizedTest
     @CsvSource({"1/2, 2/3 3/4", "1/1, 1/2 1/3", "2/3, 3/4", "2/3, ''", "5/3, ''"})
-    @DisplayName("§13.5 F13 Another entry in the base's place is damage: a quarantine, CRITICAL")
-    void anotherEntryInTheBasesPlaceIsDamage(String previous, String entries) {
+    @DisplayName("§13.5 F13 A conflict at the base is damage: a quarantine, CRITICAL")
+    void aConflictAtTheBaseIsDamage(String previous, String entries) {
         r2.on(append(5, L1, previous, entries, 3));
         assertThat(r2.state().standing().isRecovering()).isTrue();
         assertThat(r2.actions(Action.ReportCritical.class)).hasSize(1);
@@ -69,21 +69,21 @@ class ReplicaBaseTest {
 
     @ParameterizedTest
     @CsvSource({"1/1, ''", "0/0, 1/1", "0/0, 1/1 1/2"})
-    void whatLiesBelowTheBaseAltogetherIsPointedBehindIt(String previous, String entries) {
+    void anAppendBelowTheBaseGetsAHintAfterTheBase(String previous, String entries) {
         r2.on(append(5, L1, previous, entries, 3));
         assertThat(r2.answer(Response.Mismatch.class).hint()).isEqualTo(Index.of(4));
         assertThat(r2.events()).isEmpty();
     }
 
     @Test
-    void aConflictBehindTheBaseIsReplaced() {
+    void aConflictAfterTheBaseIsReplaced() {
         r2.on(append(5, L1, "3/3", "5/4", 3));
         assertThat(r2.state().log().lastId()).isEqualTo(id("5/4"));
         assertThat(r2.actions(Action.ReportDiscarded.class)).hasSize(1);
     }
 
     @Test
-    void aStampOlderThanTheBasesIsRefused() {
+    void aTimestampOlderThanTheBaseIsRejected() {
         Entry early = Entry.of(id("5/4"), 2, new Content.NoOp());
         r2.on(append(5, L1, "3/3", List.of(early), 3));
         assertThat(r2.answer(Response.Refused.class).reason())
@@ -98,14 +98,14 @@ class ReplicaBaseTest {
 
     @ParameterizedTest
     @CsvSource({"3/3, 3/4 3/5", "3/4, 3/5"})
-    void aLeaderReadsWhatIsHeld(String after, String expected) {
+    void aLeaderFetchesTheEntriesAfterTheBase(String after, String expected) {
         assertThat(fetched(after).answer(Response.LogFetched.class).entries())
                 .isEqualTo(entries(expected));
     }
 
     @ParameterizedTest
     @CsvSource({"0/0", "1/1", "1/2"})
-    void aLeaderThatReadsFromBelowIsToldWhereTheLogBegins(String after) {
+    void aFetchBelowTheBaseLearnsWhereTheLogStarts(String after) {
         assertThat(fetched(after).answer())
                 .isEqualTo(
                         new Response.FetchMismatch(
@@ -118,7 +118,7 @@ class ReplicaBaseTest {
     }
 
     @Test
-    void aGrantSaysWhichSnapshotIsHeld() {
+    void aVoteNamesTheNewestSnapshot() {
         ReplicaScene granted = ReplicaScene.taking(cut()).on(requestVote(6, L1));
         assertThat(granted.answer(Response.Granted.class).snapshot())
                 .contains(snapshot(WHOLE.position(Index.of(3))));

@@ -55,15 +55,15 @@ class ReplicaDiskCheckTest {
     }
 
     @Test
-    void aLearnerThatStaysOneReadsNothing() {
+    void aPermanentLearnerChecksNothing() {
         named(6, Aim.NONE);
         assertThat(r2.actions(Action.CheckSnapshot.class)).isEmpty();
         assertThat(isRestoring()).isFalse();
     }
 
     @Test
-    @DisplayName("Who is to vote reads its snapshot once, and the leader waits for that")
-    void whoIsToVoteReadsItsSnapshot() {
+    @DisplayName("A future voter checks its snapshot once, and the leader waits for that")
+    void aFutureVoterChecksItsSnapshot() {
         named(6, Aim.TO_VOTE);
         assertThat(r2.actions(Action.CheckSnapshot.class))
                 .isEqualTo(List.of(new Action.CheckSnapshot(at4)));
@@ -78,8 +78,8 @@ class ReplicaDiskCheckTest {
     }
 
     @Test
-    @DisplayName("It reads it again for the next leader, and for the next change")
-    void itReadsItAgainForTheNextLeader() {
+    @DisplayName("The check is repeated for the next leader, and for the next membership change")
+    void theCheckIsRepeatedForTheNextLeader() {
         named(6, Aim.TO_VOTE);
         checked(Optional.empty());
         r2.on(ReplicaScene.open(1, L1, 1)).on(append(1, L1, "1/6", "", 6));
@@ -91,7 +91,7 @@ class ReplicaDiskCheckTest {
     }
 
     @Test
-    void whatDecayedIsWhatItWouldBeAtAStart() {
+    void aCorruptSnapshotIsHandledAsAtStartup() {
         named(6, Aim.TO_VOTE);
         checked(Optional.of("chunk 1 is missing"));
         assertThat(r2.events()).hasSize(1).first().isInstanceOf(Event.Quarantined.class);
@@ -100,7 +100,7 @@ class ReplicaDiskCheckTest {
     }
 
     @Test
-    void whoHasNoSnapshotHasNothingToRead() {
+    void aReplicaWithoutASnapshotHasNothingToCheck() {
         ReplicaScene recovering = ReplicaScene.taking(Replicas.recovering(R2, 5));
         recovering.on(ReplicaScene.open(5, L1, 1)).on(append(5, L1, "0/0", FIVE, 5));
         assertThat(recovering.actions(Action.CheckSnapshot.class)).isEmpty();
@@ -108,8 +108,8 @@ class ReplicaDiskCheckTest {
     }
 
     @Test
-    @DisplayName("A rebuild that goes on with another leader reads what it was sent before")
-    void aRebuildThatGoesOnReadsWhatItWasSent() {
+    @DisplayName("A rebuild that resumes under another leader checks the snapshot that it received")
+    void aResumedRebuildChecksTheReceivedSnapshot() {
         ReplicaState state =
                 Replicas.recovering(R2, 5).apply(new Event.SnapshotInstalled(snapshot("4/9")));
         ReplicaScene recovering = ReplicaScene.taking(state).on(ReplicaScene.open(5, L1, 1));

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The gate: stale is fenced, newer is adopted durably, whatever is said. */
+/** For every message, a stale term is fenced and a newer one is adopted durably. */
 class ReplicaFenceTest {
     private static final Map<Boundary, Class<?>> KINDS = new EnumMap<>(Boundary.class);
 
@@ -58,7 +58,7 @@ class ReplicaFenceTest {
 
     @Test
     @DisplayName("F4 Every kind of message from a leader has a sample and its own boundary")
-    void everyKindOfMessageIsWalked() {
+    void everyKindOfMessageIsCovered() {
         List<Class<?>> sampled = stale().<Class<?>>map(Object::getClass).toList();
         assertThat(sampled)
                 .containsExactlyInAnyOrderElementsOf(Samples.kindsOf(Message.FromLeader.class));
@@ -69,7 +69,7 @@ class ReplicaFenceTest {
 
     @ParameterizedTest
     @MethodSource("stale")
-    @DisplayName("F4 What is of an older term is fenced with its boundary, and nothing changes")
+    @DisplayName("F4 A message of an older term is fenced with its boundary, and changes nothing")
     void anOlderTermIsFenced(Message.FromLeader message) {
         ReplicaScene r2 = following(5, "1/1 1/2", 1);
         ReplicaState state = r2.state();
@@ -87,7 +87,7 @@ class ReplicaFenceTest {
 
     @ParameterizedTest
     @MethodSource("newer")
-    @DisplayName("F4 V4 A newer term is adopted in the first event, before any answer says it")
+    @DisplayName("F4 V4 A newer term is adopted in the first event, before any response carries it")
     void aNewerTermIsAdoptedFirst(Message.FromLeader message) {
         ReplicaScene r2 = following(5, "1/1 1/2", 1).on(message);
         assertThat(r2.events().get(0)).isEqualTo(new Event.VoteGranted(Term.of(8), L3));
@@ -108,8 +108,8 @@ class ReplicaFenceTest {
 
     @ParameterizedTest
     @MethodSource("newer")
-    @DisplayName("F4 A recovering replica fences and adopts like anyone")
-    void aPatientHasTheSameFence(Message.FromLeader message) {
+    @DisplayName("F4 A recovering replica fences and adopts terms like a voter")
+    void aRecoveringReplicaHasTheSameFence(Message.FromLeader message) {
         ReplicaScene r2 = ReplicaScene.of(Replicas.recovering(R2, 5));
         r2.on(Samples.fromLeader(Term.of(4), L2).get(0));
         assertThat(r2.answer()).isInstanceOf(Response.Fenced.class);
@@ -122,7 +122,7 @@ class ReplicaFenceTest {
     @DisplayName(
             "F1 At 5: a record of 4 is fenced, one of 5 admitted, one of 8 adopted; then 5 is"
                     + " fenced")
-    void theFenceAtApply() {
+    void appendsAreFencedByTerm() {
         ReplicaScene r2 = following(5, "1/1 1/2", 1);
         r2.on(append(4, L2, "1/2", "4/3", 2));
         assertThat(r2.answer(Response.Fenced.class).boundary()).isEqualTo(Boundary.APPLY);
@@ -169,15 +169,15 @@ class ReplicaFenceTest {
     }
 
     @Test
-    @DisplayName("V4 A grant is in the events before the action that tells it")
-    void aGrantIsWrittenBeforeItIsTold() {
+    @DisplayName("V4 A vote is persisted before its response is sent")
+    void aVoteIsPersistedBeforeItIsSent() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(requestVote(7, L1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(7), L1)));
         assertThat(r2.answer()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
-    @DisplayName("V4 A newer term in a vote request is in the events though the vote is refused")
+    @DisplayName("V4 A newer term in a vote request is persisted even if the vote is denied")
     void aNewerTermInAVoteRequestIsWrittenFirst() {
         ReplicaScene r2 = ReplicaScene.of(Replicas.recovering(R2, 5)).on(requestVote(8, L3));
         assertThat(r2.events()).isEqualTo(List.of(new Event.TermAdvanced(Term.of(8))));
@@ -186,8 +186,8 @@ class ReplicaFenceTest {
 
     @Test
     @DisplayName(
-            "V4 V9 A campaign counts its local replica's vote only from the local replica's answer")
-    void aCampaignWaitsForTheHomesDurableVote() {
+            "V4 V9 A campaign counts its local replica's vote only from that replica's response")
+    void aCampaignWaitsForTheLocalReplicasDurableVote() {
         LeaderScene leader = LeaderScene.campaigning();
         Message.RequestVote asked = leader.sentTo(Replicas.R1, Message.RequestVote.class).get(0);
         assertThat(leader.state().election().grants()).isEmpty();
@@ -218,8 +218,8 @@ class ReplicaFenceTest {
     }
 
     @Test
-    @DisplayName("F8 A founding, a fetch and a handshake that are refused have raised the fence")
-    void whatIsRefusedForAnotherReasonRaisesTheFence() {
+    @DisplayName("F8 A rejected bootstrap, fetch or handshake still raises the fence")
+    void aMessageRejectedForAnotherReasonRaisesTheFence() {
         Founding other = Replicas.founding("g9", 8);
         List<Message> refused =
                 List.of(
@@ -242,16 +242,17 @@ class ReplicaFenceTest {
     }
 
     @Test
-    @DisplayName("V17 A term known without a vote spends it on the leader that is met in it")
-    void aKnownTermWithoutAVoteSpendsItOnTheLeaderMet() {
+    @DisplayName("V17 An unspent vote goes to the term's leader on first contact")
+    void anUnspentVoteGoesToTheLeaderOfTheTerm() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(open(7, L1, 1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(7), L1)));
     }
 
     @Test
     @DisplayName(
-            "§13.10 Whom one voted for and whom one follows may differ: no second vote is written")
-    void aVoteForAnotherStandsBesideTheLeaderFollowed() {
+            "§13.10 A replica may follow a leader that it did not vote for, and writes no second"
+                    + " vote")
+    void aReplicaMayFollowALeaderThatItDidNotVoteFor() {
         ReplicaState voted = voter(R2, 7, Optional.of(L3), "1/1", 0);
         ReplicaScene r2 = ReplicaScene.of(voted).on(open(7, L1, 1));
         assertThat(r2.events()).isEmpty();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A log is handed only to the leader that it was granted to, as it was then. */
+/** Only the leader that has the vote may fetch the log, and only as it was at the vote. */
 class ReplicaFetchTest {
     private static final String LOG = "1/1 1/2 3/3 3/4";
 
@@ -60,7 +60,7 @@ class ReplicaFetchTest {
 
     @ParameterizedTest
     @CsvSource({"0/0, 1/1 1/2 3/3 3/4", "1/2, 3/3 3/4", "3/3, 3/4", "3/4, ''"})
-    void theLeaderGrantedReadsWhatFollows(String after, String expected) {
+    void theLeaderWithTheVoteFetchesTheLog(String after, String expected) {
         ReplicaScene r2 = granted().on(fetch(5, L1, after));
         assertThat(r2.answer())
                 .isEqualTo(
@@ -84,7 +84,7 @@ class ReplicaFetchTest {
 
     @ParameterizedTest
     @CsvSource({"3/9, 5", "2/3, 3", "2/4, 3", "4/4, 3", "2/2, 1"})
-    void aLogThatLacksTheEntryAnswersAHintBelowIt(String after, long hint) {
+    void aLogThatLacksTheEntryRespondsWithALowerHint(String after, long hint) {
         ReplicaScene r2 = granted().on(fetch(5, L1, after));
         assertThat(r2.answer())
                 .isEqualTo(
@@ -93,19 +93,19 @@ class ReplicaFetchTest {
     }
 
     @Test
-    @DisplayName("V16 Another incarnation than the one that granted refuses")
-    void anotherIncarnationRefuses() {
+    @DisplayName("V16 An incarnation that did not cast the vote rejects the fetch")
+    void anotherIncarnationRejectsTheFetch() {
         assertRefused(granted().on(fetch(5, L1, secondLife(R2), "3/4", "0/0", 10, 999)));
     }
 
     @ParameterizedTest
     @CsvSource({"3/3", "3/5", "4/4", "0/0"})
-    void aLogThatEndsElsewhereThanItDidRefuses(String last) {
+    void aFetchIsRejectedIfTheLastEntryDiffers(String last) {
         assertRefused(granted().on(fetch(5, L1, life(R2), last, "0/0", 10, 999)));
     }
 
     @Test
-    void anotherLeaderOfTheTermIsRefused() {
+    void anotherLeaderOfTheTermIsRejected() {
         assertRefused(granted().on(fetch(5, L2, "0/0")));
     }
 
@@ -116,7 +116,7 @@ class ReplicaFetchTest {
     }
 
     @Test
-    void aLogThatGrewSinceIsRefused() {
+    void aFetchIsRejectedIfTheLogHasGrown() {
         ReplicaState state = voter(R2, 5, Optional.of(L1), LOG, 0);
         ReplicaState longer =
                 state.apply(new Event.EntriesAppended(id("3/4"), entries("5/5"), Index.ZERO));

@@ -23,7 +23,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Founding is a term: who may be founded, by whom, in which. */
+/** Which replica accepts a bootstrap, from which leader, and in which term. */
 class ReplicaFoundingTest {
     private static final Founding OF_5 = Replicas.founding("g5", 5);
 
@@ -42,7 +42,7 @@ class ReplicaFoundingTest {
     }
 
     @Test
-    void theFounderThatWasGrantedTheTermFounds() {
+    void theLeaderWithTheVoteBootstrapsTheGroup() {
         ReplicaScene r2 = granted().on(found(5, L1, OF_5));
         assertThat(r2.events()).isEqualTo(List.of(new Event.GroupFounded(OF_5)));
         assertThat(r2.answer())
@@ -52,37 +52,37 @@ class ReplicaFoundingTest {
     }
 
     @Test
-    @DisplayName("V18 The same founding again is acknowledged, and written once")
-    void theSameFoundingAgainIsAcknowledged() {
+    @DisplayName("V18 A duplicate bootstrap is acknowledged, and written once")
+    void aDuplicateBootstrapIsAcknowledged() {
         ReplicaScene r2 = granted().on(found(5, L1, OF_5)).on(found(5, L1, OF_5));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.answer()).isInstanceOf(Response.FoundAccepted.class);
     }
 
     @Test
-    @DisplayName("V18 Another founder of the same term is refused")
-    void anotherFounderOfTheTermIsRefused() {
+    @DisplayName("V18 A bootstrap by another leader of the same term is rejected")
+    void aBootstrapByAnotherLeaderIsRejected() {
         assertRefused(granted().on(found(5, L2, OF_5)));
     }
 
     @Test
-    @DisplayName("V18 A founder of an older term is fenced")
-    void aFounderOfAnOlderTermIsFenced() {
+    @DisplayName("V18 A bootstrap of an older term is fenced")
+    void aBootstrapOfAnOlderTermIsFenced() {
         ReplicaScene r2 = granted().on(requestVote(6, L2)).on(found(5, L1, OF_5));
         assertThat(r2.answer(Response.Fenced.class).boundary()).isEqualTo(Boundary.FOUNDING);
         assertThat(r2.state().founding()).isEmpty();
     }
 
     @Test
-    @DisplayName("V18 A founding whose own term is another than the message's is refused")
-    void aFoundingOfAnotherTermIsRefused() {
+    @DisplayName("V18 A bootstrap whose term differs from its message's is rejected")
+    void aBootstrapOfAnotherTermIsRejected() {
         assertRefused(granted().on(found(5, L1, Replicas.founding("g4", 4))));
         assertRefused(granted().on(found(5, L1, Replicas.founding("g6", 6))));
     }
 
     @Test
-    @DisplayName("V18 A late duplicate of a founding finds the replica wiped: not accepted")
-    void aWipedReplicaIsNotFoundedByALateDuplicate() {
+    @DisplayName("V18 A wiped replica rejects a late duplicate of a bootstrap")
+    void aWipedReplicaRejectsALateDuplicate() {
         ReplicaState wiped = ReplicaState.blank(R2).apply(new Event.Started(secondLife(R2)));
         ReplicaScene r2 = ReplicaScene.of(wiped).on(found(5, L1, OF_5));
         assertRefused(r2);
@@ -91,18 +91,16 @@ class ReplicaFoundingTest {
     }
 
     @Test
-    @DisplayName(
-            "V18 A founder that paused and continues finds the wiped replica's new grant: not"
-                    + " accepted")
-    void aWipedReplicaIsNotFoundedThoughItGrantedAgain() {
+    @DisplayName("V18 A wiped replica rejects a paused leader's bootstrap, although it voted again")
+    void aWipedReplicaRejectsTheBootstrapThoughItVotedAgain() {
         ReplicaState wiped = ReplicaState.blank(R2).apply(new Event.Started(secondLife(R2)));
         ReplicaScene r2 = ReplicaScene.of(wiped).on(requestVote(5, L1)).on(found(5, L1, OF_5));
         assertRefused(r2);
     }
 
     @Test
-    @DisplayName("V14 A replica that holds entries is not founded anew, by whomever")
-    void aReplicaWithEntriesIsNotFounded() {
+    @DisplayName("V14 A replica with entries rejects a bootstrap from any leader")
+    void aReplicaWithEntriesRejectsABootstrap() {
         ReplicaState state = voter(R2, 5, Optional.of(L1), "1/1", 0);
         ReplicaScene r2 = ReplicaScene.of(state).on(found(5, L1, OF_5));
         assertRefused(r2);
@@ -110,8 +108,8 @@ class ReplicaFoundingTest {
     }
 
     @Test
-    @DisplayName("V18 A provisional founding is superseded by one of a higher term")
-    void aProvisionalFoundingIsSuperseded() {
+    @DisplayName("V18 A provisional bootstrap is superseded by one of a higher term")
+    void aProvisionalBootstrapIsSuperseded() {
         Founding of6 = Replicas.founding("g6", 6);
         ReplicaScene r2 = granted().on(found(5, L1, OF_5)).on(requestVote(6, L2));
         assertThat(r2.answer(Response.Granted.class).founding()).contains(OF_5);
@@ -121,8 +119,8 @@ class ReplicaFoundingTest {
     }
 
     @Test
-    @DisplayName("V14 A quarantined replica is not founded")
-    void aQuarantinedReplicaIsNotFounded() {
+    @DisplayName("V14 A quarantined replica rejects a bootstrap")
+    void aQuarantinedReplicaRejectsABootstrap() {
         ReplicaState damaged = voter(R2, 5, Optional.of(L1), "", 0);
         ReplicaScene r2 = ReplicaScene.of(damaged.apply(new Event.Quarantined("damage")));
         assertRefused(r2.on(found(5, L1, OF_5)));

@@ -29,14 +29,14 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Who leads, of which group, and what is held already. */
+/** The handshake establishes the leader, the group, and where the replica's log ends. */
 class ReplicaHandshakeTest {
     private static Message.OpenStream openOf(Founding founding) {
         return new Message.OpenStream(Term.of(7), L1, new StreamId(1), founding);
     }
 
     @Test
-    void theAnswerTellsTheLastIdAndTheCommitIndex() {
+    void theResponseHasTheLastIdAndTheCommitIndex() {
         ReplicaState state = voter(R2, 7, Optional.of(L1), "1/1 1/2 3/3", 2);
         ReplicaScene r2 = ReplicaScene.of(state).at(40).on(open(7, L1, 4));
         assertThat(r2.events()).isEmpty();
@@ -76,7 +76,7 @@ class ReplicaHandshakeTest {
     }
 
     @Test
-    void aCopyOfTheSameHandshakeIsAnsweredAgain() {
+    void aDuplicateHandshakeIsAcknowledgedAgain() {
         ReplicaScene r2 = following(7, "1/1", 1);
         VolatileState volatileState = r2.volatileState();
         r2.on(open(7, L1, 1));
@@ -86,7 +86,7 @@ class ReplicaHandshakeTest {
     }
 
     @Test
-    void aLeaderOfANewerTermMayAllotLowerStreams() {
+    void aLeaderOfANewerTermMayUseLowerStreamIds() {
         ReplicaScene r2 = following(7, "1/1", 0).on(open(7, L1, 5)).on(open(8, L2, 1));
         assertThat(r2.answer()).isInstanceOf(Response.StreamOpened.class);
         assertThat(r2.volatileState().stream()).isEqualTo(new StreamId(1));
@@ -104,8 +104,8 @@ class ReplicaHandshakeTest {
     }
 
     @Test
-    @DisplayName("G A second leader in one term is refused, and shown as critical")
-    void aSecondLeaderInOneTermIsRefused() {
+    @DisplayName("G A second leader in one term is rejected, and reported as critical")
+    void aSecondLeaderInOneTermIsRejected() {
         ReplicaScene r2 = following(7, "1/1", 0);
         VolatileState volatileState = r2.volatileState();
         r2.on(open(7, L2, 9));
@@ -123,7 +123,8 @@ class ReplicaHandshakeTest {
 
     @Test
     @DisplayName(
-            "V14 A log of one group is never given to another of its name: refused, both named")
+            "V14 A leader of another group with the same name is rejected, and both groups are"
+                    + " named")
     void aLogStaysInItsGroup() {
         ReplicaState state = voter(R2, 7, Optional.of(L1), "1/1", 0);
         ReplicaScene r2 = ReplicaScene.of(state).on(openOf(Replicas.founding("g9", 5)));
@@ -137,8 +138,8 @@ class ReplicaHandshakeTest {
     }
 
     @Test
-    @DisplayName("V18 Who missed the founding that names it accepts it late, having lost nothing")
-    void aFoundingThatNamesAReplicaIsAcceptedLate() {
+    @DisplayName("V18 A replica that missed the bootstrap that names it accepts it late")
+    void aBootstrapThatNamesAReplicaIsAcceptedLate() {
         Founding newer = Replicas.founding("g9", 5);
         ReplicaState state = voter(R2, 7, Optional.of(L1), "", 0);
         ReplicaScene r2 = ReplicaScene.of(state).on(openOf(newer));
@@ -149,9 +150,8 @@ class ReplicaHandshakeTest {
 
     @Test
     @DisplayName(
-            "V18 A superseded founding whose successor names another life makes a recovering"
-                    + " replica")
-    void aSupersededFoundingMakesAPatientOfAnotherLife() {
+            "V18 A replica is recovering if the superseding bootstrap names another incarnation")
+    void aNewerBootstrapOfAnotherIncarnationStartsARebuild() {
         Founding first = Replicas.founding("g9", 5);
         TreeMap<ReplicaId, Incarnation> voters = new TreeMap<>(first.voters());
         voters.put(R2, Replicas.secondLife(R2));
@@ -165,9 +165,9 @@ class ReplicaHandshakeTest {
 
     @Test
     @DisplayName(
-            "V13 A replica in no group becomes a recovering replica of the leader's, its vote"
-                    + " spent")
-    void anAmnesiacBecomesAPatient() {
+            "V13 A replica in no group becomes a recovering replica of the leader's group, with its"
+                    + " vote spent")
+    void aWipedReplicaStartsRecovering() {
         ReplicaState wiped =
                 ReplicaState.blank(R2).apply(new Event.Started(Replicas.secondLife(R2)));
         ReplicaScene r2 = ReplicaScene.of(wiped).on(open(7, L1, 1));
@@ -184,7 +184,7 @@ class ReplicaHandshakeTest {
     }
 
     @Test
-    void aVoterOfTheGroupIsNotCured() {
+    void aVoterOfTheGroupIsNotRebuilt() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(open(7, L1, 1));
         assertThat(r2.state().standing().isVoter()).isTrue();
         assertThat(r2.actions(Action.Reset.class)).isEmpty();

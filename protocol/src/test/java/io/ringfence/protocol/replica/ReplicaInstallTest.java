@@ -39,9 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * A snapshot of three pieces is offered to r2, which follows L1 in term 5; two may be asked for.
- */
+/** r2 follows L1 in term 5, and is offered a snapshot of three chunks; two may be in flight. */
 class ReplicaInstallTest {
     private static final Snapshot AT_9 = snapshot("5/9");
 
@@ -56,7 +54,7 @@ class ReplicaInstallTest {
                 R3, Term.of(term), L1, id, chunk, Payload.utf8("x"));
     }
 
-    /** The first two pieces were asked for. */
+    /** The first two chunks were requested. */
     private ReplicaScene fetching() {
         return r2.on(offer(AT_9, R3)).on(new Local.ChunksFound(AT_9.id(), 0));
     }
@@ -78,7 +76,7 @@ class ReplicaInstallTest {
     }
 
     @Test
-    void anOfferIsLookedForInTheStoreFirst() {
+    void anOfferedSnapshotIsLookedUpInTheStoreFirst() {
         r2.on(offer(AT_9, R3));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.actions(Action.FindChunks.class))
@@ -90,7 +88,7 @@ class ReplicaInstallTest {
     }
 
     @Test
-    void itShowsHowFarItIsInBytes() {
+    void progressIsReportedInBytes() {
         assertThat(r2.volatileState().resync()).isEmpty();
         fetching();
         assertThat(r2.volatileState().resync())
@@ -101,21 +99,21 @@ class ReplicaInstallTest {
     }
 
     @Test
-    void anOfferOfAnUnknownStreamIsRefused() {
+    void anOfferOnAnUnknownStreamIsRejected() {
         r2.on(new Message.InstallSnapshot(Term.of(5), L1, new StreamId(2), AT_9, R3));
         assertThat(r2.answer()).isInstanceOf(Response.StreamUnknown.class);
         assertThat(r2.volatileState().transfer()).isEmpty();
     }
 
     @Test
-    void aSnapshotNewerThanItsTermIsRefused() {
+    void aSnapshotNewerThanItsTermIsRejected() {
         r2.on(offer(snapshot("6/9"), R3));
         assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.SNAPSHOT);
     }
 
     @Test
-    @DisplayName("F13 One with another entry in the place of a committed one does not replace it")
-    void oneThatContradictsACommittedEntryReplacesNothing() {
+    @DisplayName("F13 A snapshot that contradicts a committed entry does not replace it")
+    void aSnapshotThatContradictsACommittedEntryReplacesNothing() {
         r2.on(offer(snapshot("5/1"), R3));
         assertThat(r2.actions(Action.ReportCritical.class).get(0).sentence())
                 .contains("the group lost the entries from 1/1 to 1/2, and r2 still has them");
@@ -124,8 +122,8 @@ class ReplicaInstallTest {
 
     @ParameterizedTest
     @CsvSource({"1/1", "1/2"})
-    @DisplayName("§13.6 One at or below the commit index is ignored and acknowledged")
-    void oneBelowTheCommitIndexIsAcknowledged(String at) {
+    @DisplayName("§13.6 A snapshot at or below the commit index is ignored and acknowledged")
+    void aSnapshotBelowTheCommitIndexIsAcknowledged(String at) {
         r2.on(offer(snapshot(at), R3));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(id(at).index());
@@ -134,8 +132,9 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("§13.6 One whose entry the log holds is not needed; it says what is committed")
-    void oneThatTheLogHoldsIsNotNeeded() {
+    @DisplayName(
+            "§13.6 A snapshot of an entry in the log is not fetched, but advances the commit index")
+    void aSnapshotOfAnEntryInTheLogIsNotFetched() {
         r2.on(offer(snapshot("1/3"), R3));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(3));
@@ -144,7 +143,7 @@ class ReplicaInstallTest {
     }
 
     @Test
-    void aFewPiecesAreAskedForAtATime() {
+    void aFewChunksAreRequestedAtATime() {
         fetching();
         assertThat(asked()).containsExactly(0, 1);
         assertThat(r2.actions(Action.SendPiece.class)).allMatch(send -> send.to().equals(R3));
@@ -157,8 +156,8 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("N6 What is stored already is not asked for again")
-    void whatIsStoredIsNotAskedForAgain() {
+    @DisplayName("N6 Stored chunks are not requested again")
+    void storedChunksAreNotRequestedAgain() {
         r2.on(offer(AT_9, R3)).on(new Local.ChunksFound(AT_9.id(), 2));
         assertThat(asked()).containsExactly(2);
         ReplicaScene whole = takingAndFollowing(5, "1/1", 1).on(offer(AT_9, R3));
@@ -167,7 +166,7 @@ class ReplicaInstallTest {
     }
 
     @Test
-    void aPieceThatArrivesTwiceIsStoredOnce() {
+    void aDuplicateChunkIsStoredOnce() {
         fetching().on(piece(5, AT_9.id(), 0));
         r2.on(piece(5, AT_9.id(), 0));
         assertThat(r2.actions()).isEmpty();
@@ -177,8 +176,8 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("F3 A piece of an offer of an older term changes nothing")
-    void aPieceOfAnOlderTermIsFenced() {
+    @DisplayName("F3 A chunk of an older term's offer changes nothing")
+    void aChunkOfAnOlderTermIsFenced() {
         fetching();
         VolatileState before = r2.volatileState();
         r2.on(piece(4, AT_9.id(), 0));
@@ -191,7 +190,7 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("F3 N7 An offer of an older term is fenced, and the transfer goes on")
+    @DisplayName("F3 N7 An offer of an older term is fenced, and the transfer continues")
     void anOfferOfAnOlderTermIsFenced() {
         fetching();
         VolatileState before = r2.volatileState();
@@ -202,21 +201,21 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("§13.7 A piece of another snapshot at the same entry changes nothing")
-    void aPieceOfAnotherSnapshotIsIgnored() {
+    @DisplayName("§13.7 A chunk of another snapshot at the same entry changes nothing")
+    void aChunkOfAnotherSnapshotIsIgnored() {
         fetching();
         SnapshotId other = new SnapshotId(id("5/9"), new Digest("dd"));
         assertThat(r2.on(piece(5, other, 0)).actions()).isEmpty();
     }
 
     @Test
-    void aPieceNobodyAskedForIsIgnored() {
+    void anUnrequestedChunkIsIgnored() {
         assertThat(r2.on(piece(5, AT_9.id(), 0)).actions()).isEmpty();
         assertThat(fetching().on(piece(5, AT_9.id(), 2)).actions()).isEmpty();
     }
 
     @Test
-    void theSameOfferFromAnotherSourceGoesOnThere() {
+    void theSameOfferWithAnotherSourceResumesThere() {
         fetching().on(piece(5, AT_9.id(), 0));
         r2.on(offer(AT_9, R1));
         assertThat(asked()).containsExactly(1);
@@ -233,7 +232,7 @@ class ReplicaInstallTest {
         r2.on(offer(newer, R3));
         assertThat(r2.actions(Action.FindChunks.class))
                 .containsExactly(new Action.FindChunks(newer));
-        // Nothing else: one of its own may be written meanwhile, that no event names yet.
+        // Nothing else is dropped: the replica may be writing a snapshot not yet recorded.
         assertThat(r2.actions(Action.DropChunks.class)).isEmpty();
         assertThat(r2.actions(Action.DropSnapshot.class))
                 .containsExactly(new Action.DropSnapshot(AT_9.id()));
@@ -243,13 +242,13 @@ class ReplicaInstallTest {
     }
 
     @Test
-    void aRefusalIsToldToTheLeader() {
+    void aRejectedChunkRequestIsReportedToTheLeader() {
         fetching();
         r2.on(
                 new SnapshotChunkMessage.ChunkRefused(
                         R3, Term.of(5), L1, AT_9.id(), 0, "it is gone"));
         assertThat(r2.answer(Response.SnapshotProgress.class).trouble()).contains("it is gone");
-        // The word may be lost: it is said again until another source is named.
+        // The report may be lost, so it is repeated until another source is named.
         r2.on(offer(AT_9, R3));
         assertThat(r2.answer(Response.SnapshotProgress.class).trouble()).contains("it is gone");
         r2.on(offer(AT_9, R1));
@@ -261,7 +260,7 @@ class ReplicaInstallTest {
     }
 
     @Test
-    void aPieceThatDoesNotComeIsAskedForAgain() {
+    void anOverdueChunkIsRequestedAgain() {
         fetching();
         assertThat(r2.at(299).actions(Action.SendPiece.class)).isEmpty();
         r2.at(300);
@@ -271,9 +270,8 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName(
-            "N9 One that is not sound is refused with the reason, dropped, and asked for again")
-    void oneThatIsNotSoundIsAskedForAgain() {
+    @DisplayName("N9 A corrupt snapshot is rejected with the reason, dropped, and fetched again")
+    void aCorruptSnapshotIsFetchedAgain() {
         checking().on(new Local.SnapshotChecked(AT_9.id(), Optional.of("chunk 1 is torn")));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.answer(Response.SnapshotProgress.class).trouble())
@@ -287,8 +285,9 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("§13.6 A log that does not hold its entry goes as a whole, and not in silence")
-    void aLogThatDoesNotHoldItGoes() {
+    @DisplayName(
+            "§13.6 A log without the snapshot's entry is discarded entirely, and that is reported")
+    void aLogWithoutTheSnapshotsEntryIsDiscarded() {
         checking().on(new Local.SnapshotChecked(AT_9.id(), Optional.empty()));
         assertThat(r2.events()).isEqualTo(List.of(new Event.SnapshotInstalled(AT_9)));
         assertThat(r2.state().log()).isEqualTo(Log.after(AT_9.position()));
@@ -304,8 +303,9 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("F11 Entries in its place were never committed, and are reported")
-    void whatStoodInItsPlaceIsReported() {
+    @DisplayName(
+            "F11 Entries that conflict with the snapshot were never committed, and are reported")
+    void conflictingEntriesAreReported() {
         ReplicaScene longer = takingAndFollowing(5, "1/1 1/2 1/3 1/4 1/5", 2);
         Snapshot at4 = snapshot("5/4");
         longer.on(offer(at4, R3)).on(new Local.ChunksFound(at4.id(), 3));
@@ -317,8 +317,8 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("§13.6 What the log holds when all is checked is not replaced any more")
-    void whatCameAnotherWayMeanwhileStays() {
+    @DisplayName("§13.6 A log that caught up during the transfer is not replaced")
+    void entriesThatArrivedDuringTheTransferStay() {
         checking();
         r2.on(append(5, L1, "1/3", "5/4 5/5 5/6 5/7 5/8 5/9 5/10", 3));
         r2.on(new Local.SnapshotChecked(AT_9.id(), Optional.empty()));
@@ -330,8 +330,8 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("N9 One that is not sound is not dropped once its entry came another way")
-    void whatMayBeItsOwnIsNotDropped() {
+    @DisplayName("N9 A corrupt snapshot is not dropped once its entry has arrived in the log")
+    void aSnapshotThatMayBeTheReplicasOwnIsNotDropped() {
         checking();
         r2.on(append(5, L1, "1/3", "5/4 5/5 5/6 5/7 5/8 5/9 5/10", 10));
         r2.on(new Local.SnapshotChecked(AT_9.id(), Optional.of("chunk 1 is torn")));
@@ -340,7 +340,7 @@ class ReplicaInstallTest {
     }
 
     @Test
-    void aPieceIsNotWrittenOnceItsEntryCameAnotherWay() {
+    void noChunkIsWrittenOnceTheLogHasTheEntry() {
         fetching().on(append(5, L1, "1/3", "5/4 5/5 5/6 5/7 5/8 5/9 5/10", 10));
         r2.on(piece(5, AT_9.id(), 0));
         assertThat(r2.actions(Action.StoreChunk.class)).isEmpty();
@@ -348,8 +348,8 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("N6 A piece that is never written is looked for, and asked for again")
-    void aPieceThatIsNeverWrittenIsLookedFor() {
+    @DisplayName("N6 A chunk whose write never completes is looked up, and requested again")
+    void aStuckChunkWriteTriggersARescan() {
         fetching().on(piece(5, AT_9.id(), 0));
         r2.on(piece(5, AT_9.id(), 1)).on(new Local.ChunkStored(AT_9.id(), 1));
         assertThat(r2.at(2_999).actions(Action.FindChunks.class)).isEmpty();
@@ -360,8 +360,8 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("F11 What stood below it and may have been committed is reported as that")
-    void whatStoodBelowItIsReported() {
+    @DisplayName("F11 Discarded entries below the snapshot are reported as possibly committed")
+    void possiblyCommittedEntriesAreReportedAsSuch() {
         checking().on(new Local.SnapshotChecked(AT_9.id(), Optional.empty()));
         assertThat(r2.actions(Action.ReportDiscarded.class))
                 .containsExactly(new Action.ReportDiscarded(new Discarded(List.of(), ids("1/3"))));
@@ -382,7 +382,7 @@ class ReplicaInstallTest {
     }
 
     @Test
-    void anotherStreamForgetsTheTransferAndItsLateWords() {
+    void aNewStreamCancelsTheTransferAndIgnoresItsLateMessages() {
         fetching().on(piece(5, AT_9.id(), 0));
         r2.on(ReplicaScene.open(5, L1, 2));
         assertThat(r2.volatileState().transfer()).isEmpty();
@@ -395,7 +395,7 @@ class ReplicaInstallTest {
 
     @Test
     @DisplayName("V13 A recovering replica whose readmission is in the snapshot is rebuilt with it")
-    void aPatientIsCuredByASnapshotThatHoldsItsReadmission() {
+    void aSnapshotWithTheReadmissionEndsTheRebuild() {
         ReplicaScene recovering = ReplicaScene.taking(Replicas.recovering(R2, 5));
         recovering.on(ReplicaScene.open(5, L1, 1));
         Readmission own = new Readmission(R2, secondLife(R2), id("5/8"));
@@ -409,8 +409,8 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("V13 One that holds another life's readmission rebuilds nobody")
-    void anotherLifesReadmissionCuresNobody() {
+    @DisplayName("V13 A snapshot with another incarnation's readmission completes no rebuild")
+    void anotherIncarnationsReadmissionEndsNoRebuild() {
         ReplicaScene recovering = ReplicaScene.taking(Replicas.recovering(R2, 5));
         recovering.on(ReplicaScene.open(5, L1, 1));
         Readmission older = new Readmission(R2, Replicas.life(R2), id("5/8"));

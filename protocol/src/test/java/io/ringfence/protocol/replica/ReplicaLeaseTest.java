@@ -21,14 +21,14 @@ import io.ringfence.protocol.message.Response;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A replica holds its vote for a leader that answers reads by lease. */
+/** A replica holds its vote for a leader that serves lease reads. */
 class ReplicaLeaseTest {
     private static final long LEASE = 400;
 
-    /** A tenth more, and what rounding takes. */
+    /** The lease plus 10%, and a margin for rounding. */
     private static final long HELD = 442;
 
-    /** It follows L1 of term 5; its first life, of a lease's length, is over. */
+    /** Follows L1 in term 5. The hold that follows every start has expired. */
     private final ReplicaScene r2 =
             following(5, "1/1 1/2", 1).leasing(LEASE).at(0).at(HELD).on(hold(LEASE));
 
@@ -49,7 +49,7 @@ class ReplicaLeaseTest {
     }
 
     @Test
-    void itSaysThatTheVoteIsHeldAndWritesNothing() {
+    void aHoldIsAcknowledgedWithoutAWrite() {
         assertThat(r2.events()).isEmpty();
         assertThat(r2.answer())
                 .isEqualTo(
@@ -58,8 +58,8 @@ class ReplicaLeaseTest {
     }
 
     @Test
-    @DisplayName("L18 Until the lease is over for certain nobody else gets the vote")
-    void nobodyElseGetsTheVoteMeanwhile() {
+    @DisplayName("L18 No other candidate gets the vote until the lease has certainly expired")
+    void noOtherCandidateGetsTheVoteDuringTheLease() {
         assertHeld(L2);
         r2.at(1_000);
         assertHeld(L2);
@@ -80,7 +80,7 @@ class ReplicaLeaseTest {
     }
 
     @Test
-    void itTellsWhoeverProbesForWhomTheVoteIsHeld() {
+    void aPreVoteResponseNamesTheLeaseHolder() {
         r2.at(1_000).at(1_000 + HELD - 1);
         r2.on(new Message.Probe(new Nonce(1), L2, Replicas.ROSTER));
         assertThat(r2.answer(Response.ProbeAnswer.class).hears()).contains(L1);
@@ -95,8 +95,8 @@ class ReplicaLeaseTest {
     }
 
     @Test
-    @DisplayName("§13.14 The old leader's word frees the vote, and nobody else's does")
-    void theOldLeadersWordFreesTheVote() {
+    @DisplayName("§13.14 Only the old leader can release the vote early")
+    void onlyTheOldLeaderReleasesTheVote() {
         r2.on(new Message.HoldVote(Term.of(5), L3, new StreamId(1), Round.ZERO, 0));
         assertHeld(L2);
         r2.on(hold(0));
@@ -104,8 +104,8 @@ class ReplicaLeaseTest {
     }
 
     @Test
-    @DisplayName("§13.14 After a restart nobody gets a vote before a lease is over")
-    void afterARestartItWaits() {
+    @DisplayName("§13.14 After a restart no candidate gets a vote for the length of a lease")
+    void aRestartedReplicaWaitsForOneLease() {
         ReplicaScene again = r2.restarted().leasing(LEASE);
         assertThat(again.on(requestVote(6, L2)).answer()).isInstanceOf(Response.Refused.class);
         LeaderId same = new LeaderId(R1, "L9");
@@ -116,7 +116,7 @@ class ReplicaLeaseTest {
     }
 
     @Test
-    void aVoteThatWasGivenIsToldAgainAfterARestart() {
+    void anEarlierVoteIsRepeatedAfterARestart() {
         r2.on(hold(0)).on(requestVote(6, L2));
         ReplicaScene again = r2.restarted().leasing(LEASE).on(requestVote(6, L2));
         assertThat(again.answer()).isInstanceOf(Response.Granted.class);
@@ -124,13 +124,13 @@ class ReplicaLeaseTest {
     }
 
     @Test
-    void whoNeverMetALeaderIsFoundedAtOnce() {
+    void aReplicaThatNeverHadALeaderVotesAtOnce() {
         ReplicaScene fresh = ReplicaScene.of(Replicas.unfounded(R2)).leasing(LEASE);
         assertThat(fresh.on(requestVote(1, L1)).answer()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
-    void aLeaseThatIsLongerThanItsOwnSettingIsRefused() {
+    void aLeaseLongerThanTheLocalSettingIsRejected() {
         r2.on(hold(0)).on(hold(LEASE + 1));
         assertThat(r2.answer(Response.Refused.class).reason())
                 .contains("401 ms")

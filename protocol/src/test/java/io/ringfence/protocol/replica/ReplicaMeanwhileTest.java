@@ -16,11 +16,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a replica does while it writes, and how what waited for that is written. */
+/** What a replica applies during a write, and how queued appends are written. */
 class ReplicaMeanwhileTest {
     @Test
-    @DisplayName("what a quorum has is applied while it is written here, and nothing beyond")
-    void whatIsCommittedIsApplied() {
+    @DisplayName("entries that a quorum has are applied during their local write, and no others")
+    void committedEntriesAreAppliedDuringTheirWrite() {
         ReplicaScene r2 = following(5, "1/1 5/2", 1);
         assertThat(r2.writing(append(5, L1, "5/2", "5/3", 1), append(5, L1, "5/3", "", 2)))
                 .isEqualTo(2);
@@ -33,8 +33,8 @@ class ReplicaMeanwhileTest {
     }
 
     @Test
-    @DisplayName("what waits is applied too, before its own write begins")
-    void whatWaitsIsAppliedToo() {
+    @DisplayName("queued entries are applied too, before their write starts")
+    void queuedEntriesAreAppliedToo() {
         ReplicaScene r2 = following(5, "1/1 5/2", 1);
         Message write = append(5, L1, "5/2", "5/3", 1);
         Message.Append next = append(5, L1, "5/3", "5/4", 1);
@@ -45,7 +45,7 @@ class ReplicaMeanwhileTest {
     }
 
     @Test
-    @DisplayName("timers T5: a backlog is not decided on again for each message that joins it")
+    @DisplayName("timers T5: a backlog is not processed again for each message that joins it")
     void aBacklogWaitsForItsOwnWrite() {
         ReplicaScene r2 = following(5, "1/1 5/2", 1);
         Message write = append(5, L1, "5/2", "5/3", 1);
@@ -62,19 +62,19 @@ class ReplicaMeanwhileTest {
     }
 
     @Test
-    @DisplayName("a log that does not end in the leader's epoch may be another than the leader's")
+    @DisplayName("a log that does not end in the leader's epoch may differ from the leader's")
     void anotherLeadersLogIsNotApplied() {
         ReplicaScene r2 = following(5, "1/1 1/2 1/3", 1);
         assertThat(r2.writing(append(5, L1, "1/1", "", 1), append(5, L1, "1/1", "5/2", 2)))
                 .isZero();
-        // The write that is under way cuts what was another's.
+        // The write in progress truncates another leader's entries.
         assertThat(r2.writing(append(5, L1, "1/1", "5/2", 1), append(5, L1, "5/2", "", 2)))
                 .isEqualTo(2);
     }
 
     @Test
-    @DisplayName("only the leader whose stream is open is believed")
-    void nobodyElseIsBelieved() {
+    @DisplayName("only the leader whose stream is open is trusted")
+    void onlyTheOpenStreamIsTrusted() {
         ReplicaScene r2 = following(5, "1/1 5/2", 1);
         Message write = append(5, L1, "5/2", "5/3", 1);
         assertThat(r2.writing(write, append(5, L2, "5/3", "", 3))).isZero();
@@ -84,7 +84,7 @@ class ReplicaMeanwhileTest {
 
     @Test
     @DisplayName("N1 nothing is applied beyond an entry at which a snapshot is due")
-    void aSnapshotIsTakenInItsTurn() {
+    void earlyApplyingStopsAtASnapshotPosition() {
         ReplicaScene r2 = takingAndFollowing(5, "1/1 5/2 5/3", 2);
         Message write = append(5, L1, "5/3", "5/4 5/5", 2);
         assertThat(r2.writing(write, append(5, L1, "5/5", "", 3))).isEqualTo(3);
@@ -101,8 +101,8 @@ class ReplicaMeanwhileTest {
     }
 
     @Test
-    @DisplayName("one write for several messages comes to what one each would")
-    void severalAreDecidedAsOneAfterTheOther() {
+    @DisplayName("one write for several messages has the same result as one write each")
+    void aBatchEqualsItsMessagesInSequence() {
         List<Message> messages =
                 List.of(
                         append(5, L1, "1/1", "5/2", 1),

@@ -25,7 +25,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Reads that a replica answers by itself. */
+/** Reads that a replica serves from its own state. */
 class ReplicaReadsTest {
     private static final ReplicaState STATE = voter(R2, 5, "1/1 1/2 5/3 5/4");
 
@@ -51,14 +51,14 @@ class ReplicaReadsTest {
     }
 
     @Test
-    void whatIsAppliedIsReadAtOnce() {
+    void anAppliedEntryIsReadAtOnce() {
         assertThat(judge("5/3", 0, 0)).isEqualTo(runAt(3));
         assertThat(judge("5/3", 0, 2)).isEqualTo(runAt(3));
         assertThat(judge("5/3", 5, 3)).isEqualTo(runAt(3));
     }
 
     @Test
-    @DisplayName("C6 A read waits for its entry, once that is known to be one")
+    @DisplayName("C6 A read waits for its entry, once that is known to be committed")
     void aReadWaitsForItsEntry() {
         assertThat(judge("5/3", 0, 4)).isEqualTo(new Verdict.Wait());
         assertThat(judge("5/3", 0, 4, 4)).isEqualTo(runAt(4));
@@ -66,19 +66,19 @@ class ReplicaReadsTest {
     }
 
     @Test
-    @DisplayName("C6 An index beyond all that is committed is of another history")
-    void anIndexBeyondAllIsOfAnotherHistory() {
+    @DisplayName("C6 An index beyond the commit index is from another history")
+    void anIndexBeyondTheCommitIndexIsFromAnotherHistory() {
         assertOfAnotherHistory(judge("5/3", 0, 5, 4), "only 4 are committed");
     }
 
     @Test
-    @DisplayName("C6 So is an entry whose place another has")
-    void anEntryWhosePlaceAnotherHasIsOfAnotherHistory() {
+    @DisplayName("C6 An entry that conflicts with the log is from another history")
+    void aConflictingEntryIsFromAnotherHistory() {
         assertOfAnotherHistory(judge("5/4", 4, 3), "the one here is 5/3");
     }
 
     @Test
-    void ofWhatWasCutOnlyANewerEpochIsKnownToBeWrong() {
+    void aCompactedEntryIsRejectedOnlyIfItsEpochIsTooNew() {
         ReplicaState cut =
                 new ReplicaState(
                         R2,
@@ -98,8 +98,8 @@ class ReplicaReadsTest {
     }
 
     @Test
-    @DisplayName("C6 So is an index that a group lost which was founded anew")
-    void anIndexThatWasLostIsOfAnotherHistory() {
+    @DisplayName("C6 An index that was lost when the group was recovered is from another history")
+    void aLostIndexIsFromAnotherHistory() {
         Snapshot saved = Replicas.snapshot("5/24");
         LogPosition position = saved.position().movedTo(id("9/1000"), 0);
         Snapshot begun =

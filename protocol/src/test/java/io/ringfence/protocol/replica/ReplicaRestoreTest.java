@@ -26,7 +26,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots at each fourth entry; r2 has those at 4 and 8, and ten entries, of which 9 count. */
+/** Snapshots at every fourth entry; r2 has those at 4 and 8, and ten entries, nine committed. */
 class ReplicaRestoreTest {
     private static final String TEN = "1/1 1/2 1/3 1/4 1/5 1/6 1/7 1/8 1/9 1/10";
     private static final Snapshot AT_4 = at(4);
@@ -46,12 +46,12 @@ class ReplicaRestoreTest {
         return r2.on(new Local.SnapshotWritten(AT_4)).on(new Local.SnapshotWritten(AT_8)).state();
     }
 
-    /** Its process began anew, and follows L1 already. */
+    /** A restarted replica that already follows L1. */
     private static ReplicaScene restarted(ReplicaState state) {
         return ReplicaScene.taking(state).on(ReplicaScene.open(1, L1, 1)).on(new Local.Recovered());
     }
 
-    /** The newest cannot be read, and the one before was. */
+    /** The newest snapshot is unreadable, and the previous one has been restored. */
     private static ReplicaScene fallenBack() {
         return read(restarted(holding()).on(lost(AT_8)));
     }
@@ -61,8 +61,8 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    @DisplayName("The one before is named as well, and the log goes on from it")
-    void theOneBeforeIsNamedAsWell() {
+    @DisplayName("The previous snapshot is kept too, and the log reaches back to it")
+    void thePreviousSnapshotIsKeptToo() {
         ReplicaState r2 = holding();
         assertThat(r2.snapshots().newest()).contains(AT_8);
         assertThat(r2.snapshots().before()).contains(AT_4);
@@ -83,7 +83,7 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    void aStartKeepsBothAndGoesOnFromTheNewest() {
+    void aStartKeepsBothSnapshotsAndRestoresTheNewest() {
         assertThat(restarted(holding()).actions())
                 .isEqualTo(
                         List.of(
@@ -95,9 +95,8 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    @DisplayName(
-            "N9 A newest one that is lost is refused, removed, and made again of the one before")
-    void theOneBeforeIsTried() {
+    @DisplayName("N9 A lost newest snapshot is refused, removed, and retaken from the previous one")
+    void aLostSnapshotFallsBackToThePreviousOne() {
         ReplicaScene r2 = restarted(holding()).on(lost(AT_8));
         assertThat(r2.events()).isEqualTo(List.of(new Event.SnapshotRefused(AT_8.id(), WHY)));
         assertThat(r2.state().standing().isVoter()).isTrue();
@@ -109,7 +108,7 @@ class ReplicaRestoreTest {
                                 new Action.DropChunks(Index.of(4), List.of(AT_4.id())),
                                 new Action.Restore(AT_4),
                                 new Action.TakeFingerprint(id("1/4"))));
-        // Only now is it certain that the refused one is of no use.
+        // Only now is it safe to remove the refused snapshot.
         assertThat(read(r2).actions().subList(1, r2.actions().size()))
                 .isEqualTo(
                         List.of(
@@ -123,7 +122,7 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    void whatWasToBeAppliedMeanwhileIsAppliedBehindIt() {
+    void entriesCommittedDuringTheFallbackAreAppliedAfterIt() {
         ReplicaScene r2 = restarted(holding()).on(append(1, L1, "1/10", "1/11", 11)).on(lost(AT_8));
         r2.on(append(1, L1, "1/11", "1/12", 12));
         assertThat(r2.actions(Action.Apply.class)).isEmpty();
@@ -134,8 +133,9 @@ class ReplicaRestoreTest {
 
     @Test
     @DisplayName(
-            "A crash behind the refusal goes on with the one before, and makes the other again")
-    void aCrashBehindTheRefusalChangesNothing() {
+            "After a crash during the fallback, the previous snapshot is restored and the newest is"
+                    + " retaken")
+    void aCrashDuringTheFallbackChangesNothing() {
         ReplicaState after = fallenBack().state();
         ReplicaScene r2 = restarted(after);
         assertThat(r2.events()).isEmpty();
@@ -147,7 +147,7 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    void madeAgainItIsTheNewestAndNothingIsRefusedAnyMore() {
+    void aRetakenSnapshotReplacesTheRefusedOne() {
         ReplicaScene r2 = fallenBack().on(new Local.SnapshotWritten(AT_8));
         assertThat(r2.state().snapshots())
                 .isEqualTo(
@@ -155,7 +155,7 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    void theNextPositionEndsTheRefusalToo() {
+    void aLaterSnapshotAlsoReplacesTheRefusedOne() {
         ReplicaScene r2 = fallenBack().on(append(1, L1, "1/10", "1/11 1/12", 12));
         Snapshot at12 = snapshot(r2.state().log().position(Index.of(12)));
         r2.on(new Local.SnapshotWritten(at12));
@@ -164,8 +164,8 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    @DisplayName("N11 What is made again and differs is damage: one of the two states is wrong")
-    void whatIsMadeAgainAndDiffersIsDamage() {
+    @DisplayName("N11 A retaken snapshot that differs is damage: one of the two states is wrong")
+    void aRetakenSnapshotThatDiffersIsDamage() {
         Snapshot other =
                 new Snapshot(AT_8.position(), AT_8.chain(), new Digest("0f"), AT_8.content(), 3, 9);
         ReplicaScene r2 = fallenBack().on(new Local.SnapshotWritten(other));
@@ -180,7 +180,7 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    void aStateThatAnotherVersionEncodedIsNoOther() {
+    void anotherCodecVersionIsNotADifference() {
         Digest newer = new Digest(1, "0f");
         Snapshot again = new Snapshot(AT_8.position(), AT_8.chain(), newer, new Digest("0d"), 3, 9);
         ReplicaScene r2 = fallenBack().on(new Local.SnapshotWritten(again));
@@ -188,8 +188,8 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    @DisplayName("N9 Without either it is a recovering replica, and says both")
-    void withoutEitherItIsAPatient() {
+    @DisplayName("N9 A replica that lost both snapshots is recovering, and reports both")
+    void losingBothSnapshotsQuarantinesTheReplica() {
         ReplicaScene r2 = restarted(holding()).on(lost(AT_8)).on(lost(AT_4));
         assertThat(r2.state().standing().isRecovering()).isTrue();
         String said = r2.actions(Action.ReportCritical.class).get(0).sentence();
@@ -197,8 +197,8 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    @DisplayName("N9 What a rebuild brought is lost before it is over: the rebuild begins again")
-    void whatACureBroughtIsLost() {
+    @DisplayName("N9 A rebuild restarts if the snapshot that it received is lost")
+    void losingASnapshotRestartsTheRebuild() {
         ReplicaState curing =
                 holding()
                         .apply(new Event.Quarantined("damage"))
@@ -210,7 +210,7 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    void whoIsAloneIsToldThatNobodyCanCureIt() {
+    void aSoleVoterReportsThatItCannotBeRebuilt() {
         ReplicaState known = fallenBack().state();
         ReplicaState alone =
                 new ReplicaState(
@@ -231,8 +231,8 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    @DisplayName("What was refused is given to nobody, though somebody was reading it")
-    void whatWasRefusedIsGivenToNobody() {
+    @DisplayName("A refused snapshot is not served, even to a replica that was reading it")
+    void aRefusedSnapshotIsNotServed() {
         SnapshotChunkMessage.FetchChunk fetch =
                 new SnapshotChunkMessage.FetchChunk(R3, Term.of(1), L1, AT_8.id(), 0);
         ReplicaScene r2 = restarted(holding()).on(fetch);
@@ -245,14 +245,14 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    void whatIsLostLateOrOfAnotherIsIgnored() {
+    void aLateReportOfALostSnapshotIsIgnored() {
         ReplicaScene r2 = fallenBack().on(lost(AT_8));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.actions()).isEmpty();
     }
 
     @Test
-    void aReplicaThatIsSetApartFallsBackToo() {
+    void aRecoverySourceFallsBackToo() {
         Incarnation other = Incarnation.first("apart");
         Event chosen = new Event.SetApart(Replicas.FOUNDING.group(), other, Term.of(9));
         ReplicaScene r2 = ReplicaScene.taking(holding().apply(chosen)).on(lost(AT_8));
@@ -262,7 +262,7 @@ class ReplicaRestoreTest {
     }
 
     @Test
-    void anInstalledSnapshotHasNoneBefore() {
+    void anInstalledSnapshotHasNoPredecessor() {
         ReplicaState installed = holding().apply(new Event.SnapshotInstalled(snapshot("5/13")));
         assertThat(installed.snapshots()).isEqualTo(KeptSnapshots.only(snapshot("5/13")));
         ReplicaScene recovering = ReplicaScene.taking(Replicas.recovering(R2, 1));

@@ -19,11 +19,11 @@ import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
 
-/** A replica under test: what it remembers, what it knows of its leader, its last decision. */
+/** A replica under test: its persistent state, its volatile state and its last decision. */
 public final class ReplicaScene {
     static final long ELECTION_TIMEOUT_MILLIS = 1_000;
 
-    /** A snapshot at each fourth entry, one entry before it stays; two pieces in flight. */
+    /** A snapshot at every fourth entry, a tail of one entry, and two chunks in flight. */
     public static final SnapshotSettings SNAPSHOTS =
             new SnapshotSettings(4, 0, 2, 2, 10_000, 100_000, 2, 300);
 
@@ -53,7 +53,7 @@ public final class ReplicaScene {
         return scene.on(open(term, Replicas.L1, 1));
     }
 
-    /** The voter r2 that follows L1: vote, stream 1 and all. */
+    /** The voter r2, which voted for L1 and follows it on stream 1. */
     public static ReplicaScene following(long term, String log, long commit) {
         ReplicaState voter =
                 Replicas.voter(Replicas.R2, term, Optional.of(Replicas.L1), log, commit);
@@ -62,7 +62,7 @@ public final class ReplicaScene {
         return scene;
     }
 
-    /** From now on in a group whose leaders answer reads by a lease of that length. */
+    /** Enables lease reads with a lease of that length. */
     ReplicaScene leasing(long leaseMillis) {
         Follower.Times times = new Follower.Times(ELECTION_TIMEOUT_MILLIS, leaseMillis);
         rules = ReplicaRules.of(Replicas.ROSTER, times, SnapshotSettings.OFF);
@@ -78,7 +78,7 @@ public final class ReplicaScene {
                 Term.of(term), leader, new StreamId(stream), Replicas.FOUNDING);
     }
 
-    /** To a recovering replica that may drop its log, as that life. */
+    /** A handshake that lets that incarnation of a recovering replica drop its log. */
     public static Message.OpenStream recovery(
             long term, LeaderId leader, long stream, Incarnation life) {
         return new Message.OpenStream(
@@ -107,7 +107,7 @@ public final class ReplicaScene {
                 Round.ZERO);
     }
 
-    /** Decides, folds the events, and keeps what it is told to; nothing else is done. */
+    /** Decides, folds the events and updates the volatile state. Other actions are not run. */
     public ReplicaScene on(Message message) {
         return on(List.of(message));
     }
@@ -122,7 +122,7 @@ public final class ReplicaScene {
         return this;
     }
 
-    /** Up to where is applied while the first is written and the others wait; 0 for no further. */
+    /** The index applied early while {@code first} is written and the others wait; 0 for none. */
     public long writing(Message first, Message.Append... waiting) {
         ReplicaState written =
                 ReplicaRules.fold(state, rules.on(state, volatileState, first).events());
@@ -159,7 +159,7 @@ public final class ReplicaScene {
         return actions().stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    /** The one answer of the last decision. */
+    /** The only response of the last decision. */
     public Response answer() {
         List<Action.Reply> replies = actions(Action.Reply.class);
         assertThat(replies).hasSize(1);

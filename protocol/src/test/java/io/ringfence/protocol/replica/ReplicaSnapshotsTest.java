@@ -49,8 +49,9 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    @DisplayName("N1 It is taken between two applies, so that the state is that of its very entry")
-    void itIsTakenBetweenTwoApplies() {
+    @DisplayName(
+            "N1 A snapshot is taken between two applies, so it has the state at exactly its entry")
+    void aSnapshotIsTakenBetweenTwoApplies() {
         ReplicaScene r2 = takingAndFollowing(1, "1/1", 1);
         r2.on(append(1, L1, "1/1", "1/2 1/3 1/4 1/5", 5));
         assertThat(r2.actions().subList(1, 7))
@@ -83,7 +84,7 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    void nothingIsTakenByAPatient() {
+    void aRecoveringReplicaTakesNoSnapshots() {
         ReplicaScene r2 = ReplicaScene.taking(Replicas.recovering(R2, 1));
         r2.on(ReplicaScene.open(1, L1, 1)).on(append(1, L1, "0/0", SIX, 6));
         assertThat(r2.actions(Action.Apply.class)).containsExactly(new Action.Apply(Index.of(6)));
@@ -101,8 +102,9 @@ class ReplicaSnapshotsTest {
 
     @Test
     @DisplayName(
-            "N14 It becomes real by its event, and only then the log is cut and the rest removed")
-    void itBecomesRealByItsEvent() {
+            "N14 The log is compacted and old snapshots are removed only after the snapshot's"
+                    + " event")
+    void aSnapshotCountsOnlyOnceItsEventIsWritten() {
         ReplicaScene r2 = holding();
         Snapshot snapshot = taken(SIX, 4);
         assertThat(r2.events()).isEqualTo(List.of(new Event.SnapshotTaken(snapshot, id("1/2"))));
@@ -113,7 +115,7 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    void oneThatIsOlderOrOfALogThatIsGoneIsRubbish() {
+    void anObsoleteSnapshotIsDropped() {
         ReplicaScene r2 = holding().on(new Local.SnapshotWritten(taken(SIX, 3)));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.actions())
@@ -126,8 +128,8 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    @DisplayName("N14 A start goes on from the snapshot, and removes what is older")
-    void aStartGoesOnFromTheSnapshot() {
+    @DisplayName("N14 A start restores the snapshot, and removes older ones")
+    void aStartRestoresTheSnapshot() {
         ReplicaScene r2 = ReplicaScene.taking(holding().state()).on(new Local.Recovered());
         Snapshot snapshot = taken(SIX, 4);
         assertThat(r2.actions())
@@ -151,7 +153,7 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    void aSnapshotThatIsLostMakesAPatient() {
+    void aLostSnapshotQuarantinesTheReplica() {
         ReplicaScene r2 = holding();
         r2.on(new Local.SnapshotLost(snapshot("1/3").id(), "of another"));
         assertThat(r2.events()).isEmpty();
@@ -164,7 +166,7 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    void itsPiecesAreSentToWhoAsks() {
+    void chunksAreSentToTheRequester() {
         SnapshotId id = taken(SIX, 4).id();
         ReplicaScene r2 = holding().on(fetch(id, 1));
         assertThat(r2.actions(Action.SendChunk.class))
@@ -173,8 +175,9 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    @DisplayName("§13.7 Pieces of another snapshot, even at that entry, are refused")
-    void piecesOfAnotherSnapshotAreRefused() {
+    @DisplayName(
+            "§13.7 Requests for chunks of another snapshot are rejected, even at the same entry")
+    void requestsForAnotherSnapshotAreRejected() {
         SnapshotId other = new SnapshotId(id("1/4"), new Digest("dd"));
         ReplicaScene r2 = holding().on(fetch(other, 1));
         assertThat(r2.actions(Action.SendChunk.class)).isEmpty();
@@ -184,7 +187,7 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    void aPatientHandsOutNothing() {
+    void aRecoveringReplicaServesNoChunks() {
         ReplicaScene r2 = holding();
         SnapshotId id = taken(SIX, 4).id();
         r2.on(new Message.Quarantine(Term.of(1), L1, new StreamId(1), "it differs"));
@@ -193,8 +196,8 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    @DisplayName("N8 What is being read stays, though a newer one was taken, until nobody asks")
-    void whatIsReadStays() {
+    @DisplayName("N8 An obsolete snapshot is kept for as long as its chunks are requested")
+    void aPinnedSnapshotIsKept() {
         ReplicaScene r2 = holding();
         SnapshotId old = taken(SIX, 4).id();
         r2.at(100).on(fetch(old, 0));
@@ -215,7 +218,7 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    @DisplayName("N8 Two replicas read two snapshots, and the one before the newest is given too")
+    @DisplayName("N8 Two replicas read two snapshots, and the previous snapshot is served too")
     void twoReplicasReadTwoSnapshots() {
         ReplicaScene r2 = holding().on(fetch(taken(SIX, 4).id(), 0));
         r2.on(append(1, L1, "1/6", "1/7 1/8", 8));
@@ -231,8 +234,8 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    @DisplayName("V19 Until its machine has its state a voter says so, for it may be damaged")
-    void aVoterSaysThatItsStateIsBeingRead() {
+    @DisplayName("V19 A voter reports that it is restoring, because its snapshot may be damaged")
+    void aVoterReportsThatItIsRestoring() {
         ReplicaScene r2 = ReplicaScene.taking(holding().state()).on(new Local.Recovered());
         r2.on(ReplicaScene.open(1, L1, 1));
         assertThat(reported(r2.on(append(1, L1, "1/6", "", 6))).restoring()).isTrue();
@@ -242,7 +245,7 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    void itIsReportedOnBeatsAndWhenItIsNew() {
+    void aSnapshotIsReportedOnHeartbeatsAndWhenItIsNew() {
         ReplicaScene r2 = holding();
         Optional<Snapshot> held = Optional.of(taken(SIX, 4));
         assertThat(reported(r2.on(append(1, L1, "1/6", "1/7", 6))).snapshot()).isEqualTo(held);
@@ -265,7 +268,7 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    void aPatientReportsNothing() {
+    void aRecoveringReplicaReportsNothing() {
         ReplicaScene r2 = ReplicaScene.taking(Replicas.recovering(R2, 1));
         r2.on(new Local.FingerprintTaken(snapshot("1/4").fingerprint()));
         r2.on(ReplicaScene.open(1, L1, 1)).on(append(1, L1, "0/0", SIX, 6));
@@ -277,8 +280,8 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    @DisplayName("N11 Who differs from a quorum is a recovering replica from then on, durably")
-    void whoDiffersIsAPatient() {
+    @DisplayName("N11 A replica that differs from a quorum is durably quarantined")
+    void aDivergedReplicaIsQuarantined() {
         ReplicaScene r2 = takingAndFollowing(1, SIX, 6);
         r2.on(new Message.Quarantine(Term.of(1), L1, new StreamId(1), "it differs"));
         assertThat(r2.events()).isEqualTo(List.of(new Event.Quarantined("it differs")));

@@ -30,7 +30,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a replica remembers: each event's fold, and the floors of a recovered state. */
+/** A replica's persistent state: the effect of each event, and the corrections at recovery. */
 class ReplicaStateTest {
     private static ReplicaState fold(Event... events) {
         return ReplicaRules.fold(ReplicaState.blank(R2), List.of(events));
@@ -95,8 +95,8 @@ class ReplicaStateTest {
     }
 
     @Test
-    @DisplayName("V6 The vote of a term learnt from an entry is spent: nobody gets it")
-    void theVoteOfAFlooredTermIsSpent() {
+    @DisplayName("V6 The vote of a term that was learned from an entry is spent")
+    void aTermLearnedFromAnEntryHasNoVoteLeft() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 2, "1/1 5/2"));
         r2.on(ReplicaScene.requestVote(5, L1));
         assertThat(r2.answer()).isInstanceOf(Response.VoteTaken.class);
@@ -116,7 +116,7 @@ class ReplicaStateTest {
     }
 
     @Test
-    void aFoundedReplicaIsAVoterAsTheIncarnationItThenWas() {
+    void aBootstrappedReplicaVotesAsItsCurrentIncarnation() {
         ReplicaState voter = fold(started(), founded());
         assertThat(voter.standing()).isEqualTo(Replicas.asVoter(R2));
         assertThat(voter.founding()).contains(FOUNDING);
@@ -124,8 +124,8 @@ class ReplicaStateTest {
     }
 
     @Test
-    @DisplayName("V18 A founding of a higher term supersedes a provisional one")
-    void aNewerFoundingSupersedes() {
+    @DisplayName("V18 A bootstrap of a higher term supersedes a provisional one")
+    void aNewerBootstrapSupersedes() {
         Founding newer = Replicas.founding("g2", 4);
         ReplicaState voter = fold(started(), founded(), new Event.GroupFounded(newer));
         assertThat(voter.founding()).contains(newer);
@@ -133,7 +133,7 @@ class ReplicaStateTest {
     }
 
     @Test
-    void whatFollowedAnAppendsPreviousIsReplaced() {
+    void anAppendReplacesEverythingAfterItsPreviousEntry() {
         ReplicaState after =
                 fold(
                         started(),
@@ -146,7 +146,7 @@ class ReplicaStateTest {
     }
 
     @Test
-    void aQuarantinedReplicaIsAPatientOfItsNextIncarnation() {
+    void aQuarantinedReplicaRecoversAsItsNextIncarnation() {
         ReplicaState quarantined =
                 fold(
                         started(),
@@ -162,8 +162,8 @@ class ReplicaStateTest {
     }
 
     @Test
-    @DisplayName("M10.8 A recovering replica joins as its next life, a new one as its first")
-    void aPatientJoinsAsItsNextLife() {
+    @DisplayName("M10.8 A recovering replica joins as its next incarnation, a new one as its first")
+    void aRecoveringReplicaJoinsAsItsNextIncarnation() {
         Event.Joined joined = new Event.Joined(FOUNDING, id("1/5"));
         ReplicaState recovering =
                 fold(started(), founded(), new Event.Quarantined("damage"), joined);
@@ -174,7 +174,7 @@ class ReplicaStateTest {
     }
 
     @Test
-    void aReplicaQuarantinedBeforeItWasInAGroupIsAPatientToo() {
+    void aReplicaQuarantinedOutsideAGroupIsRecoveringToo() {
         ReplicaState quarantined = fold(started(), new Event.Quarantined("damage"));
         assertThat(quarantined.standing().isRecovering()).isTrue();
     }
@@ -183,7 +183,7 @@ class ReplicaStateTest {
     @DisplayName(
             "V19 A recovering replica restarted in the middle of its rebuild is still a recovering"
                     + " replica")
-    void aPatientInTheMiddleOfItsCureIsStillOne() {
+    void aReplicaRestartedDuringItsRebuildIsStillRecovering() {
         ReplicaState half =
                 fold(
                         new Event.Started(secondLife(R2)),
@@ -196,7 +196,7 @@ class ReplicaStateTest {
     }
 
     @Test
-    void aCureStartsOnAnEmptyLogAndKeepsTheTermWithItsVoteSpent() {
+    void aRebuildStartsOnAnEmptyLogAndKeepsTheTermWithItsVoteSpent() {
         ReplicaState started =
                 fold(
                         started(),
@@ -214,7 +214,7 @@ class ReplicaStateTest {
     }
 
     @Test
-    void aCuredReplicaIsAVoterAgain() {
+    void aRebuiltReplicaIsAVoterAgain() {
         Entry readmission = readmission("2/2", R2, secondLife(R2));
         ReplicaState rebuilt =
                 fold(
@@ -232,7 +232,7 @@ class ReplicaStateTest {
     }
 
     @Test
-    void foldingDoesNotChangeTheStateItBeganWith() {
+    void foldingDoesNotChangeTheOriginalState() {
         ReplicaState before = fold(started(), founded(), appended("0/0", "1/1", 0));
         ReplicaState copy = fold(started(), founded(), appended("0/0", "1/1", 0));
         ReplicaState after = before.apply(appended("1/1", "1/2 1/3", 2));
@@ -241,14 +241,14 @@ class ReplicaStateTest {
     }
 
     @Test
-    void aReplicaThatNeverStartedAnswersAsUnstarted() {
+    void aReplicaThatNeverStartedRespondsAsUnstarted() {
         assertThat(ReplicaState.blank(R2).standing().incarnation())
                 .isEqualTo(Incarnation.first("unstarted"));
         assertThat(unfounded(R2).standing()).isEqualTo(Replicas.asUnfounded(R2));
     }
 
     @Test
-    void onlyTermAndVoteEventsSayATerm() {
+    void onlyTermAndVoteEventsRecordATerm() {
         assertThat(Event.termOf(new Event.TermAdvanced(Term.of(3)))).contains(Term.of(3));
         assertThat(Event.termOf(new Event.VoteGranted(Term.of(4), L1))).contains(Term.of(4));
         assertThat(Event.termOf(founded())).isEmpty();

@@ -29,7 +29,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** One vote a term, written before it is told; and probes, which change nothing. */
+/** One vote per term, persisted before it is sent; and pre-votes, which change nothing. */
 class ReplicaVoteTest {
     private static ReplicaScene votedFor(LeaderId leader, long term) {
         return ReplicaScene.of(voter(R2, term, Optional.of(leader), "1/1 1/2", 1));
@@ -63,7 +63,7 @@ class ReplicaVoteTest {
 
     @Test
     @DisplayName("V2 §13.10 Granted L1@7: L2@7 is told that the vote is taken, and nothing changes")
-    void aSpentVoteIsRefusedWithItsOwnAnswer() {
+    void aSpentVoteIsDeniedWithItsOwnResponse() {
         ReplicaScene r2 = votedFor(L1, 7).on(requestVote(7, L2));
         assertThat(r2.answer()).isEqualTo(new Response.VoteTaken(asVoter(R2), Term.of(7), L2, L1));
         assertThat(r2.events()).isEmpty();
@@ -73,7 +73,7 @@ class ReplicaVoteTest {
 
     @Test
     @DisplayName("V2 Granted L1@7: L1@7 asked again is granted, and nothing is written twice")
-    void theSameLeaderAskedAgainIsGranted() {
+    void aRepeatedVoteRequestIsGrantedAgain() {
         ReplicaScene r2 = votedFor(L1, 7).on(requestVote(7, L1));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.answer(Response.Granted.class).leader()).isEqualTo(L1);
@@ -89,7 +89,7 @@ class ReplicaVoteTest {
 
     @Test
     @DisplayName("V2 Granted L1@7: anyone at 6 is fenced, L1 too")
-    void anOlderTermIsFencedWhoeverAsks() {
+    void anOlderTermIsFencedForAnyCandidate() {
         for (LeaderId leader : List.of(L1, L2, L3)) {
             ReplicaScene r2 = votedFor(L1, 7).on(requestVote(6, leader));
             assertThat(r2.answer())
@@ -110,7 +110,7 @@ class ReplicaVoteTest {
     }
 
     @Test
-    @DisplayName("V17 The vote is spent on the leader followed, unasked")
+    @DisplayName("V17 The vote is spent on the followed leader, without a vote request")
     void theVoteIsSpentOnTheLeaderFollowed() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1")).on(ReplicaScene.open(7, L1, 1));
         r2.on(requestVote(7, L2));
@@ -118,7 +118,7 @@ class ReplicaVoteTest {
     }
 
     @Test
-    void aPatientGrantsNothingAndStillTakesTheNewerTerm() {
+    void aRecoveringReplicaDeniesItsVoteButAdoptsTheNewerTerm() {
         ReplicaScene r2 = ReplicaScene.of(recovering(R2, 3)).on(requestVote(7, L2));
         assertThat(r2.events()).isEqualTo(List.of(new Event.TermAdvanced(Term.of(7))));
         Response.Refused refused = r2.answer(Response.Refused.class);
@@ -137,7 +137,7 @@ class ReplicaVoteTest {
     }
 
     @Test
-    void aReplicaInNoGroupGrantsForAFoundingAndSaysSo() {
+    void aReplicaInNoGroupVotesForABootstrapAndReportsItsStatus() {
         ReplicaScene r2 = ReplicaScene.of(unfounded(R2)).on(requestVote(1, L1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(1), L1)));
         Response.Granted granted = r2.answer(Response.Granted.class);
@@ -148,8 +148,9 @@ class ReplicaVoteTest {
 
     @Test
     @DisplayName(
-            "V14 Who would found with other voters is refused, both named, and raises the fence")
-    void anotherRosterIsRefusedWithBothNamed() {
+            "V14 A candidate with other initial voters is rejected with both rosters named, and"
+                    + " raises the fence")
+    void anotherRosterIsRejectedWithBothNamed() {
         Roster other = Roster.of("g", "r1", "r2", "r4");
         ReplicaScene r2 = ReplicaScene.of(Replicas.unfounded(R2));
         r2.on(new Message.RequestVote(Term.of(7), L1, other));
@@ -162,7 +163,7 @@ class ReplicaVoteTest {
     }
 
     @Test
-    void inAGroupThatExistsOnlyItsNameIsCompared() {
+    void inAnExistingGroupOnlyTheNameIsCompared() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1"));
         r2.on(new Message.RequestVote(Term.of(7), L1, Roster.of("h", "r1", "r2", "r3")));
         assertThat(r2.answer(Response.Refused.class).reason()).contains("h[r1,r2,r3]");
@@ -171,7 +172,7 @@ class ReplicaVoteTest {
     }
 
     @Test
-    void anOlderVersionStillComparesItsVoters() {
+    void aCandidateOfAnOlderReleaseNeedsTheSameVoters() {
         Roster other = Roster.of("g", "r1", "r2", "r4");
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1"));
         r2.on(new Message.RequestVote(Term.of(7), L1, other, false));
@@ -179,7 +180,7 @@ class ReplicaVoteTest {
     }
 
     @Test
-    void aGrantTellsTheCommitIndexThatIsDurable() {
+    void aVoteReportsTheDurableCommitIndex() {
         ReplicaScene r2 = votedFor(L1, 7).on(requestVote(8, L2));
         assertThat(r2.answer(Response.Granted.class).commitIndex()).isEqualTo(Index.of(1));
     }
@@ -189,8 +190,9 @@ class ReplicaVoteTest {
     }
 
     @Test
-    @DisplayName("V12 A probe writes nothing, keeps nothing and changes no term")
-    void aProbeChangesNothing() {
+    @DisplayName(
+            "V12 A pre-vote writes nothing, and changes neither the volatile state nor the term")
+    void aPreVoteChangesNothing() {
         ReplicaScene r2 = ReplicaScene.following(7, "1/1 1/2", 1);
         ReplicaState state = r2.state();
         VolatileState volatileState = r2.volatileState();
@@ -211,8 +213,8 @@ class ReplicaVoteTest {
     }
 
     @Test
-    @DisplayName("V14 A probe of another roster is refused with both named")
-    void aProbeOfAnotherRosterIsRefused() {
+    @DisplayName("V14 A pre-vote with another roster is rejected with both named")
+    void aPreVoteWithAnotherRosterIsRejected() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1"));
         r2.on(probe(Roster.of("h", "r1", "r2", "r3")));
         assertThat(r2.events()).isEmpty();
@@ -227,7 +229,7 @@ class ReplicaVoteTest {
     }
 
     @Test
-    void aLeaderIsHeardUntilTheElectionTimeoutHasPassed() {
+    void aLeaderCountsAsAliveUntilTheElectionTimeout() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).at(500);
         r2.on(ReplicaScene.open(7, L1, 1));
         assertThat(heardBy(r2.at(500 + 999))).contains(L1);
@@ -236,9 +238,9 @@ class ReplicaVoteTest {
         assertThat(heardBy(r2.at(500 + 1_999))).contains(L1);
     }
 
-    /** As if it were silent for long: nothing is written, its stream stays, and its word counts. */
+    /** Like a timeout: nothing is written, the stream stays open, and later messages count. */
     @Test
-    void aLeaderWhoseHomeIsLostIsNotWaitedFor() {
+    void aLeaderWhoseNodeIsLostIsNotWaitedFor() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).at(500);
         r2.on(ReplicaScene.open(7, L1, 1));
         assertThat(heardBy(r2.on(new MembershipMessage.LeaderNodeLost(L3.replica()))))
@@ -251,19 +253,19 @@ class ReplicaVoteTest {
     }
 
     @Test
-    void nobodyIsLostToWhomNobodyLeads() {
+    void aLostNodeIsIgnoredWithoutALeader() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).at(500);
         assertThat(r2.on(new MembershipMessage.LeaderNodeLost(L3.replica())).actions()).isEmpty();
     }
 
     @Test
-    void aLeaderOfAnOlderTermIsNotHeard() {
+    void aLeaderOfAnOlderTermDoesNotCountAsAlive() {
         ReplicaScene r2 = ReplicaScene.following(7, "1/1", 0).on(requestVote(8, L3));
         assertThat(heardBy(r2)).isEmpty();
     }
 
     @Test
-    void afterARestartNoLeaderIsHeard() {
+    void afterARestartNoLeaderCountsAsAlive() {
         assertThat(heardBy(ReplicaScene.following(7, "1/1", 0).restarted())).isEmpty();
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The state and the sessions that a leader decides by, ahead of what is committed. */
+/** The leader's speculative state and sessions, ahead of the commit index. */
 class DecidingStateTest {
     private static final SessionLimits LIMITS = new SessionLimits(1_000, 2, 3, 1_000);
     private static final EntryId SESSION = EntryId.of(1, 1);
@@ -49,7 +49,7 @@ class DecidingStateTest {
     }
 
     @Test
-    void eachDecisionRestsOnThoseBeforeIt() {
+    void eachDecisionBuildsOnTheEarlierOnes() {
         assertThat(decide("x", Optional.empty()).reply()).isEqualTo(Payload.utf8("x"));
         assertThat(decide("y", Optional.empty()).reply()).isEqualTo(Payload.utf8("xy"));
         assertThat(decide("x", Optional.empty()).refusal()).contains("twice");
@@ -67,7 +67,7 @@ class DecidingStateTest {
     }
 
     @Test
-    void aSessionThatIsClosedDecidesNothing() {
+    void aClosedSessionDecidesNothing() {
         openSession();
         state =
                 state.after(
@@ -77,7 +77,7 @@ class DecidingStateTest {
     }
 
     @Test
-    void whatAnotherLeaderDecidedIsNoPartOfIt() {
+    void anotherLeadersDecisionIsRejected() {
         Content refused = Content.Decided.refused("no", Optional.empty());
         assertThatThrownBy(() -> state.after(Entry.of(EntryId.of(1, 1), 10, refused)))
                 .hasMessageContaining("it was decided elsewhere");

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Sessions against what a client may rely on, over logs drawn by chance. */
+/** Checks the guarantees of sessions against random logs. */
 class SessionsModelTest {
     private static final int SEEDS = 100;
     private static final int ENTRIES = 400;
@@ -39,7 +39,7 @@ class SessionsModelTest {
         void entry(long index) {
             stampMillis += random.nextInt(8);
             EntryId id = EntryId.of(1 + index / 50, index);
-            // A snapshot holds all that counts.
+            // A snapshot contains all relevant state.
             if (random.nextInt(10) == 0) restored = Sessions.of(sessions.all());
             if (opened.isEmpty() || random.nextInt(8) == 0) open(id);
             else command(id);
@@ -71,7 +71,7 @@ class SessionsModelTest {
             restored = restored.admit(command, stampMillis).after();
             sessions = verdict.after();
             if (!alive) {
-                // Once gone it never comes back, whatever the clock says later.
+                // An expired session never comes back, whatever the clock says later.
                 aliveAt.put(session, Long.MIN_VALUE / 2);
                 assertThat(verdict)
                         .isEqualTo(

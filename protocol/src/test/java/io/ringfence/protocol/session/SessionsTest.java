@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What sessions make of the entries of a log. */
+/** How sessions handle the entries of a log. */
 class SessionsTest {
     private static final EntryId S = EntryId.of(3, 5);
     private static final EntryId OTHER = EntryId.of(3, 6);
@@ -37,7 +37,7 @@ class SessionsTest {
         return new Remembered.Kept(EntryId.of(3, at), Payload.utf8(text));
     }
 
-    /** As a replica applies it; what is executed replies with its own number. */
+    /** Applies a command as a replica does. An executed command replies with its own number. */
     private Verdict apply(InSession command, long index, long stampMillis) {
         Verdict verdict = sessions.admit(command, stampMillis);
         sessions = verdict.after();
@@ -62,7 +62,7 @@ class SessionsTest {
     }
 
     @Test
-    @DisplayName("C1 a command that comes again has the same answer, with the same entry's id")
+    @DisplayName("C1 a retried command gets the same reply, with the same entry id")
     void aCommandIsExecutedOnce() {
         open(S, 0);
         assertThat(apply(command(1, 1), 7, 1)).isInstanceOf(Verdict.Execute.class);
@@ -71,7 +71,7 @@ class SessionsTest {
     }
 
     @Test
-    void severalMayBeOutstandingAndComeInAnyOrder() {
+    void outstandingCommandsMayArriveInAnyOrder() {
         open(S, 0);
         assertThat(apply(command(3, 1), 7, 1)).isInstanceOf(Verdict.Execute.class);
         assertThat(apply(command(1, 1), 8, 1)).isInstanceOf(Verdict.Execute.class);
@@ -81,12 +81,12 @@ class SessionsTest {
     }
 
     @Test
-    void whatIsAcknowledgedIsForgottenAndNeverExecuted() {
+    void anAcknowledgedCommandIsForgottenAndNeverExecuted() {
         open(S, 0);
         apply(command(1, 1), 7, 1);
         apply(command(3, 3), 8, 1);
         assertThat(sessions.all().get(0).answers()).hasSize(1);
-        // 1 was executed and 2 never came: of neither is anything known any more.
+        // 1 was executed and 2 never arrived, but the session can no longer distinguish them.
         for (int sequence = 1; sequence <= 2; sequence++) {
             assertThat(repeated(apply(command(sequence, 1), 9, 1)))
                     .isInstanceOf(Remembered.Lost.class);
@@ -94,7 +94,7 @@ class SessionsTest {
     }
 
     @Test
-    void anOlderAcknowledgementTakesNothingBack() {
+    void anOlderAcknowledgementChangesNothing() {
         open(S, 0);
         apply(command(4, 4), 7, 1);
         apply(command(5, 1), 8, 1);
@@ -116,7 +116,7 @@ class SessionsTest {
 
     @Test
     @DisplayName("C2 a session that was never opened answers SessionExpired")
-    void aSessionThatNeverWasHasExpired() {
+    void anUnknownSessionCountsAsExpired() {
         open(OTHER, 0);
         assertThat(rejection(apply(command(1, 1), 7, 0)))
                 .isEqualTo(new Rejection.SessionExpired(S));
@@ -126,7 +126,7 @@ class SessionsTest {
     }
 
     @Test
-    void anyCommandRenewsAlsoOneThatWasExecutedBefore() {
+    void evenADuplicateCommandRenewsTheSession() {
         open(S, 0);
         apply(command(1, 1), 7, 900);
         apply(command(1, 1), 8, 1_800);
@@ -134,7 +134,7 @@ class SessionsTest {
     }
 
     @Test
-    void aSessionThatLivesMakesNoRoomForAnother() {
+    void aLiveSessionIsNotEvicted() {
         open(S, 0);
         open(OTHER, 0);
         assertThat(rejection(open(EntryId.of(3, 7), 1_000)))
@@ -149,7 +149,7 @@ class SessionsTest {
     }
 
     @Test
-    void whoFindsNoRoomIsToldWhenTheNextSessionMayExpire() {
+    void aRejectionAtTheLimitSaysWhenTheNextSessionMayExpire() {
         SessionLimits one = new SessionLimits(60_000, 1, 3, 1_000);
         Sessions open = Sessions.NONE.open(S, 0, one).after();
         Verdict refused = open.open(OTHER, 20_000, one);
@@ -159,7 +159,7 @@ class SessionsTest {
     }
 
     @Test
-    void aSilentSessionMakesRoomForOneThatIsWanted() {
+    void anIdleSessionIsEvictedForANewOne() {
         SessionLimits two = new SessionLimits(60_000, 2, 3, 1_000);
         sessions = Sessions.NONE.open(S, 0, two).after().open(OTHER, 0, two).after();
         apply(command(1, 1), 7, 500);
@@ -184,13 +184,13 @@ class SessionsTest {
     }
 
     @Test
-    void aReplyThatNobodyAcknowledgedMakesNoRoomForAnother() {
+    void anUnacknowledgedReplyIsNotEvicted() {
         open(S, 0);
         for (int i = 1; i <= 3; i++) apply(command(i, 1), 6 + i, 0);
         assertThat(rejection(apply(command(4, 1), 10, 0)))
                 .isInstanceOf(Rejection.SessionsFull.class);
         assertThat(repeated(apply(command(1, 1), 11, 0))).isEqualTo(reply(7, "reply 1"));
-        // What was refused was not executed, and may be sent again with an acknowledgement.
+        // The rejected command was not executed, and may be retried with an acknowledgement.
         assertThat(apply(command(4, 2), 12, 0)).isInstanceOf(Verdict.Execute.class);
     }
 
@@ -206,7 +206,7 @@ class SessionsTest {
     }
 
     @Test
-    void ofAReplyThatIsTooLargeItIsRememberedThatItWasGiven() {
+    void anOversizedReplyIsRememberedAsApplied() {
         open(S, 0);
         sessions = sessions.admit(command(1, 1), 0).after();
         sessions = sessions.remember(command(1, 1), reply(7, "x".repeat(937)));
@@ -217,7 +217,7 @@ class SessionsTest {
     }
 
     @Test
-    void whatWasSaidBeforeStaysAsItWas() {
+    void sessionsAreImmutable() {
         open(S, 0);
         apply(command(1, 1), 7, 0);
         Sessions before = sessions;
@@ -237,7 +237,7 @@ class SessionsTest {
     }
 
     @Test
-    void whatIsNoCommandOfASessionIsRefused() {
+    void invalidArgumentsAreRejected() {
         assertThatThrownBy(() -> command(0, 0)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> command(1, 2)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> command(1, 0)).isInstanceOf(IllegalArgumentException.class);
