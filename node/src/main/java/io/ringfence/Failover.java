@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
  * The duration of each phase of a failover, from the loss of the leader's node until a new leader
  * served.
  *
- * @param lost the replica on that node
- * @param epoch of the new leader
+ * @param lost the replica on the lost node
+ * @param epoch the epoch of the new leader
  * @param millis the time from the detection of the loss to the end of each phase
  * @param servedAtMillis when the new leader started to serve, in milliseconds since the Unix epoch;
  *     0 if unknown
@@ -37,11 +37,11 @@ public record Failover(String lost, long epoch, Map<Phase, Long> millis, long se
         REMOVED,
         /** The leader was started on its new node. */
         STARTED,
-        /** A majority answered, and no replica hears another leader. */
+        /** The pre-vote succeeded: a majority responded, and none of them has a live leader. */
         PROBED,
         /** A quorum granted the new epoch. */
         GRANTED,
-        /** The leader has the best log among the grants. */
+        /** The leader has the most up-to-date log of the voters that granted the epoch. */
         RECOVERED,
         /** An entry of the new epoch is committed. */
         FENCED,
@@ -49,7 +49,7 @@ public record Failover(String lost, long epoch, Map<Phase, Long> millis, long se
         SERVING
     }
 
-    /** One of which the time of day is not known. */
+    /** Creates a failover whose wall-clock time is unknown. */
     public Failover(String lost, long epoch, Map<Phase, Long> millis) {
         this(lost, epoch, millis, 0);
     }

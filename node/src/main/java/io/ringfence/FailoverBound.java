@@ -28,12 +28,12 @@ public record FailoverBound(
         long electedMillis,
         long heldMillis) {
     /**
-     * Steps of the election, each begun by a message or, when that came too early, at a tick.
-     * Probing, campaigning, reading the log, opening streams, the fence entry.
+     * The steps of an election: pre-vote, vote, reading the log, opening streams, and the no-op
+     * entry. Each starts on a message, or at the next tick if the message came too early.
      */
     private static final int STEPS = 5;
 
-    /** For a group without read leases. */
+    /** Creates the bound of a group without read leases. */
     public FailoverBound(
             long detectedMillis,
             long decidedMillis,
@@ -44,8 +44,9 @@ public record FailoverBound(
     }
 
     /**
-     * @param config of the actor system, as from {@link RingfenceConfig#load}
-     * @throws com.typesafe.config.ConfigException when a setting is missing or wrong
+     * Computes the bound from the result of {@link RingfenceConfig#load}.
+     *
+     * @throws com.typesafe.config.ConfigException when a setting is missing or invalid
      */
     public static FailoverBound of(Config config) {
         Candidacy.Times times = ElectionTimes.of(config);

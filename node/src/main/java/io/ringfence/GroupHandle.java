@@ -65,9 +65,9 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
     /**
      * Makes every replica take a snapshot at one entry, which {@code Done} names once it is
      * committed. Each replica takes the snapshot after it applied that entry, and shows it in its
-     * status when it is complete, or in {@link ReplicaStatus#snapshotFailure} if it failed. One
-     * that is behind may take a newer one instead. Waits like {@link #submit}. Never completes
-     * exceptionally.
+     * status when it is complete, or in {@link ReplicaStatus#snapshotFailure} if it failed. A
+     * replica that lags may take a newer snapshot instead. Waits like {@link #submit}. Never
+     * completes exceptionally.
      *
      * @param within at most a day
      */
@@ -109,7 +109,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
     }
 
     /**
-     * The same as {@link #newEpoch}.
+     * Starts a new epoch on the same node.
      *
      * @deprecated it promotes no replica: use {@link #newEpoch}
      */
@@ -178,7 +178,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
 
     /**
      * Runs a task whenever this node leads the group, until the registration is closed or the actor
-     * system ends. Register it on every node that may lead.
+     * system terminates. Register it on every node that may lead.
      *
      * @param name for the task's thread, and for the log
      */
@@ -188,7 +188,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
 
     /**
      * Delivers an outbox whenever this node leads the group, until the registration is closed or
-     * the actor system ends. Register it on every node that may lead.
+     * the actor system terminates. Register it on every node that may lead.
      *
      * @param machine the group's state machine, which gives the type of the events
      * @throws IllegalArgumentException when the group has another state machine, or the outbox
@@ -224,13 +224,13 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
 
     /**
      * What this node knows about its own replica and the leader. Completes exceptionally only when
-     * the node ends.
+     * the node stops.
      */
     CompletionStage<ReplicaStatus> status();
 
     /**
      * What this node knows about every replica; for unreachable ones, the last known state.
-     * Completes exceptionally only when the node ends.
+     * Completes exceptionally only when the node stops.
      */
     CompletionStage<List<ReplicaStatus>> cluster();
 

@@ -10,7 +10,7 @@ import java.util.function.ToIntFunction;
  * ones.
  *
  * @param version the active state machine version
- * @param next the highest that any replica knows
+ * @param next the highest version that any replica supports
  * @param missing the replicas that do not support the next version, or do not respond
  * @param earlier the replicas whose log has commands of an earlier version than the active one
  * @param format the active data format. While it is 0, a node can go back to a build of Ringfence
@@ -26,14 +26,12 @@ public record GroupRules(
         int format,
         int nextFormat,
         List<String> missingFormat) {
-    /** In data format 0. */
+    /** Creates the status of a group in data format 0. */
     public GroupRules(int version, int next, List<String> missing, List<String> earlier) {
         this(version, next, missing, earlier, 0, 0, List.of());
     }
 
-    /**
-     * @param replicas all of the group, as {@link GroupHandle#cluster} has them
-     */
+    /** Derives the versions from the result of {@link GroupHandle#cluster}. */
     public static GroupRules of(List<ReplicaStatus> replicas) {
         int version = highest(replicas, RulesStatus::version);
         int next = Math.max(version, highest(replicas, RulesStatus::known));
@@ -67,7 +65,7 @@ public record GroupRules(
                 .toList();
     }
 
-    /** A sentence for people; empty while there is one version only, and no data format waits. */
+    /** A one-line summary; empty while there is only one version, and no data format is pending. */
     public Optional<String> summary() {
         if (nextFormat == format) return versionSummary();
         String formats =

@@ -8,9 +8,9 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 
 /**
- * Fails where the engine asks for more of a record, and the caller's buffer is full. The JDK waits
- * for records of up to 33 kB. Akka's buffer holds 18 kB, which is enough for all that TLS allows,
- * and Akka offers the full buffer again without end.
+ * Fails on a buffer underflow when the caller's buffer is already full. The JDK waits for records
+ * of up to 33 kB. Akka's buffer holds 18 kB, which is enough for any valid TLS record, and Akka
+ * retries with the full buffer forever.
  */
 final class GuardedEngine extends SSLEngine {
     private final SSLEngine engine;

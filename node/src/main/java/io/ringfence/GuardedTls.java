@@ -17,21 +17,21 @@ import scala.reflect.ClassTag;
  * record, also from a sender without a certificate, keeps a thread of the actor system in an
  * endless loop. Keys, handshakes and checks stay those of the provider that it wraps.
  *
- * <p>The actor systems of a {@link ReplicaHost} have it. Give {@link #setup} to those that you
- * create yourself.
+ * <p>The actor systems of a {@link ReplicaHost} use this wrapper. Pass {@link #setup} to actor
+ * systems that you create yourself.
  */
 public final class GuardedTls implements SSLEngineProvider {
     private static final String PROVIDER = "akka.remote.artery.ssl.ssl-engine-provider";
 
     private final SSLEngineProvider provider;
 
-    /** For a provider that you put into an {@code SSLEngineProviderSetup} of your own. */
+    /** Wraps a provider for your own {@code SSLEngineProviderSetup}. */
     public GuardedTls(SSLEngineProvider provider) {
         this.provider = provider;
     }
 
     /**
-     * For {@code ActorSystemSetup.create}. Wraps the provider that the configuration names, and
+     * Returns the setup for {@code ActorSystemSetup.create}. It wraps the configured provider, and
      * does nothing unless the transport is {@code tls-tcp}.
      */
     public static SSLEngineProviderSetup setup() {

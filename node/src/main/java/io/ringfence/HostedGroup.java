@@ -63,9 +63,7 @@ public final class HostedGroup<C, R> {
     private volatile Optional<CoordinatedShutdown> lastSystem = Optional.empty();
     private volatile Optional<GroupHandle<C, R>> lastHandle = Optional.empty();
 
-    /**
-     * @param closes tells whether the host was asked to close: then no other actor system follows
-     */
+    /** {@code closes} is true once the host is closing, so that no actor system follows. */
     HostedGroup(Group<?, C, R> group, BooleanSupplier closes) {
         this.group = group;
         this.closes = closes;
@@ -85,7 +83,7 @@ public final class HostedGroup<C, R> {
         return group;
     }
 
-    /** Starts the group there. */
+    /** Starts the group on a new actor system. */
     void begin(ActorSystem<?> next) {
         CompletableFuture<GroupHandle<C, R>> awaited = handle;
         CoordinatedShutdown ending = CoordinatedShutdown.get(next);
@@ -102,28 +100,28 @@ public final class HostedGroup<C, R> {
                 CoordinatedShutdown.PhaseBeforeServiceUnbind(),
                 "ringfence-host-waits-" + group.name(),
                 () -> {
-                    // New requests are for the next handle, because the actors of this one end.
+                    // New requests wait for the next handle, because this one's actors stop.
                     offered.thenRun(() -> handle = new CompletableFuture<>());
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
-        // If it ends already, the task may come too late: all wait for the next one.
+        // If shutdown has started, the task may never run: requests wait for the next handle.
         if (ending.getShutdownReason().isPresent()) return;
         offered.complete(Done.getInstance());
         awaited.complete(here);
     }
 
-    /** The host has no actor system for that reason. */
+    /** Records why the host has no actor system. */
     void unavailable(ServingState why) {
         absence = why;
     }
 
-    /** The host has ended, so no other actor system follows. */
+    /** Called when the host has stopped, so that no other actor system follows. */
     void end() {
         if (absence instanceof ServingState.NotServing) absence = CLOSED;
         ended.complete(Optional.empty());
     }
 
-    /** The handle once there is one; empty when the host ends first. */
+    /** The handle once there is one; empty if the host stops first. */
     private CompletableFuture<Optional<GroupHandle<C, R>>> unlessEnded(
             CompletableFuture<GroupHandle<C, R>> awaited) {
         if (ended.isDone()) return ended.copy();
@@ -190,7 +188,7 @@ public final class HostedGroup<C, R> {
      * system.
      */
     public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
-        // There may be no actor system yet that would find these mistakes.
+        // Checked here too, because there may be no actor system yet.
         if (EventSourcedMachine.of(group.machine(), machine).isEmpty()) {
             throw new IllegalArgumentException(
                     "the group "
@@ -260,7 +258,7 @@ public final class HostedGroup<C, R> {
                                         : CompletableFuture.completedFuture(outcome));
     }
 
-    /** Then the command was not applied, and is free for another session. */
+    /** If the session has expired, the command was not applied, and another session may retry. */
     private static boolean hasExpired(Outcome<?> outcome) {
         return outcome instanceof Outcome.Rejected<?> rejected
                 && rejected.rejection() instanceof Rejection.SessionExpired;
@@ -296,7 +294,7 @@ public final class HostedGroup<C, R> {
                                                                 unavailableReason()))));
     }
 
-    /** What an actor system has certainly not applied when it ends goes to the next one. */
+    /** Retries on the next actor system if the current one rejects the request and is replaced. */
     private CompletionStage<Outcome<R>> request(
             Duration within,
             BiFunction<GroupHandle<C, R>, Duration, CompletionStage<Outcome<R>>> ask) {
@@ -312,7 +310,7 @@ public final class HostedGroup<C, R> {
                         });
     }
 
-    /** A request that found no leader also says so if the replica on this node has failed. */
+    /** Adds the failure of this node's replica, if any, to a {@code NotServing} rejection. */
     private Outcome<R> withCause(Outcome<R> outcome) {
         if (outcome instanceof Outcome.Rejected<R> rejected
                 && rejected.rejection() instanceof Rejection.NotServing none
@@ -329,7 +327,7 @@ public final class HostedGroup<C, R> {
                 && rejected.rejection() instanceof Rejection.NotServing;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the very same object is meant
+    @SuppressWarnings("ReferenceEquality") // identity is intended
     private boolean isReplaced(CompletableFuture<GroupHandle<C, R>> used) {
         return used != handle && !closes.getAsBoolean();
     }

@@ -60,7 +60,7 @@ public final class KeyExpiry {
         checkSoon();
     }
 
-    /** While there are such keys. */
+    /** Schedules a check if there are leased keys, and no check is scheduled yet. */
     private void checkSoon() {
         Optional<Runnable> look = soon;
         if (look.isEmpty() || dueMillis == Long.MAX_VALUE) return;
@@ -71,7 +71,7 @@ public final class KeyExpiry {
      * Starts checking for expired keys, until the actor system terminates. Every node that hosts
      * the group calls it, once.
      *
-     * @param group of {@link #machine}, on this node
+     * @param group this node's handle of the group that runs {@link #machine}
      */
     public void keep(ActorSystem<?> system, GroupHandle<SuiteCommand, SuiteReply> group) {
         long offsetMillis = Settings.of(system.settings().config()).clockOffset().toMillis();

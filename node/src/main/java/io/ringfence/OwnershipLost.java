@@ -6,7 +6,5 @@ import akka.actor.CoordinatedShutdown;
  * The shutdown reason of a node that lost its lock, so that another process may now run the same
  * replica. Acquire the ownership again, and start an actor system with it; see {@link
  * Ringfence#afterwards}.
- *
- * @param cause in a sentence
  */
 public record OwnershipLost(String cause) implements CoordinatedShutdown.Reason {}

@@ -5,17 +5,15 @@ import akka.actor.typed.ActorSystem;
 import io.ringfence.persistence.Ownership;
 
 /**
- * Tells an actor system how this process knows that it alone is its replica: for {@code
- * ActorSystem.create}, beside the {@code BootstrapSetup} with the configuration. With a database
- * that others can connect to, that is a {@link io.ringfence.persistence.SessionLock}; without any,
- * {@link Ownership#BY_DIRECTORY}, which asks nothing.
+ * Gives an actor system the proof that no other process runs its replica. Pass it to {@code
+ * ActorSystem.create}, together with the {@code BootstrapSetup}. With a database that other
+ * processes can connect to, use a {@link io.ringfence.persistence.SessionLock}. The default is
+ * {@link Ownership#BY_DIRECTORY}, which makes no further check.
  */
 public final class OwnershipSetup extends Setup {
     private final Ownership ownership;
 
-    /**
-     * @param ownership of the replica that the actor system hosts
-     */
+    /** Wraps the ownership of the replica that the actor system hosts. */
     public OwnershipSetup(Ownership ownership) {
         this.ownership = ownership;
     }

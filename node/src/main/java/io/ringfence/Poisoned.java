@@ -5,8 +5,5 @@ import akka.actor.CoordinatedShutdown;
 /**
  * The shutdown reason of a node whose replica has failed permanently. The replica needs an
  * operator; see {@link Ringfence#afterwards}.
- *
- * @param group of that replica
- * @param cause in a sentence
  */
 public record Poisoned(String group, String cause) implements CoordinatedShutdown.Reason {}

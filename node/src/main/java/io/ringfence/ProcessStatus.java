@@ -3,13 +3,11 @@ package io.ringfence;
 import java.util.Optional;
 
 /**
- * The process of a node at a glance.
+ * The status of a node's process.
  *
- * @param version of Ringfence there; empty when it does not run from a jar
- * @param uptimeMillis since the process started
- * @param heapBytes in use on its heap, garbage included
- * @param heapMaxBytes the most that its heap may take
- * @param diskFreeBytes free on the disk of its data directory; 0 when it has none of its own
+ * @param version the Ringfence version; empty when it does not run from a jar
+ * @param heapBytes the heap in use, including garbage
+ * @param diskFreeBytes the free space on the disk of its data directory; 0 without a directory
  * @param diskBytes the size of that disk
  * @param page the address of its status page; empty when it has none that others can reach
  */

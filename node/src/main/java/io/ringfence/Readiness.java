@@ -4,13 +4,13 @@ import io.ringfence.protocol.ServingState;
 import java.util.Optional;
 
 /**
- * Whether a group can count on the replica of a node: the group serves, and that replica votes and
- * is not behind. A rollout waits for this before it stops the next node.
+ * Whether a group can rely on the replica of a node: the group is serving, and the replica votes
+ * and has caught up. A rolling restart waits for this before it stops the next node.
  *
- * @param reason a sentence for people
+ * @param reason a human-readable explanation
  */
 public record Readiness(boolean ready, String reason) {
-    /** From what one node knows about its group and its own replica. */
+    /** Derives the readiness from a node's serving state and the status of its replica. */
     public static Readiness of(ServingState state, ReplicaStatus status) {
         if (state instanceof ServingState.NotServing s) return not(s.reason());
         if (state instanceof ServingState.Poisoned s) return not(s.cause());
@@ -24,7 +24,7 @@ public record Readiness(boolean ready, String reason) {
         return new Readiness(false, reason);
     }
 
-    /** Why its replica does not count, if it does not. */
+    /** Why the replica is not ready; empty if it is. */
     private static Optional<String> missing(ReplicaStatus status, ServingState.Serving serving) {
         ReplicaRole role = status.replicaRole();
         if (role == ReplicaRole.REMOVED) {

@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * The tasks and outbox handlers of a hosted group. Each actor system gets all of them. Thread-safe.
- */
+/** The tasks and outbox handlers of a hosted group, across actor systems. Thread-safe. */
 final class Registrations<C, R> {
     private final List<Entry> all = new ArrayList<>();
     private Optional<GroupHandle<C, R>> handle = Optional.empty();
@@ -38,7 +36,7 @@ final class Registrations<C, R> {
         entry.current.close();
     }
 
-    /** The group runs on another actor system. */
+    /** Registers everything with the handle of a new actor system. */
     synchronized void moveTo(GroupHandle<C, R> next) {
         handle = Optional.of(next);
         all.forEach(entry -> entry.moveTo(next));

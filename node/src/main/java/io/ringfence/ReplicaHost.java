@@ -61,7 +61,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     private static final String SHOWN = "ringfence.status.directory";
     private static final String SEEDS = "akka.cluster.seed-nodes";
 
-    /** Artery has a hook that ends all connections at once; {@link #close} is ours. */
+    /** Artery's shutdown hook would close all connections at once, before {@link #close}. */
     private static final Config OURS = ConfigFactory.parseString("akka.jvm-shutdown-hooks = off");
 
     private static final Config ALONE = ConfigFactory.parseString("ringfence.actor-system = alone");
@@ -109,7 +109,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
                         : seeds);
     }
 
-    /** The name that its seed nodes have; empty when the cluster is found in another way. */
+    /** The actor system name in the seed addresses; empty without seeds. */
     private Optional<String> systemName() {
         return settings.getStringList(SEEDS).stream()
                 .findFirst()
@@ -152,7 +152,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
      * Starts the replica with the options of the given setup.
      *
      * @throws StartupException as {@link #start(Group, Path, Config)}, and when the seed nodes are
-     *     of an actor system with another name
+     *     for an actor system with another name
      */
     public static <C, R> ReplicaHost<C, R> start(ReplicaSetup<C, R> setup)
             throws InterruptedException {
@@ -185,7 +185,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         return host;
     }
 
-    /** Status pages show how full the disk is. */
+    /** Loads the settings, with the data directory, whose disk usage the status pages show. */
     static Config settings(ReplicaSetup<?, ?> setup) {
         Config loaded = loaded(setup);
         return loaded.getString(SHOWN).isEmpty()
@@ -204,27 +204,27 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
                 : RingfenceConfig.load(OURS.withFallback(setup.overrides()));
     }
 
-    /** As {@link HostedGroup#submit}, for the first group. */
+    /** Calls {@link HostedGroup#submit} on the first group. */
     public CompletionStage<Outcome<R>> submit(C command, Duration within) {
         return main.submit(command, within);
     }
 
-    /** As {@link HostedGroup#query}, for the first group. */
+    /** Calls {@link HostedGroup#query} on the first group. */
     public CompletionStage<Outcome<R>> query(C query, Duration within) {
         return main.query(query, within);
     }
 
-    /** As {@link HostedGroup#whileLeading}, for the first group. */
+    /** Calls {@link HostedGroup#whileLeading} on the first group. */
     public Registration whileLeading(String name, LeaderTask task) {
         return main.whileLeading(name, task);
     }
 
-    /** As {@link HostedGroup#readiness}, for the first group. */
+    /** Calls {@link HostedGroup#readiness} on the first group. */
     public CompletionStage<Readiness> readiness() {
         return main.readiness();
     }
 
-    /** As {@link HostedGroup#handle}, for the first group. */
+    /** Calls {@link HostedGroup#handle} on the first group. */
     public CompletionStage<GroupHandle<C, R>> group() {
         return main.handle();
     }
@@ -232,8 +232,8 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     /**
      * One of the groups that this host was started with.
      *
-     * @param group the same as in the setup
-     * @throws IllegalArgumentException when it is none of them
+     * @param group the group that was passed to the setup
+     * @throws IllegalArgumentException when the host was not started with that group
      */
     @SuppressWarnings("unchecked") // the machine is the same, and with it the types
     public <D, S> HostedGroup<D, S> group(Group<?, D, S> group) {
@@ -264,7 +264,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         return system;
     }
 
-    /** The groups on each actor system. */
+    /** Starts the groups on each actor system. */
     private final class Program implements NodeProgram {
         @Override
         public Config settings(List<HostPort> seeds) {

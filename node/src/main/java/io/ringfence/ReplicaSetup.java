@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * @param overrides settings that take precedence over {@code application.conf}
  * @param database a database for this replica only; empty for the embedded PostgreSQL
  * @param systems creates the application's actor system; empty if the host creates it
- * @param further groups, each with a replica here too
- * @param metrics of all groups are recorded there
+ * @param further the other groups that have a replica on this node
+ * @param metrics the registry for the metrics of all groups
  * @param outboxes the handlers of outboxes
  */
 public record ReplicaSetup<C, R>(
@@ -55,7 +55,7 @@ public record ReplicaSetup<C, R>(
         outboxes = List.copyOf(outboxes);
     }
 
-    /** Without outbox handlers. */
+    /** Creates a setup without outbox handlers. */
     public ReplicaSetup(
             Group<?, C, R> group,
             Path directory,
@@ -67,7 +67,7 @@ public record ReplicaSetup<C, R>(
         this(group, directory, overrides, database, systems, further, metrics, List.of());
     }
 
-    /** With one group. */
+    /** Creates a setup with one group, and without metrics and outbox handlers. */
     public ReplicaSetup(
             Group<?, C, R> group,
             Path directory,
@@ -78,6 +78,8 @@ public record ReplicaSetup<C, R>(
     }
 
     /**
+     * Creates a setup with the embedded database and default settings.
+     *
      * @param group the same on every node
      * @param directory the data directory, which belongs to this replica only; created if it is
      *     missing

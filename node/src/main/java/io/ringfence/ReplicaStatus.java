@@ -7,12 +7,10 @@ import io.ringfence.protocol.ServingState;
 import java.util.Optional;
 
 /**
- * A replica at a glance.
+ * The status of a replica.
  *
  * @param node its address in the cluster, {@code akka://ringfence@host:port}
- * @param group the group's name
  * @param groupId the id that the group got at its bootstrap; empty before that
- * @param replica its id
  * @param role the {@linkplain ReplicaRole#label label} of its role; see {@link #replicaRole}
  * @param term its durable term
  * @param vote the candidate that it voted for in that term; empty if it has not voted
@@ -21,22 +19,22 @@ import java.util.Optional;
  * @param appliedIndex the last entry that its state machine applied
  * @param snapshot its newest snapshot, which replaces all entries up to that entry
  * @param retainedFrom the first index whose entry its log still holds, or would hold next
- * @param digest over all entries applied: equal on all replicas that applied the same
- * @param resync the snapshot that it receives, while it does
- * @param quarantine what damage it found, while it is quarantined
+ * @param digest a hash of all applied entries, equal on replicas that applied the same entries
+ * @param resync the snapshot transfer in progress, if any
+ * @param quarantine the damage that it found, while it is quarantined
  * @param serving whether the group serves, as the leader last reported to this node
- * @param leader the replica id at the leader's node, as last heard; empty when none is heard
- * @param phase of the leader actor on this node; empty when there is none
- * @param discarded how many entries it dropped for a leader's, and did not know to be committed,
- *     since this process began
- * @param fenced how many stale messages it fenced since this process began
- * @param lastFailover the last one that ended with a leader on this node
+ * @param leader the id of the leader's local replica; empty while no heartbeats arrive
+ * @param phase the phase of the leader actor on this node; empty when there is none
+ * @param discarded how many entries, not known to be committed, a leader has overwritten in its log
+ *     since this process started
+ * @param fenced how many stale messages it has rejected since this process started
+ * @param lastFailover the last failover that ended with a leader on this node
  * @param reachable whether it responded to this request
  * @param ageMillis the age of this status; -1 if the replica has never responded
  * @param members the members of the group as its log names them, with the entry that changed them
  *     last; empty before it is in any group
- * @param process of its node; empty when that was never heard
- * @param rules the versions of the state machine's rules there; empty when that was never heard
+ * @param process the status of its node's process; empty if never reported
+ * @param rules its state machine versions; empty if never reported
  * @param snapshotFailure why its latest snapshot failed; empty once a later snapshot has succeeded
  * @param effects its timers and outboxes; empty in a group that has never used either
  */
@@ -74,7 +72,7 @@ public record ReplicaStatus(
         return ReplicaRole.of(role);
     }
 
-    /** Without a snapshot failure, timers and outboxes. */
+    /** Creates a status without {@code snapshotFailure} and {@code effects}. */
     public ReplicaStatus(
             String node,
             String group,
@@ -133,7 +131,7 @@ public record ReplicaStatus(
                 Optional.empty());
     }
 
-    /** Without the versions of its rules. */
+    /** Creates a status without {@code rules} and the later components. */
     public ReplicaStatus(
             String node,
             String group,
@@ -189,7 +187,7 @@ public record ReplicaStatus(
                 Optional.empty());
     }
 
-    /** Without its members and its process. */
+    /** Creates a status without {@code members} and the later components. */
     public ReplicaStatus(
             String node,
             String group,

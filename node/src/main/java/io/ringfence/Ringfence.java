@@ -35,7 +35,8 @@ public final class Ringfence implements Extension {
     }
 
     /**
-     * The extension of that actor system; its configuration is {@link RingfenceConfig#load}'s.
+     * The extension of an actor system, whose configuration must come from {@link
+     * RingfenceConfig#load}.
      *
      * @throws IllegalArgumentException as {@link RingfenceConfig#check}
      */
@@ -48,23 +49,23 @@ public final class Ringfence implements Extension {
      * needed. Every node that hosts a voter calls it, with an equal description. Safe for use by
      * any thread; may block for a moment. Called again for a name, it gives the same handle.
      *
-     * @throws IllegalArgumentException when that cannot work, with one line that says why: the
-     *     replica on this node is not a voter of the group, or has no journal for it; the group has
-     *     no voters, or no codec; the name is taken by another description; or a new group of one
-     *     replica has types whose values cannot be stored. A new group of several replicas fails
-     *     with that cause once all of them run
+     * @throws IllegalArgumentException with a one-line reason, when the replica on this node is not
+     *     a voter of the group, or has no journal for it; the group has no voters, or no codec; the
+     *     name is taken by another description; or a new group of one replica has types whose
+     *     values cannot be stored. A new group of several replicas fails with that cause once all
+     *     of them run
      */
     public <S, C, R> GroupHandle<C, R> init(Group<S, C, R> group) {
         return nodeGroups.init(group);
     }
 
     /**
-     * Also records metrics in that registry, until the actor system ends. Call it before {@link
-     * #init}. Counters stay there, and the next actor system of the process continues them; gauges
-     * are removed. Names, units and labels are stable API: see {@code docs/operate/monitoring.md}.
-     * Thread-safe.
+     * Also records metrics in that registry, until the actor system terminates. Call it before
+     * {@link #init}. Counters stay there, and the next actor system of the process continues them;
+     * gauges are removed. Names, units and labels are stable API: see {@code
+     * docs/operate/monitoring.md}. Thread-safe.
      *
-     * @param registry of whatever kind; the caller closes it
+     * @param registry any Micrometer registry; the caller closes it
      */
     public Ringfence metrics(MeterRegistry registry) {
         nodeGroups.metrics(registry);
@@ -73,19 +74,15 @@ public final class Ringfence implements Extension {
 
     /** What an application should do after its actor system has terminated. */
     public enum Afterwards {
-        /** Make another one, which joins the cluster as a new member with the same replica. */
+        /** Create another actor system, which rejoins the cluster with the same replica. */
         REJOIN,
-        /** End: the program asked for the shutdown. */
+        /** Exit: the application requested the shutdown. */
         END,
-        /** End, and say why: an operator is needed. */
+        /** Exit with an error: an operator is needed. */
         FAIL
     }
 
-    /**
-     * What to do after that actor system ended. A node that the cluster downed should come back.
-     *
-     * @param system that has terminated
-     */
+    /** What to do after that actor system has terminated. A downed node should rejoin. */
     public static Afterwards afterwards(ActorSystem<?> system) {
         Optional<CoordinatedShutdown.Reason> reason =
                 CoordinatedShutdown.get(system).getShutdownReason();

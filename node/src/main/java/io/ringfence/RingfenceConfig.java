@@ -27,23 +27,23 @@ public final class RingfenceConfig {
     /** The cluster role of a node that hosts a replica, unless that replica is read-only. */
     public static final String ROLE = Rosters.ROLE;
 
-    /** The cluster role of nodes whose version can end sessions early. */
+    /** The cluster role of nodes whose release can close sessions. */
     public static final String ENDS_SESSIONS = ROLE + "-ends-sessions";
 
     /** The cluster role of nodes whose replica joins a group that exists. */
     public static final String JOINS = ROLE + "-joins";
 
-    /** The cluster role of nodes whose version knows transactions. */
+    /** The cluster role of nodes whose release supports transactions. */
     public static final String TRANSACTS = ROLE + "-transacts";
 
-    /** The cluster role of nodes whose version moves leaders without leaving the cluster. */
+    /** The cluster role of nodes whose release transfers leadership without leaving. */
     public static final String MOVES_LEADERS = ROLE + "-moves-leaders";
 
     private static final String REPLICA = ROLE + "-replica-";
 
     private static final String ROLES = "akka.cluster.roles";
 
-    /** What a replica needs, each with a setting that only its own {@code reference.conf} has. */
+    /** The required libraries, each with a setting that only its {@code reference.conf} has. */
     private static final Map<String, String> LIBRARIES =
             Map.ofEntries(
                     entry("akka-actor", "akka.version"),
@@ -63,13 +63,13 @@ public final class RingfenceConfig {
     private RingfenceConfig() {}
 
     /**
-     * Call it before the actor system is created.
+     * Loads the configuration with which to create the actor system.
      *
      * @param overrides the application's settings; {@code ringfence.replica} at least, unless
      *     {@code application.conf} has it
      * @throws com.typesafe.config.ConfigException when a setting is missing or wrong; the message
      *     says which
-     * @throws IllegalArgumentException when {@code ringfence.replica} names none
+     * @throws IllegalArgumentException when {@code ringfence.replica} is empty or invalid
      */
     public static Config load(Config overrides) {
         Config user =
@@ -81,7 +81,7 @@ public final class RingfenceConfig {
         return withRoles(all);
     }
 
-    /** The role that says on which node a replica lives. */
+    /** The cluster role of the node that hosts a replica. */
     public static String roleOf(ReplicaId replica) {
         return REPLICA + replica;
     }

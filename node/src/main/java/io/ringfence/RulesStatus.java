@@ -6,18 +6,18 @@ import java.util.Optional;
 /**
  * The state machine versions of one replica: {@link StateMachine#version}.
  *
- * @param known the version that its release knows
+ * @param known the version that the replica's release supports
  * @param version the active version according to its log; 0 until all members have reported a
  *     version
  * @param oldest the lowest version of a command in its log
- * @param halted why it applies nothing more, when it met an entry that it cannot apply
+ * @param halted why the replica has stopped applying entries, if it met one that it cannot apply
  * @param knownFormat the highest data format that the replica reports. It is 0 for a build that is
  *     older than data formats, and for a built-in state machine
  * @param format the active data format, as the replica's log says
  */
 public record RulesStatus(
         int known, int version, int oldest, Optional<String> halted, int knownFormat, int format) {
-    /** In data format 0. */
+    /** Creates the status of a replica in data format 0. */
     public RulesStatus(int known, int version, int oldest, Optional<String> halted) {
         this(known, version, oldest, halted, 0, 0);
     }

@@ -9,22 +9,21 @@ import io.ringfence.protocol.SnapshotSettings;
 import java.time.Duration;
 
 /**
- * The settings of a node, as {@code ringfence} in its configuration has them.
+ * The settings of a node, from the section {@code ringfence} of its configuration.
  *
- * @param replica on this node
- * @param snapshots when they are taken, and how they travel
- * @param sessions what one that is opened may take
+ * @param snapshots when snapshots are taken, and how they are transferred
+ * @param sessions the limits for newly opened sessions
  * @param readLease how long a leader may answer reads by itself after a quorum confirmed it; zero
  *     for a group without lease reads
- * @param tick how often time passes for leaders and replicas
- * @param clockOffset added to this machine's wall clock: for tests of clocks that are wrong
+ * @param tick the interval of the timer that drives leaders and replicas
+ * @param clockOffset added to this machine's wall clock, for tests of clock skew
  * @param drain how long a leader that is asked to stop may take to complete the requests that it
  *     has accepted
- * @param replyBytesMax of one reply or answer to a query
- * @param reserveAhead for how long a leader reserves what it gives out of its memory, such as
+ * @param replyBytesMax the size limit for the reply to a command or query
+ * @param reserveAhead how far ahead a leader reserves values that it issues from memory, such as
  *     timestamps
  * @param statusTimeout how long a replica may take to report its status
- * @param requestsMax of this node's clients without an outcome yet
+ * @param requestsMax the limit for this node's requests in flight
  * @param stashCapacity messages that a replica keeps while a write is in flight
  * @param restartMin the shortest pause before a replica starts again after its journal failed
  * @param restartMax the longest such pause
@@ -46,9 +45,10 @@ public record Settings(
         Duration restartMin,
         Duration restartMax) {
     /**
-     * @param config of the actor system, as from {@link RingfenceConfig#load}
-     * @throws com.typesafe.config.ConfigException when a setting is missing or wrong
-     * @throws IllegalArgumentException when two settings do not fit one another
+     * Reads the settings from the result of {@link RingfenceConfig#load}.
+     *
+     * @throws com.typesafe.config.ConfigException when a setting is missing or invalid
+     * @throws IllegalArgumentException when two settings are inconsistent
      */
     public static Settings of(Config config) {
         Config ringfence = config.getConfig("ringfence");

@@ -7,6 +7,6 @@ import io.ringfence.protocol.EntryId;
  * reports the failure until it has a snapshot at that entry or at a later one.
  *
  * @param at the entry of the snapshot
- * @param reason the cause and what to do about it, for people
+ * @param reason the cause and the remedy, for the operator
  */
 public record SnapshotFailure(EntryId at, String reason) {}

@@ -1,2 +1,2 @@
-/** Ringfence for the Akka cluster of an application: the extension and what it is told. */
+/** Hosts replicas in an Akka cluster. Start with {@link io.ringfence.ReplicaHost}. */
 package io.ringfence;

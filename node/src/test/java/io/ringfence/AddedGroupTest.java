@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node has a group that it serves, and a second one. Another node listens and is no member. */
+/** A node with one serving group and one new group. Another node listens, but is no member. */
 class AddedGroupTest {
     private static final String ADDED = "added";
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Replicas come to a group and leave it while it serves. */
+/** Membership changes while the group is serving. */
 class ChangedMembersTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
 
@@ -70,8 +70,8 @@ class ChangedMembersTest {
     }
 
     @Test
-    @DisplayName("M4 who is removed ends, the leader's own replica too, and another one leads")
-    void whoIsRemovedEnds() {
+    @DisplayName("M4 a removed replica shuts down; if it was the leader's, another one leads")
+    void aRemovedReplicaShutsDown() {
         try (TestNode first = start("r1", VOTERS);
                 TestNode second = start("r2", VOTERS);
                 TestNode third = start("r3", VOTERS)) {
@@ -90,8 +90,8 @@ class ChangedMembersTest {
     }
 
     @Test
-    @DisplayName("M14 who was away when it was removed is told so, and comes back by --join")
-    void whoWasAwayIsTold() {
+    @DisplayName("M14 a replica removed while it was down learns of it, and rejoins with --join")
+    void aReplicaRemovedWhileDownLearnsOfItsRemoval() {
         Disk disk = Disk.empty();
         try (TestNode first = start("r1", VOTERS);
                 TestNode second = TestNode.start("r2", disk, new Counter(false), VOTERS);
@@ -121,7 +121,7 @@ class ChangedMembersTest {
 
     @Test
     @DisplayName("a removed replica that waits to be added again says that it was removed")
-    void whoWaitsToComeBackWasRemoved() {
+    void aRemovedReplicaThatWaitsToRejoinReportsItsRemoval() {
         Disk disk = Disk.empty();
         try (TestNode first = start("r1", "r1", "r2");
                 TestNode second = TestNode.start("r2", disk, new Counter(false), "r1", "r2")) {
@@ -139,8 +139,8 @@ class ChangedMembersTest {
     }
 
     @Test
-    @DisplayName("M15 all replicas are replaced, and found nothing when they return empty")
-    void thoseThatWereReplacedFoundNothing() {
+    @DisplayName("M15 replaced replicas that return with empty disks bootstrap no group")
+    void replacedReplicasDoNotBootstrapANewGroup() {
         try (TestNode first = start("r1", "r1");
                 TestNode second = TestNode.startJoining("r2", Disk.empty(), "r1")) {
             first.join(first).awaitMembersUp(1);
@@ -158,7 +158,7 @@ class ChangedMembersTest {
 
     @Test
     @DisplayName("M13 a replica that joins may be killed at any point")
-    void whoJoinsMayBeKilled() {
+    void aJoiningReplicaSurvivesACrash() {
         Disk disk = Disk.empty();
         try (TestNode first = start("r1", "r1")) {
             first.join(first);
@@ -178,8 +178,8 @@ class ChangedMembersTest {
     }
 
     @Test
-    @DisplayName("M18 a log that is cut behind a change still says who the members are")
-    void aLogThatIsCutKeepsItsMembers() {
+    @DisplayName("M18 a log that is compacted after a membership change keeps its members")
+    void aCompactedLogKeepsItsMembers() {
         Disk disk = Disk.empty();
         Outcome.Done<Members> before;
         try (TestNode first = TestNode.start("r1", disk, new Counter(false), "r1")) {
@@ -220,8 +220,8 @@ class ChangedMembersTest {
     }
 
     @Test
-    @DisplayName("M8 a change that cannot be is refused with a sentence, and changes nothing")
-    void refusalsSayWhy() {
+    @DisplayName("M8 an invalid change is rejected with a reason, and changes nothing")
+    void anInvalidChangeIsRejectedWithAReason() {
         try (TestNode first = start("r1", "r1")) {
             first.join(first);
             assertThat(first.done("1")).isEqualTo(1);

@@ -40,7 +40,7 @@ class ChangingPageTest {
     private final Map<String, Node> nodes = new TreeMap<>();
     private final Map<DocumentedRelease, Class<?>> compiled = new HashMap<>();
 
-    /** A node, and what it runs. */
+    /** A node, and the release that it runs. */
     private record Node(
             TestNode node,
             Map<String, Codec<Object, Object>> codecs,
@@ -82,7 +82,7 @@ class ChangingPageTest {
 
     private Node start(String replica, Map<String, DocumentedRelease> release) throws IOException {
 
-        // Behind a snapshot an earlier release meets no event, and elections add entries by chance.
+        // An earlier release replays no event before a snapshot, and elections add entries.
         Config journals =
                 ConfigFactory.parseString(
                         "ringfence { snapshots.every-entries = 1000, leader.heartbeat = 500 ms }");
@@ -153,7 +153,7 @@ class ChangingPageTest {
     }
 
     @Test
-    @DisplayName("nodes are replaced by the releases of the page, and what was done stays")
+    @DisplayName("nodes are replaced by the releases of the page, and no write is lost")
     void thePageIsTrue() throws IOException {
         for (String replica : VOTERS) start(replica, earlier);
         for (Node each : nodes.values()) each.node().join(nodes.get("r1").node());
@@ -201,7 +201,7 @@ class ChangingPageTest {
         await(() -> assertThat(submit("r1", group, command)).contains(reply));
     }
 
-    /** An earlier release goes on where nothing is new to it, and says so where something is. */
+    /** An earlier release continues if it understands the data, and reports it otherwise. */
     private void checkEarlier(String replica) {
         for (String group : List.of("rule", "command")) {
             long last = status("r1", group).commitIndex();

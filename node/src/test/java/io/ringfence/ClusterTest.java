@@ -29,7 +29,7 @@ class ClusterTest {
         nodes.forEach(node -> node.join(nodes.get(0)));
         assertThat(nodes.get(0).done("1")).isEqualTo(1);
         nodes.get(0).lead();
-        // Until then a node that crashes may be half of the cluster.
+        // Before all are up, a crashed node may be half of the cluster.
         nodes.forEach(node -> node.awaitMembersUp(3));
     }
 
@@ -75,7 +75,7 @@ class ClusterTest {
     @Test
     void anotherLeadsWhenTheLeaderCrashes() {
         nodes.get(0).close();
-        // What was handed to the leader that crashed is unknown; a query is asked again.
+        // A command sent to the crashed leader is unknown; a query is retried.
         assertThat(nodes.get(1).get()).isEqualTo(1);
         assertThat(nodes.get(1).done("2")).isEqualTo(3);
         assertThat(nodes.get(2).get()).isEqualTo(3);
@@ -108,7 +108,7 @@ class ClusterTest {
     }
 
     @Test
-    void ofAReplicaThatIsAwayTheLastThatWasKnownIsShown() {
+    void anUnreachableReplicaShowsItsLastKnownStatus() {
         assertThat(nodes.get(1).cluster()).extracting(ReplicaStatus::reachable).containsOnly(true);
         nodes.get(2).close();
         List<ReplicaStatus> all = nodes.get(1).cluster();
@@ -119,7 +119,7 @@ class ClusterTest {
     }
 
     @Test
-    void aDownedNodeEndsAndComesBack() throws Exception {
+    void aDownedNodeStopsAndRejoins() throws Exception {
         nodes.get(1).down(nodes.get(0));
         awaitEnd(nodes.get(0));
         assertThat(Ringfence.afterwards(nodes.get(0).system()))
@@ -131,20 +131,21 @@ class ClusterTest {
 
     @Test
     @DisplayName(
-            "L12 a local replica that can write its votes and no entries makes room, and another"
+            "L12 a local replica that can write its votes but no entries steps down, and another"
                     + " leads")
-    void anotherLeadsWhenTheHomeTakesNoEntries() throws Exception {
+    void anotherLeadsWhenTheLocalReplicaCannotAppend() throws Exception {
         disks.get(0).fail(Integer.MAX_VALUE, Event.EntriesAppended.class);
         nodes.get(1)
                 .await(
                         () -> {
-                            // The others have it; whether the leader still hears that is open.
+                            // The others have the entry, but the leader may not receive their
+                            // acknowledgements.
                             assertThat(nodes.get(1).submit("1"))
                                     .isNotInstanceOf(Outcome.Rejected.class);
                             assertThat(nodes.get(1).status().leader()).get().isNotEqualTo("r1");
                         });
         long sum = nodes.get(1).get();
-        // Full still, it is no hindrance; with room again it has what the others have.
+        // The full disk does not block the group. With free space, the replica catches up.
         assertThat(nodes.get(0).done("4")).isEqualTo(sum + 4);
         disks.get(0).heal();
         awaitEqual(nodes.get(0));
@@ -152,10 +153,10 @@ class ClusterTest {
     }
 
     @Test
-    @DisplayName("L6 a poisoned node leaves, and another leads")
+    @DisplayName("L6 a failed node leaves, and another leads")
     void anotherLeadsWhenTheLeaderIsPoisoned() throws Exception {
         disks.get(0).breakForGood();
-        // The others store it; whether the leader still hears that is open.
+        // The others store the entry, but the leader may not receive their acknowledgements.
         assertThat(nodes.get(1).submit("0")).isNotInstanceOf(Outcome.Rejected.class);
         awaitEnd(nodes.get(0));
         assertThat(Ringfence.afterwards(nodes.get(0).system()))

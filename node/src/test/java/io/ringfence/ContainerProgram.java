@@ -11,13 +11,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program whose container has a shutdown hook, as Spring has: it lets the request under way end,
- * and then closes what the program started.
+ * An application whose container has a shutdown hook, like Spring: it lets the request in flight
+ * complete, and then closes what the application started.
  */
 public final class ContainerProgram {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** How long the request under way works before it needs the group. */
+    /** How long the request in flight works before it needs the group. */
     private static final long WORK_SECONDS = 3;
 
     private ContainerProgram() {}

@@ -12,12 +12,11 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * A state machine for tests: a number that commands add to. What is not a number makes it throw;
- * {@code error} halts one that is brittle, and adds nothing elsewhere.
+ * A state machine for tests: a number that commands add to. It throws on a command that is not a
+ * number. The command {@code error} halts a brittle counter, and adds nothing to another.
  *
- * @param brittle whether it halts
- * @param reading what is done with a state that was read from a snapshot
- * @param counting what is done with a sum
+ * @param reading applied to a state that was read from a snapshot
+ * @param counting applied to each new sum
  */
 public record Counter(boolean brittle, UnaryOperator<Long> reading, UnaryOperator<Long> counting)
         implements StateMachine<Long, String, Long> {
@@ -36,7 +35,7 @@ public record Counter(boolean brittle, UnaryOperator<Long> reading, UnaryOperato
         this(brittle, reading, UnaryOperator.identity());
     }
 
-    /** One that miscounts when it comes to that sum, as no replica should. */
+    /** A counter that diverges when it reaches that sum. */
     static Counter wrongAt(long wrong) {
         return new Counter(
                 false, UnaryOperator.identity(), sum -> sum == wrong ? sum + ERROR : sum);
@@ -63,14 +62,14 @@ public record Counter(boolean brittle, UnaryOperator<Long> reading, UnaryOperato
         return state;
     }
 
-    /** The sum, of whatever added to it. */
+    /** The sum in a reply. */
     @Override
     public Optional<Long> change(
             Long before, Context context, String command, Applied<Long, Long> applied) {
         return before.equals(applied.state()) ? Optional.empty() : Optional.of(applied.state());
     }
 
-    /** All sums by {@code get}, and by a number those that are multiples of it. */
+    /** The query {@code get} watches all sums, and a number watches its multiples. */
     @Override
     public Function<Long, Optional<Long>> watched(String query) {
         if (query.equals("get")) return Optional::of;

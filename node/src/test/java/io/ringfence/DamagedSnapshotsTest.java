@@ -18,8 +18,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes in this JVM that take a snapshot every ten entries, and find at a start that the newest
- * cannot be read, or neither.
+ * Nodes in this JVM that take a snapshot every ten entries, and restart with the newest snapshot
+ * damaged, or both.
  */
 class DamagedSnapshotsTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
@@ -51,7 +51,7 @@ class DamagedSnapshotsTest {
         return TestNode.start(replica, disks.get(i), new Counter(false), voters);
     }
 
-    /** What became of a command is unknown where the leader had no time: then the counter tells. */
+    /** On a slow machine an outcome may be unknown; reading the counter then resolves it. */
     private void addUpTo(long sum) {
         long known = nodes.get(0).get();
         while (known < sum) {
@@ -81,7 +81,7 @@ class DamagedSnapshotsTest {
         await(() -> assertThat(nodes.get(disk).status().snapshot().index().value()).isEqualTo(20));
     }
 
-    /** Ends its node, damages so many of its snapshots, and starts it again. */
+    /** Stops the replica's node, damages that many snapshots, and restarts it. */
     private void restartDamaged(
             int i, int count, BiConsumer<String, ChunkedSnapshot> damage, String... voters) {
         nodes.get(i).close();
@@ -108,9 +108,9 @@ class DamagedSnapshotsTest {
 
     @Test
     @DisplayName(
-            "N9 the newest is damaged: the one before gives the same state, nobody is a recovering"
+            "N9 the newest is damaged: the previous one gives the same state, with no recovering"
                     + " replica")
-    void theOneBeforeGivesTheSameState() {
+    void thePreviousSnapshotGivesTheSameState() {
         start(VOTERS);
         addUpTo(24);
         awaitTwoSnapshots(2);
@@ -125,7 +125,7 @@ class DamagedSnapshotsTest {
 
     @Test
     @DisplayName("N9 both are damaged: it is quarantined, and rebuilt by the others")
-    void withoutEitherTheOthersCureIt() {
+    void aReplicaWithoutAnIntactSnapshotIsRebuilt() {
         start(VOTERS);
         addUpTo(24);
         awaitTwoSnapshots(2);
@@ -138,7 +138,7 @@ class DamagedSnapshotsTest {
 
     @Test
     @DisplayName("N9 a group of one replica survives a damaged newest snapshot")
-    void aReplicaAloneSurvivesIt() {
+    void aSingleReplicaSurvivesADamagedNewestSnapshot() {
         start(ALONE);
         addUpTo(24);
         awaitTwoSnapshots(0);
@@ -151,8 +151,8 @@ class DamagedSnapshotsTest {
     }
 
     @Test
-    @DisplayName("N9 a group of one replica that has neither serves nobody, and says what to do")
-    void aReplicaAloneSaysWhatToDo() {
+    @DisplayName("N9 a single replica with both damaged does not serve, and names the remedy")
+    void aSingleReplicaWithoutAnIntactSnapshotNamesTheRemedy() {
         start(ALONE);
         addUpTo(24);
         awaitTwoSnapshots(0);

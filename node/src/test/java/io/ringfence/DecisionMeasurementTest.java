@@ -100,7 +100,7 @@ class DecisionMeasurementTest {
     }
 
     @Test
-    @DisplayName("E8 by events a group writes as fast as by commands")
+    @DisplayName("E8 an event-sourced group writes as fast as one that logs commands")
     void writes() throws Exception {
         try (var commands = MeasuredGroup.start(Group.of("commands", new ByCommands()), root);
                 var events = MeasuredGroup.start(Group.of("events", new ByEvents()), root)) {
@@ -127,7 +127,7 @@ class DecisionMeasurementTest {
     }
 
     @Test
-    @DisplayName("E8 by events a large state needs no more heap")
+    @DisplayName("E8 a large event-sourced state needs no more heap")
     void heap() throws Exception {
         double commands = heapOf(Group.of("commands", new ByCommands()));
         double events = heapOf(Group.of("events", new ByEvents()));
@@ -137,7 +137,7 @@ class DecisionMeasurementTest {
         assertThat(events).isLessThan(1.25 * commands);
     }
 
-    /** What the states take on all nodes, by the difference to the same nodes with one key. */
+    /** The heap that the states use on all nodes, relative to the same nodes with one key. */
     private double heapOf(Group<Values, Put, Long> group) throws Exception {
         try (var nodes = MeasuredGroup.start(group, root)) {
             double before = leastMib(nodes, node -> put(node, 0));

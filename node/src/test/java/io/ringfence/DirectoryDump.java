@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A replica's data directory as text: the files that are ours, and the database as the statements
- * that make it, one a line.
+ * A replica's data directory as text: Ringfence's files, and the database as SQL statements, one
+ * per line.
  */
 final class DirectoryDump {
     private static final String FILE = "-- file ";
@@ -50,7 +50,7 @@ final class DirectoryDump {
         void on(Connection connection) throws SQLException, IOException;
     }
 
-    /** Of a directory that no node uses. */
+    /** Dumps a directory that no node is using. */
     List<String> write() throws Exception {
         List<String> lines = new ArrayList<>();
         for (String name : FILES) {
@@ -72,9 +72,9 @@ final class DirectoryDump {
         return lines;
     }
 
-    /** Into a directory that is not there yet. */
+    /** Restores a dump into a directory that does not exist yet. */
     void read(List<String> lines) throws Exception {
-        // Whose the directory is stands in a file of its own, which has to be there first.
+        // The file that names the directory's replica has to exist first.
         Files.createDirectories(directory);
         readFile(lines.get(0));
         withDatabase(

@@ -14,9 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * What is left of a node when its process ends: the rows of its journal, as bytes. A test can watch
- * its writes, make them fail or hang, and damage it. Found by its name, so that an actor system's
- * configuration can say which it writes to.
+ * The journal rows of a node, as bytes, which outlive its process. A test can observe writes, make
+ * them fail or hang, and corrupt rows. An actor system's configuration selects a disk by its name.
  */
 public final class Disk {
     private static final Map<String, Disk> DISKS = new ConcurrentHashMap<>();
@@ -32,10 +31,10 @@ public final class Disk {
     private Class<?> muted = Nothing.class;
     private CompletableFuture<Void> healed = new CompletableFuture<>();
 
-    /** No event is one. */
+    /** A type that matches no event. */
     private static final class Nothing {}
 
-    /** An event as it lies on the disk. */
+    /** A stored event. */
     record Row(String persistenceId, long number, int serializer, String manifest, byte[] bytes) {}
 
     private Disk(String name) {
@@ -47,7 +46,7 @@ public final class Disk {
         return DISKS.computeIfAbsent("disk-" + DISKS.size() + "-" + System.nanoTime(), Disk::new);
     }
 
-    /** Another one with all that is on this one now. */
+    /** A new disk with the current content of this one. */
     synchronized Disk copy() {
         Disk copy = empty();
         copy.rows.addAll(rows);
@@ -62,45 +61,45 @@ public final class Disk {
         return name;
     }
 
-    /** Tells each event before it is written. */
+    /** Reports each event before it is written. */
     public synchronized void watch(Consumer<Object> watcher) {
         this.watcher = watcher;
     }
 
-    /** The next so many writes of events of that type fail, and write nothing. */
+    /** Fails that many of the next writes of events of that type, without writing. */
     public synchronized void fail(int writes, Class<?> type) {
         failing = type;
         failures = writes;
     }
 
-    /** The next so many reads fail. */
+    /** Fails that many of the next reads. */
     public synchronized void failReads(int reads) {
         failingReads = reads;
     }
 
-    /** No write of events of that type begins, until {@link #heal}. */
+    /** Blocks writes of events of that type until {@link #heal}. */
     public synchronized void hold(Class<?> type) {
         held = type;
     }
 
-    /** No write begins, until {@link #heal}. */
+    /** Blocks all writes until {@link #heal}. */
     public void hang() {
         hold(Object.class);
     }
 
-    /** No write of events of that type is confirmed, though it is done. */
+    /** Writes events of that type, but withholds the acknowledgement. */
     public synchronized void mute(Class<?> type) {
         muted = type;
     }
 
-    /** Whatever waits is done now, and nothing fails any more. */
+    /** Completes the blocked writes, and clears all faults. */
     public synchronized void heal() {
         failing = Nothing.class;
         muted = Nothing.class;
         release();
     }
 
-    /** Whatever waits is done now, or fails if it is to. */
+    /** Unblocks the waiting writes. Injected failures still apply. */
     public synchronized void release() {
         held = Nothing.class;
         CompletableFuture<Void> before = healed;
@@ -108,13 +107,13 @@ public final class Disk {
         before.complete(null);
     }
 
-    /** Whatever waits is never written: as when the power fails. */
+    /** Drops the blocked writes, as a power failure does. */
     public synchronized void forget() {
         healed = new CompletableFuture<>();
         heal();
     }
 
-    /** True when all reads that were to fail have. */
+    /** True once all injected read failures have occurred. */
     public synchronized boolean isReadable() {
         return failingReads == 0;
     }
@@ -125,7 +124,7 @@ public final class Disk {
     }
 
     /**
-     * Rows of that actor in place of all that it has.
+     * Replaces all rows of that actor.
      *
      * @param events each a manifest, a space, and its bytes in hexadecimal
      */
@@ -148,7 +147,7 @@ public final class Disk {
         return writes;
     }
 
-    /** Changes the bytes of one row. */
+    /** Corrupts one row. */
     public synchronized void damage(int row, UnaryOperator<byte[]> damage) {
         Row old = rows.get(row);
         rows.set(
@@ -161,7 +160,7 @@ public final class Disk {
                         damage.apply(old.bytes().clone())));
     }
 
-    /** The next write fails, and the replica then finds its journal damaged: it fails for good. */
+    /** Fails the next write. The replica then finds its journal damaged, and fails permanently. */
     public synchronized void breakForGood() {
         damage(
                 0,
@@ -172,7 +171,7 @@ public final class Disk {
         fail(1, Object.class);
     }
 
-    /** Ends when the batch is written and may be confirmed; fails when nothing was written. */
+    /** Completes when the batch is written and may be acknowledged; fails if nothing is written. */
     synchronized CompletableFuture<Void> write(
             List<PersistentRepr> batch, Serialization serialization) {
         if (holds(batch, held)) return healed.thenRun(() -> writeNow(batch, serialization));

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three nodes in this JVM that take a snapshot every ten entries, and of which one miscounts: its
- * log is that of the others, and its state is not.
+ * Three nodes in this JVM that take a snapshot every ten entries. One miscounts, so that its state
+ * diverges although its log is the same.
  */
 class DivergenceTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
 
-    /** Behind entry 10 and before entry 20, where states are compared next. */
+    /** After entry 10 and before entry 20, where states are compared next. */
     private static final long WRONG = 14;
 
     private static final int COMMANDS = 24;
@@ -74,14 +74,14 @@ class DivergenceTest {
 
     @Test
     @DisplayName("N11 a follower's state differs: it is found, quarantined, reported and rebuilt")
-    void aFollowerThatMiscountsIsCured() {
+    void aDivergentFollowerIsRebuilt() {
         MemoryChunks.Reception pieces = MemoryChunks.receive(disks.get(2).name(), 0);
         start(2);
         long sum = 1;
         while (sum < COMMANDS) {
-            // On a machine short of time it may be unknown: then it was done or not.
+            // On a slow machine the outcome may be unknown.
             boolean done = nodes.get(2).submit("1") instanceof Outcome.Done;
-            // Whoever is asked, the leader's home answers.
+            // The leader's local replica answers, whichever node receives the query.
             long read = nodes.get(2).get();
             assertThat(read).isBetween(done ? sum + 1 : sum, sum + 1);
             sum = read;
@@ -102,8 +102,8 @@ class DivergenceTest {
     }
 
     @Test
-    @DisplayName("N11 the state of the leader's home differs: it steps down, the others stay")
-    void aHomeThatMiscountsStepsDown() {
+    @DisplayName("N11 the leader's local replica diverges: it steps down, the others stay")
+    void aDivergentLeaderStepsDown() {
         start(0);
         int done = 1;
         for (int i = 2; i <= COMMANDS; i++) {
@@ -113,8 +113,8 @@ class DivergenceTest {
     }
 
     @Test
-    @DisplayName("N11 the home's state answers until a majority has reported its own: ADR 10")
-    void aHomeThatMiscountsAnswersUntilItIsFound() {
+    @DisplayName("N11 a divergent leader answers until a majority has reported its state: ADR 10")
+    void aDivergentLeaderAnswersUntilItIsDetected() {
         CompletableFuture<Void> late = new CompletableFuture<>();
         MemoryChunks.delaySnapshots(disks.get(1).name(), late);
         start(0);

@@ -19,9 +19,9 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * One release of a program whose state machine stands on pages of {@code docs}.
+ * One release of an application whose state machine is taken from pages in {@code docs}.
  *
- * @param name of the class
+ * @param name the name of the class
  */
 record DocumentedRelease(String name, String source) {
     private static final Path DOCS = Path.of("../docs/use");
@@ -45,7 +45,7 @@ record DocumentedRelease(String name, String source) {
     /**
      * The next release.
      *
-     * @param changes lines as a diff has them; an empty line is between two places
+     * @param changes lines in diff format; an empty line separates two hunks
      */
     DocumentedRelease changed(String changes) {
         String text = source;
@@ -67,7 +67,7 @@ record DocumentedRelease(String name, String source) {
     /**
      * Compiles it, and returns the class of its state machine.
      *
-     * @param directory of the classes, which other releases have not
+     * @param directory for the classes of this release only
      */
     Class<?> compile(Path directory) throws IOException {
         Path file = directory.resolve(name.substring(name.lastIndexOf('.') + 1) + ".java");
@@ -85,7 +85,7 @@ record DocumentedRelease(String name, String source) {
                 COMPILER.getTask(said, FILES, null, options, null, FILES.getJavaFileObjects(file))
                         .call();
         assertThat(done).as("%s\n%s", said, source).isTrue();
-        // Open for as long as the machine runs, and loads classes.
+        // Stays open, because the running state machine loads more classes.
         URLClassLoader loader = new URLClassLoader(new URL[] {directory.toUri().toURL()});
         try {
             return loader.loadClass(name);

@@ -9,20 +9,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Named among an actor system's extensions, it ends the first one that has it from its start on, as
- * one that found no cluster, and leaves the next ones alone.
+ * An extension that shuts down the first actor system that loads it, during its start, as if it had
+ * found no cluster. Later actor systems are not affected.
  */
 public final class EndingSystem extends ExtensionId<Extension> {
     private static final EndingSystem ONLY = new EndingSystem();
 
     private static final AtomicBoolean SPENT = new AtomicBoolean();
 
-    /** Until it is completed the end is under way; Akka waits for some seconds. */
+    /** The shutdown is held until this completes, or Akka's phase times out. */
     static final CompletableFuture<Done> OVER = new CompletableFuture<>();
 
     private EndingSystem() {}
 
-    /** Akka's way to it. */
+    /** Called by Akka. */
     public static EndingSystem getInstance() {
         return ONLY;
     }

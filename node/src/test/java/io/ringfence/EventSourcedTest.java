@@ -145,7 +145,7 @@ class EventSourcedTest {
     @Test
     @DisplayName("E3 what one release decided stays as it was when the next decides otherwise")
     @org.junit.jupiter.api.Order(Integer.MAX_VALUE) // it leaves the next release running
-    void itIsDecidedOnce() {
+    void aDecisionSurvivesAReleaseThatDecidesDifferently() {
         assertThat(submit(0, new Put("tea", 90)).orElseThrow()).isEqualTo(90);
         assertThat(submit(1, new Take("tea", 10)).orElseThrow()).isEqualTo(80);
         assertThat(failure(submit(2, new Put("tea", 30)))).isEqualTo("at most 100");
@@ -162,7 +162,7 @@ class EventSourcedTest {
     }
 
     @Test
-    void manyAtOnceAreDecidedOneAfterTheOther() {
+    void concurrentCommandsAreDecidedInSequence() {
         List<CompletionStage<Outcome<Long>>> all = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             all.add(stocks.get(i % 3).submit(new Put("salt", 1), TestNode.PATIENCE));

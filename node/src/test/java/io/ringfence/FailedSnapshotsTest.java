@@ -40,7 +40,7 @@ class FailedSnapshotsTest {
     private final List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
     private final List<TestNode> nodes = new ArrayList<>();
 
-    /** What the codec of a replica makes of states above {@link #readableMax}. */
+    /** How a replica's codec treats states above {@link #readableMax}. */
     private final Map<String, UnaryOperator<Long>> faults = new ConcurrentHashMap<>();
 
     private volatile long readableMax;

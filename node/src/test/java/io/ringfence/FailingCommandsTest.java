@@ -222,7 +222,7 @@ class FailingCommandsTest {
         "commands, checked, undeclared",
         "commands, huge, no xxx"
     })
-    void theCommandIsRejectedAndTheGroupGoesOn(String group, String command, String message) {
+    void theCommandIsRejectedAndTheGroupContinues(String group, String command, String message) {
         long sum = submit(group, "1").orElseThrow();
         assertThat(failure(submit(group, command)))
                 .startsWith(message)

@@ -22,7 +22,7 @@ class FailoverBoundTest {
     }
 
     @Test
-    void theProfilesKeepWhatTheyPromise() {
+    void theProfilesMeetTheirBounds() {
         assertThat(of("ringfence.profile = fast").endedMillis()).isLessThan(800);
         assertThat(of("ringfence.profile = fast").silentMillis()).isLessThanOrEqualTo(1_300);
         assertThat(of("").endedMillis()).isLessThan(1_000);
@@ -30,7 +30,7 @@ class FailoverBoundTest {
     }
 
     @Test
-    void aLeaseIsWaitedFor() {
+    void theBoundIncludesTheReadLease() {
         FailoverBound leased = of("ringfence.read-lease = 10 s");
         assertThat(leased.endedMillis() - leased.electedMillis()).isEqualTo(11_002);
         assertThat(leased.silentMillis()).isEqualTo(leased.endedMillis());
@@ -39,7 +39,7 @@ class FailoverBoundTest {
     }
 
     @Test
-    void aLongerPauseIsALongerSilence() {
+    void aLongerSilenceDelaysOnlyTheFailoverOfAnUnresponsiveLeader() {
         String longer = "ringfence.leader.silence = 13200 ms";
         assertThat(of(longer).silentMillis() - of("").silentMillis()).isEqualTo(10_000);
         assertThat(of(longer).endedMillis()).isEqualTo(of("").endedMillis());
@@ -49,9 +49,9 @@ class FailoverBoundTest {
                 .contains("unresponsive leader within");
     }
 
-    /** Replicas say for so long that they hear a leader. */
+    /** Replicas reject pre-votes for that long after the last heartbeat. */
     @Test
-    void nobodyIsMissedBeforeTheElectionTimeout() {
+    void theBoundIncludesTheElectionTimeout() {
         assertThat(of("ringfence.leader.election-timeout = 10 s").silentMillis())
                 .isEqualTo(of("ringfence.leader.silence = 10 s").silentMillis());
     }

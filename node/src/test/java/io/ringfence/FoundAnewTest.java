@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes in this JVM, of which two lost their disks. */
+/** Recovery of a group of three nodes in this JVM, two of which lost their disks. */
 class FoundAnewTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Local.FoundAnew COMMAND = new Local.FoundAnew("nonce");
@@ -84,8 +84,8 @@ class FoundAnewTest {
     }
 
     @Test
-    @DisplayName("§13.15 The group goes on from the disk that is left, under another id")
-    void theGroupGoesOnFromTheDiskThatIsLeft() {
+    @DisplayName("§13.15 The group recovers from the surviving disk, with a new id")
+    void theGroupRecoversFromTheSurvivingDisk() {
         String before = groupThatEnded();
         ReplicaState last = look();
         try (StoppedReplica r1 = open()) {
@@ -103,7 +103,7 @@ class FoundAnewTest {
     }
 
     @Test
-    @DisplayName("M21 the voters are those configured, whoever was removed before")
+    @DisplayName("M21 the configured voters vote again, even those that were removed")
     void theConfiguredVotersVoteAgain() {
         start();
         assertThat(nodes.get(0).done("1")).isEqualTo(1);
@@ -120,7 +120,7 @@ class FoundAnewTest {
     }
 
     @Test
-    void toLookAtAReplicaWritesNothing() {
+    void openingAReplicaWritesNothing() {
         groupThatEnded();
         int rows = left.rows("ringfence|counter|r1").size();
         ReplicaState state = look();
@@ -130,7 +130,7 @@ class FoundAnewTest {
     }
 
     @Test
-    void aWriteThatFailsIsToldAndMayBeTriedAgain() {
+    void aFailedWriteIsReportedAndCanBeRetried() {
         groupThatEnded();
         left.fail(1, Event.SetApart.class);
         try (StoppedReplica r1 = open()) {
@@ -142,10 +142,10 @@ class FoundAnewTest {
         }
     }
 
-    /** The last disks had five entries more than the one that is left. */
+    /** The lost disks had five more entries than the surviving one. */
     @Test
-    @DisplayName("What clients hold of entries that were lost is refused, or means nothing else")
-    void whatClientsHoldOfLostEntriesIsRefused() {
+    @DisplayName("Tokens and indexes of lost entries are rejected, or never reissued")
+    void tokensAndIndexesOfLostEntriesAreRejected() {
         groupThatEnded();
         long lost = look().log().lastId().index().value() + 5;
         long now = System.currentTimeMillis();

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Stands before a node, at the address that the others know, and takes their connections there. It
- * can end those on which nothing was ever said, as a machine in between might.
+ * A TCP proxy in front of a node, at the address that the other nodes know. It can close
+ * connections that never carried data, as a firewall might.
  */
 public final class Gate implements AutoCloseable {
     private final ServerSocket listener;
@@ -27,7 +27,7 @@ public final class Gate implements AutoCloseable {
         this.behind = behind;
     }
 
-    /** Before a node that is yet to start, with its {@link #settings}. */
+    /** Opens a gate for a node that will start with its {@link #settings}. */
     public static Gate open() {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -39,7 +39,7 @@ public final class Gate implements AutoCloseable {
         }
     }
 
-    /** Of the node behind it, which the others know by the gate's address. */
+    /** The settings with which the node advertises the gate's address. */
     public Config settings() {
         String settings =
                 """
@@ -52,7 +52,7 @@ public final class Gate implements AutoCloseable {
         return ConfigFactory.parseString(settings);
     }
 
-    /** The connections that are open, and on which nothing was said yet. */
+    /** The open connections that have not carried data yet. */
     List<Passage> silent() {
         return passages.stream().filter(passage -> !passage.spoken).toList();
     }
@@ -115,7 +115,7 @@ public final class Gate implements AutoCloseable {
         thread.start();
     }
 
-    /** A connection ends when either side does: that is what the copy was waiting for. */
+    /** The copy ends when either side closes the connection. */
     private static void runToTheEnd(Job job) {
         try {
             job.run();
@@ -124,7 +124,7 @@ public final class Gate implements AutoCloseable {
         }
     }
 
-    /** From now on nobody reaches the node. */
+    /** Makes the node unreachable. */
     @Override
     public void close() {
         try {

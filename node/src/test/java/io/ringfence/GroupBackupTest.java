@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The state of a group is read, part by part. */
+/** Reading a backup part by part. */
 class GroupBackupTest {
     private static final Duration WITHIN = Duration.ofSeconds(60);
 
@@ -40,9 +40,9 @@ class GroupBackupTest {
         return stage.toCompletableFuture().get(WITHIN.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** They read the same snapshot, and each asks for the next part before the other has it. */
+    /** The readers share one snapshot, and their requests overlap. */
     @Test
-    void manyReadOneStateAtTheSameTime() throws Exception {
+    void concurrentReadersShareOneSnapshot() throws Exception {
         var taken = (Outcome.Done<GroupBackup>) get(node.group().backup(WITHIN));
         List<GroupBackup> backups =
                 Stream.generate(() -> node.group().backup(taken.result().at().index(), WITHIN))
@@ -65,7 +65,7 @@ class GroupBackupTest {
     }
 
     @Test
-    void aReplicaWithoutTheStateSendsToAnother() throws Exception {
+    void aReplicaWithoutTheStateRejectsABackup() throws Exception {
         try (TestNode joining = TestNode.startJoining("r2", Disk.empty(), "r1")) {
             joining.join(node);
             assertThat(get(joining.group().backup(Index.of(1), Duration.ofMillis(100))))

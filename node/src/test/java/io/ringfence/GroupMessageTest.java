@@ -55,7 +55,7 @@ class GroupMessageTest {
     }
 
     @Test
-    void itTellsChanges() {
+    void itDeliversChanges() {
         node.done("2");
         node.done("3");
         TestProbe<Outcome<Changes<Long>>> probe = probe();
@@ -66,8 +66,8 @@ class GroupMessageTest {
     }
 
     @Test
-    @DisplayName("whoever has the answer of a write finds its change on the node that gave it")
-    void whatIsAnsweredIsSeen() {
+    @DisplayName("an acknowledged write is visible on the node that acknowledged it")
+    void anAcknowledgedWriteIsVisibleOnTheSameNode() {
         node.done("1");
         for (int i = 1; i <= 200; i++) {
             node.done("1");
@@ -83,7 +83,7 @@ class GroupMessageTest {
     }
 
     @Test
-    void itTellsWhetherTheGroupServes() {
+    void itReportsWhetherTheGroupServes() {
         node.done("1");
         TestProbe<ServingState> probe = probe();
         counter.tell(new GroupMessage.SubscribeServing<>(probe.getRef()));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster with Akka's resolver and default frame size runs, and takes replicas in. */
+/** Replicas join a running cluster that has Akka's resolver and default frame size. */
 @Tag("ci")
 class GuestClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -43,7 +43,7 @@ class GuestClusterTest {
             }
             """;
 
-    /** The log is cut soon, so that a new replica needs a snapshot. */
+    /** The log is compacted early, so that a new replica needs a snapshot. */
     private static final String REPLICA =
             """
             ringfence {
@@ -53,7 +53,7 @@ class GuestClusterTest {
             }
             """;
 
-    /** The largest that a command can have there, but for the rest of the command. */
+    /** The largest value that fits into a command in that cluster. */
     private static final byte[] LARGE = new byte[191 * 1024];
 
     @TempDir Path root;

@@ -76,7 +76,7 @@ class GuestGroupTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", RESOLVER})
-    void itNeedsNobodyWhoRemovesALostLeader(String provider) throws Exception {
+    void failoverDoesNotNeedDowning(String provider) throws Exception {
         Disk first = Disk.empty();
         startAll(first, provider, ConfigFactory.empty());
         for (int i = 1; i <= PAST_THE_LOG; i++) assertThat(nodes.get(1).done("1")).isEqualTo(i);
@@ -92,7 +92,7 @@ class GuestGroupTest {
 
         transfer("r1", nodes.get(0));
         nodes.get(0).close();
-        // A command could still go to the lost leader, with an outcome that nobody knows.
+        // A command could still go to the lost leader, and its outcome would be unknown.
         assertThat(nodes.get(1).get()).isEqualTo(sum);
         assertThat(nodes.get(1).done("1")).isEqualTo(sum + 1);
         assertThat(members(nodes.get(1))).as("nobody was removed").hasSize(4);
@@ -102,9 +102,9 @@ class GuestGroupTest {
         assertThat(nodes.get(0).done("1")).isEqualTo(sum + 2);
     }
 
-    /** As that of a pod that was moved: nothing refuses connections, and nothing answers. */
+    /** The old address is like that of a moved pod: it neither refuses nor responds. */
     @Test
-    void whoReturnsCountsWhileNobodyMissesTheOldAddress() throws Exception {
+    void aReplicaAtANewAddressLeadsBeforeItsOldMemberIsDowned() throws Exception {
         Disk first = Disk.empty();
         try (Gate gate = Gate.open()) {
             startAll(first, RESOLVER, gate.settings());
@@ -119,7 +119,7 @@ class GuestGroupTest {
 
     /** Akka's resolver delays singletons by {@code stable-after} when a member was removed. */
     @Test
-    void whoLeavesNeedNotWaitForTheOneBefore() {
+    void aLeavingNodeDoesNotWaitForThePreviousOne() {
         startAll(Disk.empty(), RESOLVER, ConfigFactory.empty());
         assertThat(nodes.get(1).done("1")).isEqualTo(1);
         nodes.forEach(node -> node.awaitMembersUp(3));
@@ -129,7 +129,7 @@ class GuestGroupTest {
         nodes.get(1).leave();
     }
 
-    /** Nobody becomes {@code Up} while a lost member is not downed. */
+    /** No member becomes {@code Up} until the lost member is downed. */
     private void assertLeadsBeforeItIsUp(Disk disk, String provider) throws Exception {
         TestNode back = start("r1", disk, provider).join(nodes.get(1));
         nodes.set(0, back);

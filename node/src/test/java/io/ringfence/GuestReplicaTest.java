@@ -36,11 +36,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replica in the cluster of an application, which finds and founds it by its own rules. */
+/** A replica in the cluster of an application that controls discovery and bootstrap. */
 class GuestReplicaTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** Nobody listens there. */
+    /** An address at which nothing listens. */
     private static final String AWAY = "akka://shop@127.0.0.1:1";
 
     @TempDir Path root;
@@ -87,7 +87,7 @@ class GuestReplicaTest {
     /** The application's singletons would run in each cluster. */
     @ParameterizedTest
     @ValueSource(strings = {"shared", "guest"})
-    void itFoundsNoClusterBesideTheFirstSeeds(String system) throws Exception {
+    void onlyTheFirstSeedBootstrapsACluster(String system) throws Exception {
         ActorTestKit waiting = ActorTestKit.create();
         TestProbe<Void> probe = waiting.createTestProbe();
         Set<ActorSystem<?>> begun = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -110,7 +110,7 @@ class GuestReplicaTest {
         } finally {
             waiting.shutdownTestKit();
         }
-        // In Akka only the first seed of a node's list founds a cluster.
+        // In Akka only the first seed of a node's list bootstraps a cluster.
         assertThat(begun)
                 .extracting(
                         each -> each.settings().config().getStringList("akka.cluster.seed-nodes"))
@@ -196,9 +196,9 @@ class GuestReplicaTest {
         }
     }
 
-    /** Artery would drop it whenever another replica asks for it. */
+    /** Artery would drop such a message whenever another replica requests it. */
     @Test
-    void itDoesNotStartWithWhatItCouldNotSend() throws Exception {
+    void itDoesNotStartWithDataThatExceedsTheFrameSize() throws Exception {
         String guest =
                 "ringfence.actor-system = guest, akka.actor.provider = cluster,"
                         + " akka.cluster.seed-nodes = [\""

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What a replica changes of the settings of the actor system that it is a guest in. */
+/** The settings that a guest replica changes in the application's actor system. */
 class GuestSettingsTest {
-    /** By the roles nodes find replicas; the check keeps out nodes that would break the group. */
+    /** Nodes find replicas by their roles. The join check rejects incompatible nodes. */
     static final String[] ADDED = {
         "akka.cluster.configuration-compatibility-check.checkers.ringfence", "akka.cluster.roles"
     };
@@ -50,7 +50,7 @@ class GuestSettingsTest {
     }
 
     @Test
-    void onlyRolesAndTheCheckAtJoiningAreAdded() {
+    void onlyRolesAndTheJoinCheckAreAdded() {
         Config application = ConfigFactory.parseString(APPLICATION);
         Config before = ConfigFactory.load(application);
         Config after =

@@ -17,11 +17,11 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A node with a new disk makes a cluster of its own, beside the one in which its group lives. */
+/** A node with a new disk forms its own cluster, beside the cluster that has its group. */
 class HeldFoundingTest {
     @Test
-    @DisplayName("M15 no group is founded while a node in another cluster has one of that name")
-    void aGroupElsewhereHoldsTheFounding() {
+    @DisplayName("M15 no group is bootstrapped while another cluster has one of that name")
+    void aGroupInAnotherClusterBlocksTheBootstrap() {
         try (TestNode there = TestNode.start("r2", Disk.empty(), new Counter(false), "r2");
                 TestNode here = TestNode.start("r1", Disk.empty(), new Counter(false), "r1")) {
             there.join(there);
@@ -37,9 +37,9 @@ class HeldFoundingTest {
         }
     }
 
-    /** The application says who is a member of its cluster. */
+    /** The application controls the membership of its cluster. */
     @Test
-    void aGuestFoundsNothingThereEitherAndStays() {
+    void aGuestDoesNotBootstrapEitherAndStaysInItsCluster() {
         Config guest =
                 ConfigFactory.parseString(
                         "ringfence.actor-system = guest, akka.actor.provider = cluster");

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** A group that is well, and has nothing to do. */
+/** A healthy, idle group. */
 @Tag("ci")
 class IdleGroupTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Config DEFAULT =
             ConfigFactory.parseString("ringfence { profile = default, leader.silence = 4 s }");
 
-    /** Twice the time after which a silent leader is replaced. */
+    /** Twice the time after which an unresponsive leader is replaced. */
     private static final Duration LONG = Duration.ofSeconds(8);
 
     private final Logger leaders = (Logger) LoggerFactory.getLogger(LeaderActor.class);
@@ -42,9 +42,9 @@ class IdleGroupTest {
         TestNode.closeAll(nodes);
     }
 
-    /** Neither a leader that is started in vain, nor a warning. */
+    /** No redundant leader is started, and no warning is logged. */
     @Test
-    void keepsItsLeaderAndSaysNothing() {
+    void anIdleGroupKeepsItsLeaderAndLogsNothing() {
         for (String voter : VOTERS) {
             nodes.add(TestNode.start(voter, Disk.empty(), new Counter(), DEFAULT, VOTERS));
         }

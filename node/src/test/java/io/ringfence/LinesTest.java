@@ -18,13 +18,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes, to each of which the others keep a silent connection, through a gate. */
+/** Three nodes that keep idle connections to one another, through a {@link Gate}. */
 @Tag("ci")
 class LinesTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final int ROUNDS = 10;
 
-    /** Heartbeats tell nothing within the time that a test has. */
+    /** The failure detector does not fire within the duration of a test. */
     private static final Config NO_HEARTBEATS =
             ConfigFactory.parseString(
                     "akka.cluster.failure-detector.acceptable-heartbeat-pause = 60 s");
@@ -57,7 +57,7 @@ class LinesTest {
         gates.forEach(Gate::close);
     }
 
-    /** Two lines to each node, none of them among the old ones. */
+    /** Waits for two new connections to each node. */
     private void awaitLines(Set<Passage> old) {
         nodes.get(0)
                 .serving()
@@ -89,7 +89,7 @@ class LinesTest {
     }
 
     @Test
-    void linesThatCloseWhileTheProcessLivesDownNobody() {
+    void closedConnectionsToALiveProcessDownNoNode() {
         List<TestProbe<ClusterEvent.ClusterDomainEvent>> losses =
                 nodes.stream().map(this::losses).toList();
         for (int round = 0; round < ROUNDS; round++) {
@@ -103,7 +103,7 @@ class LinesTest {
     }
 
     @Test
-    void garbageCollectionClosesNoLine() {
+    void garbageCollectionClosesNoConnection() {
         Set<Passage> lines = lines();
         System.gc();
         assertThat(nodes.get(1).done("2")).isEqualTo(3);

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * r1 is killed, returns at its address, and founds a cluster because nobody answered in time. The
- * leader serves it, for the member that r1 was is still in the leader's cluster. That member stays
- * unreachable until r1 joins, and with one more loss Akka's resolver downs everybody.
+ * r1 is killed, restarts at its address, and bootstraps a cluster because no seed responded in
+ * time. The leader replicates to it, because r1's old member is still in the leader's cluster. That
+ * member stays unreachable until r1 joins, and after one more loss Akka's resolver downs all nodes.
  */
 @Tag("ci")
 class LoneFounderTest {
@@ -33,8 +33,8 @@ class LoneFounderTest {
                     .withFallback(TestSettings.QUICK_CLUSTER);
 
     @Test
-    @DisplayName("G1 a node leaves a cluster that nobody else joined, although a leader serves it")
-    void itLeavesAtOnce() {
+    @DisplayName("G1 a node leaves a cluster that no other joined, although a leader serves it")
+    void aNodeLeavesAClusterThatNoOtherNodeJoined() {
         Disk disk = Disk.empty();
         try (TestNode r1 = start("r1", disk, RESOLVER);
                 TestNode r2 = start("r2", Disk.empty(), RESOLVER);

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Run by hand only ({@code docs/internals/testing.md}): so many writes of 100 bytes to 10,000 keys
- * of a group of one, and the size of its database meanwhile; prints figures.
+ * Run by hand only ({@code docs/internals/testing.md}). Writes many values of 100 bytes to 10,000
+ * keys in a group of one replica, and prints the size of its database meanwhile.
  */
 @EnabledIfSystemProperty(named = "history.writes", matches = "\\d+")
 class LongHistoryTest {
@@ -54,7 +54,7 @@ class LongHistoryTest {
 
     @TempDir Path temporary;
 
-    /** In bytes: the tables with their indexes, and the server's log of writes beside them. */
+    /** In bytes: the tables with their indexes, and the server's write-ahead log. */
     private record Sizes(long tables, long log) {}
 
     @Test
@@ -114,9 +114,7 @@ class LongHistoryTest {
         return system;
     }
 
-    /**
-     * Always as many under way; each must be done, but those that come before there is a leader.
-     */
+    /** Keeps a fixed number of writes in flight. Once there is a leader, each must succeed. */
     private static void put(
             GroupHandle<RegistryCommand, RegistryReply> registry, long from, long to) {
         Deque<CompletableFuture<Outcome<RegistryReply>>> underWay = new ArrayDeque<>();

@@ -15,9 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A program in one jar, which was made of several and kept only some of the libraries' defaults.
- */
+/** An application in a fat jar that lost some libraries' {@code reference.conf}. */
 class LostDefaultsTest {
     private static final Config REPLICA = ConfigFactory.parseString("ringfence.replica = r1");
 

@@ -30,7 +30,7 @@ class LostDoorTest {
     /** No outcome in this test is due to a deadline. */
     private static final Duration NEVER = Duration.ofHours(1);
 
-    /** With what {@code docs/use/existing-cluster.md} has members with a replica set. */
+    /** With the settings that {@code docs/use/existing-cluster.md} gives for replica nodes. */
     private static final Config RESOLVER =
             ConfigFactory.parseString(
                             """

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The disk of a replica is put back from an old copy, so that the group loses what was done. */
+/** A replica's disk is restored from an old copy, so that the group loses committed entries. */
 class LostEntriesTest {
     private static final Config NO_SNAPSHOTS =
             ConfigFactory.parseString("ringfence.snapshots { every-entries = 0, every-size = 0 }");
@@ -32,8 +32,8 @@ class LostEntriesTest {
     }
 
     @Test
-    @DisplayName("Who returns with fifty committed entries keeps them, and says what was lost")
-    void whoHasWhatTheGroupLostKeepsIt() {
+    @DisplayName("A replica that returns with fifty lost commits keeps them, and reports the loss")
+    void aReplicaKeepsCommittedEntriesThatTheGroupLost() {
         Disk first = Disk.empty();
         Disk second = Disk.empty();
         Disk third = Disk.empty();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that end without a word, where heartbeats tell nothing in the time that a test has. */
+/** Nodes that crash, with a failure detector that does not fire during a test. */
 class LostNodeTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final String NO_HEARTBEATS =
@@ -53,7 +53,7 @@ class LostNodeTest {
         Failover failover =
                 nodes.get(1).status().lastFailover().or(nodes.get(2).status()::lastFailover).get();
         assertThat(failover.lost()).isEqualTo("r1");
-        // Nobody waits until it is downed and removed.
+        // The election does not wait for the node to be downed and removed.
         Set<Failover.Phase> phases = EnumSet.allOf(Failover.Phase.class);
         phases.removeAll(Set.of(Failover.Phase.DECIDED, Failover.Phase.REMOVED));
         assertThat(failover.millis()).containsOnlyKeys(phases);
@@ -61,7 +61,7 @@ class LostNodeTest {
     }
 
     @Test
-    void aFollowersLossIsNoFailoverOfALaterEpoch() {
+    void aLostFollowerIsNotReportedAsAFailover() {
         nodes.get(2).close();
         nodes.get(0).awaitMembersUp(2);
         assertThat(nodes.get(0).group().newEpoch(TestNode.PATIENCE).toCompletableFuture().join())
@@ -69,9 +69,9 @@ class LostNodeTest {
         assertThat(nodes.get(0).status().lastFailover()).isEmpty();
     }
 
-    /** One of three is no quorum: it stays, and removes who is gone, lest nobody can come back. */
+    /** The last node has no quorum, but stays and removes lost members so that they can rejoin. */
     @Test
-    void whoeverComesBackIsLetInByTheLastOne() {
+    void theLastNodeLetsRestartedNodesRejoin() {
         nodes.get(1).close();
         nodes.get(0).awaitMembersUp(2);
         nodes.get(2).close();

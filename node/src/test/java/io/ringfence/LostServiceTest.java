@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A member without a replica, with nothing of ours in its configuration but the downing. */
+/** A member without a replica, which uses only Ringfence's downing provider. */
 @Tag("ci")
 class LostServiceTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
@@ -63,7 +63,7 @@ class LostServiceTest {
     }
 
     @Test
-    void theVotersDownAServiceThatEndedWithoutAWord() {
+    void theVotersDownACrashedService() {
         ActorSystem<Void> service = ActorSystem.create(Behaviors.empty(), "test", service());
         Cluster.get(service)
                 .manager()

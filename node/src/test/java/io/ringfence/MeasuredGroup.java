@@ -52,7 +52,7 @@ final class MeasuredGroup<C, R> implements AutoCloseable {
         clients.shutdown();
     }
 
-    /** Asks at each node in turn, with so many requests under way. */
+    /** Sends requests to the nodes round-robin, with that many in flight. */
     double perSecond(int outstanding, Function<GroupHandle<C, R>, CompletionStage<Outcome<R>>> take)
             throws InterruptedException {
         long begun = System.nanoTime();

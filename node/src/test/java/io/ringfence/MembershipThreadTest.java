@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Nodes whose actor system is theirs alone, with one thread for actors, as on two processors. */
+/** Nodes with a dedicated actor system that has one thread for actors, as on two CPUs. */
 class MembershipThreadTest {
     private static final String[] VOTERS = {"r1", "r2"};
     private static final int THREADS = 2;

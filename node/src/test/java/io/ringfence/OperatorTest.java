@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes in this JVM, of which none leaves the cluster when the leader moves. */
+/** Leadership transfers among three nodes in this JVM, none of which leaves the cluster. */
 class OperatorTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Duration WITHIN = Duration.ofSeconds(60);
@@ -46,7 +46,7 @@ class OperatorTest {
         return TestNode.start(VOTERS[i], disks.get(i), new Counter(), VOTERS);
     }
 
-    /** It ends without a word. */
+    /** Crashes the node. */
     private void lose(int i) {
         nodes.get(i).close();
         nodes.get(0).awaitMembersUp(2);
@@ -69,7 +69,7 @@ class OperatorTest {
         return nodes.get(i).status().phase().filter("SERVING"::equals).isPresent();
     }
 
-    /** The cluster as one node has it. A process that comes back is another member. */
+    /** The members as one node sees them. A restarted process is a different member. */
     private Map<UniqueAddress, MemberStatus> members() {
         Map<UniqueAddress, MemberStatus> members = new HashMap<>();
         for (Member member : Cluster.get(nodes.get(0).system()).state().getMembers()) {
@@ -102,7 +102,7 @@ class OperatorTest {
     }
 
     @Test
-    @DisplayName("F16 a promote, asked at any node: the next epoch is durable on a quorum")
+    @DisplayName("F16 a promote at any node: the next epoch is durable on a quorum")
     void aPromoteIsDurableOnAQuorum() {
         EntryId fence = done(nodes.get(2).group().newEpoch(WITHIN).toCompletableFuture().join());
         long epoch = fence.epoch().value();
@@ -115,7 +115,7 @@ class OperatorTest {
     }
 
     @Test
-    void aStepDownMovesTheLeaderAndNobodyLeaves() {
+    void aStepDownMovesTheLeaderAndNoNodeLeaves() {
         Map<UniqueAddress, MemberStatus> before = members();
         long epoch = nodes.get(0).status().term();
         EntryId ended = done(nodes.get(2).group().stepDown(WITHIN).toCompletableFuture().join());
@@ -127,14 +127,14 @@ class OperatorTest {
     }
 
     @Test
-    void aTransferMovesTheLeaderToAnyNodeAndNobodyLeaves() {
+    void aTransferMovesTheLeaderToAnyNodeAndNoNodeLeaves() {
         Map<UniqueAddress, MemberStatus> before = members();
         for (int to : new int[] {2, 1, 0}) {
             long epoch = nodes.get(to).status().term();
             EntryId fence = done(transfer(2, VOTERS[to]));
             assertThat(fence.epoch().value()).isGreaterThan(epoch);
             assertThat(leader()).isEqualTo(to);
-            // Asked again: it is done already.
+            // A repeated request finds the transfer done.
             assertThat(done(transfer(1, VOTERS[to]))).isEqualTo(fence);
         }
         assertThat(nodes.get(2).done("2")).isEqualTo(3);

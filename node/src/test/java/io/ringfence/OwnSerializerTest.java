@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A group whose commands and replies are written by a serializer of its user's. */
+/** A group whose commands and replies use the application's Akka serializer. */
 class OwnSerializerTest {
     private final Disk disk = Disk.empty();
     private TestNode node;
@@ -30,17 +30,17 @@ class OwnSerializerTest {
 
     /** Commands and queries of a pair of scales. */
     sealed interface Post {
-        /** Puts something on. */
+        /** Adds a weight. */
         record Put(int grams) implements Post {}
 
-        /** Asks what is on. */
+        /** Reads the total weight. */
         record Weigh() implements Post {}
     }
 
-    /** What is on. */
+    /** The total weight. */
     record Weight(int grams) {}
 
-    /** The user's, as Akka makes it by its configuration. */
+    /** The application's serializer, which Akka creates from the configuration. */
     static final class Posts extends SerializerWithStringManifest {
         @Override
         public int identifier() {
@@ -72,7 +72,7 @@ class OwnSerializerTest {
         }
     }
 
-    /** The machine, which is made with the codec of its actor system. */
+    /** The state machine, created with the codec of its actor system. */
     private record Scales(Codec<Post, Weight> codec)
             implements StateMachine<Integer, Post, Weight> {
         @Override

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class PausedNodeTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
 
-    /** What a test waits for cannot be the end of a margin or of a request that is this long. */
+    /** So long that no test can pass because a margin or a request timed out. */
     private static final Duration NEVER = Duration.ofHours(1);
 
     private static final Config SETTINGS =
@@ -168,7 +168,7 @@ class PausedNodeTest {
         assertThat(done(client(service).query("get", NEVER))).isEqualTo(1);
     }
 
-    /** A failure detector that never hears the address which ends with the setting "missed". */
+    /** A failure detector that drops the heartbeats of the address that ends with "missed". */
     public static final class MissesOneNode extends PhiAccrualFailureDetector {
         private final String missed;
 
@@ -278,7 +278,7 @@ class PausedNodeTest {
         }
     }
 
-    /** It may never be told that it was downed. Then it finds that the others are not paused. */
+    /** A downed node may never be notified. It then finds that the others are not paused. */
     private void assertLeaves(TestNode downed, String... voters) {
         List<HostPort> seeds = nodes.stream().map(TestNode::address).toList();
         NodePlace place =

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A new epoch on demand, of a group of one replica, whose quorum is its own disk. */
+/** A new epoch on demand, in a group of one replica, whose quorum is its own disk. */
 class PromoteTest {
     private static final Duration SOON = Duration.ofSeconds(2);
 
@@ -50,7 +50,7 @@ class PromoteTest {
         }
     }
 
-    /** What its replica remembers, while it is in no cluster and nobody leads. */
+    /** The replica's durable state, read without a cluster or a leader. */
     private ReplicaStatus afterAKill() {
         node.close();
         disk.heal();
@@ -95,8 +95,8 @@ class PromoteTest {
     }
 
     @Test
-    @DisplayName("F16 when the journal hangs over the fence entry: an error, and it does not lead")
-    void withoutItsFenceTheNewEpochIsNotServed() {
+    @DisplayName("F16 when the journal hangs on the no-op entry: an error, and it does not lead")
+    void anEpochDoesNotServeWithoutItsNoOpEntry() {
         node.join(node).done("1");
         disk.hold(Event.EntriesAppended.class);
         assertThat(promote(SOON)).isInstanceOf(Outcome.Unknown.class);
@@ -107,7 +107,7 @@ class PromoteTest {
     }
 
     @Test
-    void whereNobodyServesItWaitsNoLongerThanItsDeadline() {
+    void withoutALeaderTheRequestFailsAtItsDeadline() {
         Outcome<EntryId> outcome = promote(Duration.ofMillis(100));
         assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
         assertThat(((Outcome.Rejected<EntryId>) outcome).rejection())

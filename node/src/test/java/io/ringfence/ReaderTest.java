@@ -23,7 +23,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** A replica that is only read from. */
+/** A read-only replica. */
 class ReaderTest {
     private static TestNode start(String replica, String... voters) {
         return TestNode.start(replica, Disk.empty(), new Counter(false), voters);
@@ -31,7 +31,7 @@ class ReaderTest {
 
     @Test
     @DisplayName("M17 a reader has the state, never votes, and never leads")
-    void aReaderIsReadFrom() {
+    void aReadOnlyReplicaServesReads() {
         try (TestNode first = start("r1", "r1");
                 TestNode second = TestNode.startReading("r2", Disk.empty(), "r1")) {
             first.join(first).awaitMembersUp(1);
@@ -54,8 +54,8 @@ class ReaderTest {
     }
 
     @Test
-    @DisplayName("A voter whose node is started as a reader ends, and says what to do")
-    void aVoterIsNoReader() {
+    @DisplayName("A voter that is started as a reader shuts down, and names the remedy")
+    void aVoterCannotStartAsAReadOnlyReplica() {
         Disk disk = Disk.empty();
         Logger groups = (Logger) LoggerFactory.getLogger(GroupActor.class);
         ListAppender<ILoggingEvent> errors = new ListAppender<>();
@@ -97,7 +97,7 @@ class ReaderTest {
     }
 
     @Test
-    void aReaderHasNoRoleOfThoseThatVote() {
+    void aReadOnlyReplicaLacksTheVotersClusterRole() {
         Config asked =
                 ConfigFactory.parseString(
                         "ringfence { replica = r4, reader = on }, akka.cluster.roles ="

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Reads of each consistency, at three nodes in this JVM whose leader answers by lease. */
+/** Reads of each consistency, on three nodes in this JVM with read leases. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReadsTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
@@ -63,7 +63,7 @@ class ReadsTest {
 
     @Test
     @Order(1)
-    @DisplayName("C6 whoever read or wrote an entry finds it at any node")
+    @DisplayName("C6 a client that read or wrote an entry finds it at any node")
     void anEntryIsSeenAtAnyNode() {
         for (int i = 0; i < 30; i++) {
             EntryId entry = written(NODES.get(i % 3));
@@ -75,7 +75,7 @@ class ReadsTest {
 
     @Test
     @Order(2)
-    void aLeaseReadSeesAllThatIsDoneWhoeverIsAsked() {
+    void aLeaseReadAtAnyNodeSeesAllCompletedWrites() {
         for (TestNode node : NODES) {
             EntryId entry = written(NODES.get(0));
             Outcome.Done<Long> read = read(node, Consistency.LEASE);
@@ -103,8 +103,8 @@ class ReadsTest {
 
     @Test
     @Order(3)
-    @DisplayName("C6 without a leader a replica answers what it has, which grows older")
-    void aReplicaAloneAnswersWhatItHas() {
+    @DisplayName("C6 without a leader a replica serves local reads, whose age grows")
+    void anIsolatedReplicaServesLocalReads() {
         EntryId entry = written(NODES.get(0));
         read(NODES.get(2), Consistency.atLeast(entry));
         TestNode.closeAll(NODES.subList(0, 2));

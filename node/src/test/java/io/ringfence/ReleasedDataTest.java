@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A data directory that the release wrote opens whole: its journal, Akka's snapshot in it, chunks
- * of the machine's snapshots, and the state of each machine. With {@code -Drewrite} it is written
- * anew, as for a release.
+ * A data directory that the release wrote opens completely: its journal, Akka's snapshot, the
+ * snapshot chunks, and the state of each state machine. {@code -Drewrite} regenerates the data, as
+ * for a release.
  */
 class ReleasedDataTest {
     private static final Path DATA = Path.of("src/test/resources/released/data.sql");
@@ -40,7 +40,7 @@ class ReleasedDataTest {
     private static final ReplicaId REPLICA = ReplicaId.of("r1");
     private static final String EXPECTED = "-- expected ";
 
-    /** Enough for two snapshots of the state, of which the log was cut behind the first. */
+    /** Enough for two snapshots, with the log compacted up to the first. */
     private static final int WRITES = 50;
 
     private static final int KEYS = 20;

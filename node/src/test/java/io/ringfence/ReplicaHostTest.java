@@ -61,14 +61,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group of one replica, in which whatever is lost has to come from its own disk. */
+/** A group of one replica, which can recover only from its own disk. */
 class ReplicaHostTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir Path root;
 
     @Test
-    void itGoesOnWhenItIsDownedAndWhenItsDatabaseDies() throws Exception {
+    void itRecoversWhenItIsDownedAndWhenItsDatabaseDies() throws Exception {
         Config settings = settings();
         try (var counter = start("r1", settings)) {
             assertThat(value(counter.submit(new Add(3), PATIENCE))).isEqualTo(3);
@@ -92,7 +92,7 @@ class ReplicaHostTest {
     }
 
     @Test
-    void itTellsItsStatusWhileItStartsAndRejectsRequestsOnceItIsClosed() throws Exception {
+    void itReportsItsStatusWhileItStartsAndRejectsRequestsOnceItIsClosed() throws Exception {
         Config hasty = ConfigFactory.parseString("ringfence.status-timeout = 1 ms");
         var counter = start("r1", hasty.withFallback(settings()));
         try (counter) {
@@ -164,7 +164,8 @@ class ReplicaHostTest {
      */
     @Test
     @Tag("ci")
-    void itGoesOnWhenItsActorSystemEndsWhileItStartsAndLeavesNoConnections() throws Exception {
+    void anActorSystemThatTerminatesDuringStartupIsReplacedAndLeaksNoConnections()
+            throws Exception {
         ActorTestKit waiting = ActorTestKit.create();
         TestProbe<Void> probe = waiting.createTestProbe();
         Set<Object> begun = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -190,7 +191,7 @@ class ReplicaHostTest {
     }
 
     @Test
-    void itGoesOnWhenItIsReadyWhileItsActorSystemEnds() throws Exception {
+    void requestsWaitForTheNextActorSystemIfTheFirstIsTerminating() throws Exception {
         Config ending =
                 ConfigFactory.parseString(
                         "akka.actor.typed.extensions = [io.ringfence.EndingSystem]");
@@ -202,10 +203,10 @@ class ReplicaHostTest {
         }
     }
 
-    /** What is asked before waits through the end of the actor system that found no cluster. */
+    /** An early request outlives the actor system that found no cluster. */
     @Test
     @Tag("ci")
-    void itFoundsTheClusterWhenTheFirstSeedIsAway() throws Exception {
+    void itBootstrapsTheClusterWhenTheFirstSeedIsDown() throws Exception {
         Config own = settings();
         List<String> seeds = new ArrayList<>(List.of("akka://ringfence@127.0.0.1:1"));
         seeds.addAll(own.getStringList("akka.cluster.seed-nodes"));
@@ -228,7 +229,7 @@ class ReplicaHostTest {
     }
 
     @Test
-    void whatWaitsIsRejectedWhenItCloses() throws Exception {
+    void pendingRequestsAreRejectedOnClose() throws Exception {
         var group = Group.of("counter", AtomicCounter.machine()).withVoters("r1", "r2", "r3");
         Config r1 = ConfigFactory.parseString("ringfence.replica = r1").withFallback(settings());
         CompletionStage<Outcome<CounterReply>> write;
@@ -238,7 +239,7 @@ class ReplicaHostTest {
         assertThat(write).succeedsWithin(PATIENCE).isInstanceOf(Outcome.Rejected.class);
     }
 
-    /** Others that listen are likely to have a cluster, and to be slow only. */
+    /** Seeds that accept connections probably have a cluster, and are only slow. */
     @Test
     void theFirstSeedWaitsLongerForOthersThatListen() throws Exception {
         try (ServerSocket r2 = new ServerSocket(0, 9, InetAddress.getLoopbackAddress());
@@ -278,14 +279,14 @@ class ReplicaHostTest {
     }
 
     @Test
-    void aReplicaThatIsNoVoterIsRefused() {
+    void aReplicaThatIsNotAVoterIsRejected() {
         assertThatThrownBy(() -> start("r2", settings()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("r2");
     }
 
     @Test
-    void whoNamesNoReplicaIsToldHow() {
+    void aMissingReplicaIdNamesTheSetting() {
         var group = Group.of("counter", AtomicCounter.machine()).withVoters("r1");
         Path data = root.resolve("data");
         assertThatThrownBy(() -> ReplicaHost.start(group, data, settings()))
@@ -294,9 +295,9 @@ class ReplicaHostTest {
         assertThat(data).doesNotExist();
     }
 
-    /** Its own actors use the group as any service does, also after the node was downed. */
+    /** The application's actors use the group like any service, also after the node was downed. */
     @Test
-    void aProgramCanBringItsActorSystem() throws Exception {
+    void anApplicationCanSupplyItsActorSystem() throws Exception {
         try (var counter = shop("shop").start()) {
             ActorSystem<?> first = counter.system();
             assertThat(value(fromInside(first))).isEqualTo(1);
@@ -312,7 +313,7 @@ class ReplicaHostTest {
     }
 
     @Test
-    void aProgramCanBringItsDatabase() throws Exception {
+    void anApplicationCanSupplyItsDatabase() throws Exception {
         ReplicaId replica = ReplicaId.of("r1");
         try (DataDirectory elsewhere = DataDirectory.open(root.resolve("db"), "any", replica)) {
             EmbeddedPostgres server = EmbeddedPostgres.start(elsewhere);
@@ -348,9 +349,9 @@ class ReplicaHostTest {
                 .submit(new Add(1), PATIENCE);
     }
 
-    /** It would look for its cluster for ever. */
+    /** Such a node would look for its cluster forever. */
     @Test
-    void anActorSystemWithAnotherNameThanItsSeedsIsRefused() throws Exception {
+    void anActorSystemWithAnotherNameThanItsSeedsIsRejected() throws Exception {
         var shop = shop("market");
         assertThatThrownBy(shop::start)
                 .isInstanceOf(StartupException.class)
@@ -396,7 +397,7 @@ class ReplicaHostTest {
         }
     }
 
-    /** There is no cluster to be found, and no time to look for one. */
+    /** Settings with which the search for a cluster times out at once. */
     private static Config nobody() {
         return ConfigFactory.parseString(
                 """
@@ -425,14 +426,14 @@ class ReplicaHostTest {
         return ProcessHandle.allProcesses().filter(this::isOurs).count();
     }
 
-    /** Those that wait for the database, two for each actor system; and what keeps connections. */
+    /** Counts the chunk store's threads, of which each actor system has two. */
     private static long threads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("ringfence-chunks"))
                 .count();
     }
 
-    /** The server's first process names its directory. */
+    /** The postmaster's command line contains its data directory. */
     private boolean isOurs(ProcessHandle process) {
         String line = process.info().commandLine().orElse("");
         return line.contains("postgres") && line.contains(root.toString());

@@ -11,7 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster with Akka's Split Brain Resolver, which runs already when it gets a replica. */
+/** A replica joins a running cluster that uses Akka's Split Brain Resolver. */
 class ResolverClusterTest {
     private static final Config RESOLVER =
             ConfigFactory.parseString(

@@ -32,7 +32,7 @@ class RingfenceConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"default", "fast"})
-    void everyProfileIsWhole(String profile) {
+    void everyProfileIsComplete(String profile) {
         Config config = load("ringfence.profile = " + profile);
         Settings settings = Settings.of(config);
         assertThat(settings.replica().name()).isEqualTo("r1");
@@ -60,7 +60,7 @@ class RingfenceConfigTest {
         assertThat(settings.replyBytesMax() + 65_536L).isLessThanOrEqualTo(frame);
     }
 
-    /** Its application decides when to give up. A node of Ringfence alone may found the cluster. */
+    /** A guest's application decides when to give up. A standalone node may bootstrap instead. */
     @Test
     void aNodeInAnApplicationsClusterWaitsForIt() {
         String patience = "akka.cluster.shutdown-after-unsuccessful-join-seed-nodes";
@@ -69,7 +69,7 @@ class RingfenceConfigTest {
     }
 
     @Test
-    void whatTheProgramSaysWinsOverTheProfile() {
+    void theApplicationsSettingsOverrideTheProfile() {
         Settings settings =
                 Settings.of(load("ringfence { profile = fast, leader.heartbeat = 40 ms }"));
         assertThat(settings.leader().heartbeatMillis()).isEqualTo(40);
@@ -88,7 +88,7 @@ class RingfenceConfigTest {
     }
 
     @Test
-    void aProfileThatIsNoneIsNamed() {
+    void anUnknownProfileIsNamed() {
         assertThatThrownBy(() -> load("ringfence.profile = slow"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("slow");
@@ -101,7 +101,7 @@ class RingfenceConfigTest {
     }
 
     @Test
-    void earlierNamesOfSettingsStillCount() {
+    void earlierNamesOfSettingsStillApply() {
         Config earlier =
                 ConfigFactory.parseString("ringfence { replica = r1, downing.look = 70 ms }");
         assertThat(RingfenceConfig.load(earlier).getDuration("ringfence.downing.interval"))

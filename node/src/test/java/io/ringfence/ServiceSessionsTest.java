@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Sessions that end before their time, most of them in a group that has one at a time. */
+/** Sessions that are closed before they expire, mostly in a group that allows only one. */
 class ServiceSessionsTest {
     private static final Codec<String, Long> CODEC = new Counter(false).codec();
 
@@ -71,7 +71,7 @@ class ServiceSessionsTest {
     }
 
     @Test
-    void aServiceThatStopsLeavesItsRoomToTheNext() {
+    void aServiceThatStopsFreesItsSession() {
         for (int i = 0; i < 3; i++) {
             ActorSystem<Void> service = service();
             try {
@@ -98,9 +98,9 @@ class ServiceSessionsTest {
         assertThat(node.get()).isEqualTo(3);
     }
 
-    /** As a service meets it that opens a session in each of its actors. */
+    /** This happens to a service that opens a session in each of its actors. */
     @Test
-    void whoOpensTooManySessionsIsToldToShareOne() {
+    void tooManySessionsAreRejectedWithAdviceToShareOne() {
         ActorSystem<Void> service = service();
         try {
             GroupClient<String, Long> counter = counter(service);
@@ -136,7 +136,7 @@ class ServiceSessionsTest {
         }
     }
 
-    /** Of a group of three; those that have a disk here run. */
+    /** Starts those replicas of a group of three that have a disk here. */
     private static final class Nodes implements AutoCloseable {
         private static final String[] VOTERS = {"r1", "r2", "r3"};
 

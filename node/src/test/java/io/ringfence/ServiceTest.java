@@ -93,7 +93,7 @@ class ServiceTest {
     }
 
     @Test
-    void aSessionIsClosedByWhateverNode() {
+    void anyNodeCanCloseASession() {
         startNodes(VOTERS);
         for (TestNode node : nodes) {
             node.awaitMembersUp(VOTERS.length);
@@ -102,7 +102,7 @@ class ServiceTest {
         }
     }
 
-    /** False while the leader has not seen yet that all nodes know how. */
+    /** False until the leader has seen that all nodes support closing sessions. */
     private static boolean closes(TestNode node) {
         GroupHandle<String, Long> group = node.group();
         EntryId session = result(group.openSession(TestNode.PATIENCE).toCompletableFuture()).id();
@@ -115,7 +115,7 @@ class ServiceTest {
     }
 
     @Test
-    @DisplayName("C6 a service sees its own writes at whatever node it asks")
+    @DisplayName("C6 a service sees its own writes at every node")
     void aServiceReadsWhatItWrote() {
         startNodes(VOTERS);
         join();
@@ -129,7 +129,7 @@ class ServiceTest {
     }
 
     @Test
-    void anActorOfTheServiceMayAskToo() {
+    void anActorOfTheServiceCanSendRequests() {
         startNodes("r1");
         join();
         Outcome<Long> outcome =
@@ -157,7 +157,8 @@ class ServiceTest {
     }
 
     @Test
-    @DisplayName("C10 a service goes on while the leader's node leaves, and when the next crashes")
+    @DisplayName(
+            "C10 a service continues while the leader's node leaves, and when the next crashes")
     void aServiceGoesOnThroughAFailover() {
         startNodes(VOTERS);
         join();
@@ -184,7 +185,7 @@ class ServiceTest {
     void aServiceWithASessionAppliesEachOnce() {
         startNodes(VOTERS);
         join();
-        // A group is founded by all of its replicas.
+        // The bootstrap needs all voters.
         assertThat(add("1")).isEqualTo(1);
         GroupSession<String, Long> session = counter.session();
         awaitMembers(4);
@@ -197,7 +198,7 @@ class ServiceTest {
         assertThat(get()).isEqualTo(201);
     }
 
-    /** Until then a node that crashes may be half of the cluster. */
+    /** Before all are up, a crashed node may be half of the cluster. */
     private void awaitMembers(int count) {
         TestNode node = nodes.get(2);
         node.serving()
@@ -205,7 +206,7 @@ class ServiceTest {
                         TestNode.PATIENCE, () -> assertThat(node.membersUp()).isEqualTo(count));
     }
 
-    /** How many commands, each of which adds one, were done, and of how many nobody knows. */
+    /** The numbers of increments that were done, and that had an unknown outcome. */
     private record Count(long done, long unknown) {}
 
     private Count countWhile(BooleanSupplier condition) {

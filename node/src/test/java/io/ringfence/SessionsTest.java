@@ -68,7 +68,7 @@ class SessionsTest {
     }
 
     @Test
-    @DisplayName("C1 sent again after a restart from a snapshot, a command has its first answer")
+    @DisplayName("C1 sent again after a restart from a snapshot, a command gets its first reply")
     void aSnapshotHoldsTheSessions() {
         EntryId session = open();
         Outcome<Long> first = submit(session, 1, 1, "5");
@@ -87,8 +87,8 @@ class SessionsTest {
     }
 
     @Test
-    @DisplayName("C1 a session goes on under a leader whose clock is an hour ahead")
-    void aClockThatIsAnHourAheadEndsNoSession() {
+    @DisplayName("C1 a session continues under a leader whose clock is an hour ahead")
+    void aClockThatIsAnHourAheadExpiresNoSession() {
         EntryId session = open();
         Outcome<Long> first = submit(session, 1, 1, "5");
         restart("clock-offset = 1 hour");
@@ -105,7 +105,7 @@ class SessionsTest {
         restart("clock-offset = 121 minutes, leader.clock-jump = 3 hours");
         Outcome<Long> expired = new Outcome.Rejected<>(new Rejection.SessionExpired(session));
         assertThat(submit(session, 1, 1, "5")).isEqualTo(expired);
-        // The clock of the machine is behind the replicated one now, which does not go back.
+        // The wall clock is now behind the replicated clock, which never goes back.
         restart("clock-offset = 0 s");
         assertThat(submit(session, 1, 1, "5")).isEqualTo(expired);
         assertThat(submit(session, 2, 2, "5")).isEqualTo(expired);
@@ -130,7 +130,7 @@ class SessionsTest {
     }
 
     @Test
-    void aClosedSessionMakesRoomAtOnce() {
+    void aClosedSessionFreesItsSlotAtOnce() {
         restart("sessions { open = 1 }");
         EntryId one = open();
         assertThat(submit(one, 1, 1, "5")).isInstanceOf(Outcome.Done.class);
@@ -144,7 +144,7 @@ class SessionsTest {
     }
 
     @Test
-    void aSessionOfTheHandleThatIsClosedTakesNothingMore() {
+    void aClosedSessionAcceptsNoCommands() {
         restart("sessions { open = 1 }");
         for (int i = 0; i < 3; i++) {
             GroupSession<String, Long> session = node.group().session();
@@ -164,7 +164,7 @@ class SessionsTest {
 
     @Test
     @DisplayName("C1 a session numbers its commands, and each is applied once, several at a time")
-    void aSessionOfTheHandle() {
+    void aSessionAppliesConcurrentCommandsOnce() {
         GroupSession<String, Long> session = node.group().session();
         List<CompletableFuture<Outcome<Long>>> all = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
@@ -176,7 +176,7 @@ class SessionsTest {
 
     @Test
     @DisplayName("C1 a command whose leader lost its quorum meanwhile is sent again, and done once")
-    void whatWouldBeUnknownIsDone() {
+    void aSessionRetriesAnUnknownCommand() {
         restart("leader.check-quorum = 1 s");
         GroupSession<String, Long> session = node.group().session();
         session.submit("1", TestNode.PATIENCE).toCompletableFuture().join();

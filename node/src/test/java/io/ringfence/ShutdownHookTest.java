@@ -21,7 +21,7 @@ class ShutdownHookTest {
 
     /** All shutdown hooks of a process run at the same time, the host's beside its container's. */
     @Test
-    void aContainerEndsItsRequestsAndThenClosesTheHost() throws Exception {
+    void aContainerCompletesItsRequestsAndThenClosesTheHost() throws Exception {
         Process program = start(ContainerProgram.class, "ringfence.shutdown-hook = off");
         try (BufferedReader output = program.inputReader()) {
             readTo("serves", output);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The disk of the leader's home fails in one way or another. */
+/** The disk of the leader's local replica fails in various ways. */
 class SickHomeTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Config TIMES =
@@ -32,7 +32,7 @@ class SickHomeTest {
                     }
                     """);
 
-    /** What becomes of the disk. */
+    /** How the disk fails. */
     enum Fault {
         NOTHING_IS_WRITTEN(disk -> disk.fail(Integer.MAX_VALUE, Event.class)),
         ENTRIES_ARE_NOT_WRITTEN(disk -> disk.fail(Integer.MAX_VALUE, Event.EntriesAppended.class)),
@@ -72,7 +72,7 @@ class SickHomeTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("L12 another leader serves, and has what was written")
-    void anotherServes(Fault fault) {
+    void anotherLeaderServesAndHasAllWrites(Fault fault) {
         TestNode client = nodes.get(1);
         long epoch = client.status().term();
         TestProbe<ServingState> state = client.serving();
@@ -82,7 +82,7 @@ class SickHomeTest {
                 client.group().submit("1", TestNode.PATIENCE).toCompletableFuture();
         state.fishForMessage(
                 TestNode.PATIENCE, s -> servesAbove(epoch, s) ? complete() : continueAndIgnore());
-        // The others have it; whether a home that fails at once still hears that takes a moment.
+        // The others have the entry, but a replica that fails at once may not learn that.
         assertThat(lost.join()).isNotInstanceOf(Outcome.Rejected.class);
         assertThat(client.done("1")).isEqualTo(3);
     }

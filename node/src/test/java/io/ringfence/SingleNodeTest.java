@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A group of one replica: its quorum is its own disk, so a test decides what becomes of it. */
+/** A group of one replica. Its quorum is its own disk, whose faults a test controls. */
 class SingleNodeTest {
     private final Disk disk = Disk.empty();
     private final MeterRegistry metrics = new SimpleMeterRegistry();
@@ -58,7 +58,7 @@ class SingleNodeTest {
         return new ServingState.Serving(Term.of(epoch));
     }
 
-    /** Waits for the first such state, the last of what it returns. */
+    /** Returns the states up to and including the first one that matches. */
     private static List<ServingState> await(
             TestProbe<ServingState> probe, Predicate<ServingState> wanted) {
         return probe.fishForMessage(
@@ -70,8 +70,8 @@ class SingleNodeTest {
     }
 
     @Test
-    @DisplayName("L1 nothing is served while the fence entry is not durable")
-    void servingWaitsForTheFence() {
+    @DisplayName("L1 nothing is served while the no-op entry is not durable")
+    void servingWaitsForTheNoOpEntry() {
         disk.hold(Event.EntriesAppended.class);
         TestProbe<ServingState> state = node.join(node).serving();
         await(state, notServing("fencing epoch 1"));
@@ -82,19 +82,19 @@ class SingleNodeTest {
     }
 
     @Test
-    @DisplayName("L2 a journal that fails for a moment during the fence: it serves, and counts it")
-    void aMomentaryFailureDuringTheFenceIsRiddenOut() {
+    @DisplayName("L2 the write of the no-op entry fails briefly: it serves, and counts the fault")
+    void aTransientFailureOfTheNoOpEntryIsRetried() {
         disk.fail(2, Event.EntriesAppended.class);
         assertThat(node.join(node).done("1")).isEqualTo(1);
         assertThat(retries()).isPositive();
     }
 
     @Test
-    @DisplayName("L2 the same for the read before it: its replica cannot be read for a moment")
-    void aMomentaryFailureOfTheReadIsRiddenOut() {
+    @DisplayName("L2 the read before the no-op entry fails briefly: it serves")
+    void aTransientReadFailureIsRetried() {
         node.join(node).done("1");
         double before = retries();
-        // The vote for the new epoch fails; and then what its replica begins again with.
+        // The write of the vote fails, and then the read with which the replica restarts.
         disk.fail(1, Event.VoteGranted.class);
         disk.failReads(2);
         Outcome<EntryId> promoted =
@@ -108,8 +108,8 @@ class SingleNodeTest {
     @Test
     @DisplayName(
             "L3 a journal that can be read and not written, for too long: it does not serve, then"
-                    + " serves unasked")
-    void aBurstBeyondTheBudgetIsNotWaitedFor() {
+                    + " recovers by itself")
+    void aLeaderGivesUpAfterTooManyFaultsAndRecoversLater() {
         disk.fail(Integer.MAX_VALUE, Event.EntriesAppended.class);
         TestProbe<ServingState> state = node.join(node).serving();
         await(state, notServing("the local replica r1 failed for 1400 ms"));
@@ -119,8 +119,8 @@ class SingleNodeTest {
     }
 
     @Test
-    @DisplayName("L2 four epochs with a burst of three faults in the fence of each: it still leads")
-    void burstsInEveryEpoch() {
+    @DisplayName("L2 four epochs with a burst of three faults in each no-op entry: it still leads")
+    void aLeaderSurvivesFaultsInEveryEpoch() {
         node.join(node).done("1");
         for (int cycle = 1; cycle <= 4; cycle++) {
             double before = retries();
@@ -145,7 +145,7 @@ class SingleNodeTest {
 
     @Test
     @DisplayName("L3 four times the journal hangs for too long: it steps down, and serves again")
-    void itIsNeverStuck() {
+    void aLeaderServesAgainAfterEachJournalHang() {
         restart("ringfence.leader.check-quorum = 500 ms");
         List<Outcome<Long>> outcomes = new ArrayList<>();
         TestProbe<ServingState> state = node.join(node).serving();
@@ -167,8 +167,8 @@ class SingleNodeTest {
 
     @Test
     @DisplayName(
-            "L9 killed between the durable fence entry and serving: the next epoch is above it")
-    void aFenceEntryIsNeverServedTwice() {
+            "L9 killed between the durable no-op entry and serving: the next epoch is above it")
+    void anEpochIsNotReusedAfterACrash() {
         disk.mute(Event.EntriesAppended.class);
         TestProbe<ServingState> before = node.join(node).serving();
         await(before, notServing("fencing epoch 1"));
@@ -182,8 +182,8 @@ class SingleNodeTest {
     }
 
     @Test
-    @DisplayName("L6 a damaged journal poisons the node, for good")
-    void aDamagedJournalPoisons() throws Exception {
+    @DisplayName("L6 a damaged journal fails the node permanently")
+    void aDamagedJournalFailsTheNodePermanently() throws Exception {
         TestProbe<ServingState> state = node.join(node).serving();
         node.done("1");
         disk.breakForGood();
@@ -197,15 +197,15 @@ class SingleNodeTest {
     }
 
     @Test
-    @DisplayName("L15 a subscriber is told the present state first")
-    void aSubscriberIsToldThePresentState() {
+    @DisplayName("L15 a subscriber receives the current state first")
+    void aSubscriberReceivesTheCurrentStateFirst() {
         node.join(node).done("1");
         assertThat(node.serving().receiveMessage()).isEqualTo(serving(1));
         assertThat(node.group().serving()).isEqualTo(serving(1));
     }
 
     @Test
-    @DisplayName("L16 a shutdown with a hung database ends, and every request has an outcome")
+    @DisplayName("L16 a shutdown with a hung database completes, and every request has an outcome")
     void aShutdownDoesNotWaitForAHungDisk() {
         restart("ringfence.leader { drain = 200 ms, check-quorum = 1 h }");
         node.join(node).done("1");
@@ -224,8 +224,8 @@ class SingleNodeTest {
     }
 
     @Test
-    @DisplayName("C4 what is too large or no command is refused, and nothing is appended")
-    void nonsenseIsRefused() {
+    @DisplayName("C4 an oversized or invalid command is rejected, and nothing is appended")
+    void oversizedAndInvalidCommandsAreRejected() {
         node.join(node).done("1");
         long last = node.status().last().index().value();
         assertThat(node.submit("1".repeat(300_000)))
@@ -238,7 +238,7 @@ class SingleNodeTest {
 
     @Test
     @DisplayName("C11 a command on which the machine throws changes nothing, also after a restart")
-    void anExceptionOfTheMachineIsAnAnswer() {
+    void aStateMachineExceptionRejectsTheCommand() {
         node.join(node).done("5");
         assertThat(node.submit("x")).isEqualTo(failed("For input string: \"x\""));
         assertThat(node.done("2")).isEqualTo(7);
@@ -252,7 +252,7 @@ class SingleNodeTest {
 
     /** The node checks for a leader before it joins, and must not sleep through its joining. */
     @Test
-    void aNodeThatJoinsStartsALeaderHoweverLongALeaderMayBeSilent() {
+    void aJoiningNodeStartsALeaderWithoutWaitingForTheSilenceTimeout() {
         restart("ringfence.leader.silence = 1 h");
         node.await(() -> assertThat(node.status().reachable()).isTrue());
         assertThat(node.join(node).done("1")).isEqualTo(1);
@@ -268,7 +268,7 @@ class SingleNodeTest {
     }
 
     @Test
-    void aNodeThatHasEndedStillAnswers() {
+    void aStoppedNodeStillCompletesRequests() {
         node.close();
         for (Duration within : List.of(Duration.ofSeconds(-1), Duration.ofDays(100_000))) {
             assertThat(node.group().submit("1", within).toCompletableFuture().join())
@@ -277,8 +277,8 @@ class SingleNodeTest {
     }
 
     @Test
-    @DisplayName("L12 whoever waits for the status of a node that ends is told so at once")
-    void theStatusOfANodeThatEndsFails() {
+    @DisplayName("L12 a pending status request fails at once when the node stops")
+    void aStatusRequestFailsWhenTheNodeStops() {
         restart("ringfence.status-timeout = 1 h");
         node.join(node).done("1");
         disk.hang();
@@ -297,7 +297,7 @@ class SingleNodeTest {
     }
 
     @Test
-    void whoseReplicaIsNoVoterIsToldSo() {
+    void initRejectsAReplicaThatIsNotAVoter() {
         Group<Long, String, Long> others = Group.of("others", new Counter()).withVoters("r2");
         assertThatThrownBy(() -> Ringfence.get(node.system()).init(others))
                 .hasMessageContaining("r1 is not a voter");

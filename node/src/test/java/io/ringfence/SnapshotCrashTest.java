@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A replica alone, whose process ends in the middle of taking its snapshot at entry 30. */
+/** A single replica that crashes while it takes its snapshot at entry 30. */
 class SnapshotCrashTest {
     private static final int SUM = 32;
 
@@ -64,7 +64,7 @@ class SnapshotCrashTest {
         node.await(assertion);
     }
 
-    /** Adds up to the sum, past entry 30; nobody waits for what becomes of it. */
+    /** Adds up to the sum, past entry 30, without waiting for the outcomes. */
     private void addTheRest() {
         long known = node.get();
         List<CompletableFuture<?>> asked =
@@ -84,7 +84,7 @@ class SnapshotCrashTest {
         start();
     }
 
-    /** What was committed is there, and nothing is in the store but what is named and whole. */
+    /** No commit is lost, and the store has only complete snapshots that the journal names. */
     private void assertGoesOn() {
         assertThat(node.get()).isBetween(20L, (long) SUM);
         while (node.status().last().index().value() < SUM) node.done("1");
@@ -94,8 +94,8 @@ class SnapshotCrashTest {
     }
 
     @Test
-    @DisplayName("N14 killed between the last chunk and the event: the one before is whole")
-    void beforeTheEvent() {
+    @DisplayName("N14 killed between the last chunk and the event: the previous one is intact")
+    void aCrashBeforeTheEventKeepsThePreviousSnapshot() {
         disk.hold(Event.SnapshotTaken.class);
         addTheRest();
         awaitSnapshots(30L, 20L, 10L);
@@ -106,8 +106,8 @@ class SnapshotCrashTest {
     }
 
     @Test
-    @DisplayName("N14 killed between the event and the removal of the oldest: that one goes")
-    void beforeTheRemoval() {
+    @DisplayName("N14 killed between the event and the removal of the oldest: it is removed later")
+    void aCrashBeforeTheRemovalStillRemovesTheOldestSnapshot() {
         disk.mute(Event.SnapshotTaken.class);
         addTheRest();
         await(() -> assertThat(written).anyMatch(Event.SnapshotTaken.class::isInstance));

@@ -19,7 +19,7 @@ class SnapshotsTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final int PAST_THE_LOG = 40;
 
-    /** A leader keeps nothing in memory for who lags: that one needs a snapshot. */
+    /** The leader keeps no entries in memory for a lagging replica, which needs a snapshot. */
     private static final Config NOTHING_HELD =
             ConfigFactory.parseString("ringfence.snapshots.held-size = 0");
 
@@ -51,8 +51,8 @@ class SnapshotsTest {
     }
 
     /**
-     * Adds so much, one by one. On a machine short of time a leader may lose its quorum for a
-     * moment, and what became of a command is unknown: then the counter tells.
+     * Adds that much, one by one. On a slow machine the leader may briefly lose its quorum; reading
+     * the counter then resolves an unknown outcome.
      */
     private void add(int times) {
         long known = nodes.get(0).get();
@@ -66,7 +66,7 @@ class SnapshotsTest {
 
     @Test
     @DisplayName("N1 N14 every replica has its snapshots at the same entries, the newest two")
-    void everyReplicaTakesTheSame() {
+    void everyReplicaTakesSnapshotsAtTheSameEntries() {
         add(35);
         nodes.get(0).awaitLevel();
         nodes.get(0)
@@ -110,7 +110,7 @@ class SnapshotsTest {
                         });
     }
 
-    /** Asked of a node that need not be the leader's. */
+    /** Requests the snapshot at a node that need not be the leader's. */
     private EntryId marked() {
         Outcome<EntryId> outcome =
                 nodes.get(2).group().snapshot(TestNode.PATIENCE).toCompletableFuture().join();
@@ -142,8 +142,8 @@ class SnapshotsTest {
     }
 
     @Test
-    @DisplayName("V13 a wiped replica is rebuilt by a snapshot, and then counts")
-    void aWipedReplicaIsCured() {
+    @DisplayName("V13 a wiped replica is rebuilt by a snapshot, and then votes")
+    void aWipedReplicaIsRebuilt() {
         add(PAST_THE_LOG);
         nodes.get(2).close();
         disks.set(2, Disk.empty());
@@ -157,7 +157,7 @@ class SnapshotsTest {
 
     @Test
     @DisplayName("after a restart of all the state is the snapshot's and what followed it")
-    void allGoOnFromTheirSnapshots() {
+    void allReplicasRestartFromTheirSnapshots() {
         add(PAST_THE_LOG + 3);
         nodes.get(0).awaitLevel();
         TestNode.closeAll(nodes);

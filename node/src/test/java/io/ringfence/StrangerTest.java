@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node of an earlier version, whose leader is a singleton of Akka's, asks the oldest member for
- * it. It may be no member itself, if it was paused while its cluster ended. Akka's singleton
- * manager does as it is asked.
+ * A node of an earlier release, whose leader is an Akka singleton, requests a hand-over from the
+ * oldest member. That node may be no member itself, if it was paused while its cluster shut down.
+ * Akka's singleton manager obeys the request anyway.
  */
 @Tag("ci")
 class StrangerTest {
@@ -66,7 +66,7 @@ class StrangerTest {
     }
 
     @Test
-    void aLeaderIsNotEndedForAStranger() {
+    void aHandOverRequestFromANonMemberDoesNotStopTheLeader() {
         long epoch = first.status().term();
         askToHandOver();
         assertThat(second.done("2")).isEqualTo(3);
@@ -75,7 +75,7 @@ class StrangerTest {
     }
 
     @Test
-    void aLeaderThatWasAskedByAStrangerMovesWhenItsNodeLeaves() {
+    void aLeaderStillMovesAfterAHandOverRequestFromANonMember() {
         askToHandOver();
 
         first.leave();

@@ -31,7 +31,7 @@ final class StuckDataRecorder {
         try (var host = StuckGroups.start(directory)) {
             write(host);
         }
-        // An operator finds out by a restart, which may leave its own traces in the journal.
+        // An operator finds the problem at a restart, which may add events to the journal.
         try (var host = StuckGroups.start(directory)) {
             printAnswers(host);
         }

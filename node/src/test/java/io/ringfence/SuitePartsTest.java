@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One group with keys and leases, which a service asks by a codec for each. */
+/** One group with keys and leases, which a service uses through a separate codec for each. */
 class SuitePartsTest {
     private final Disk disk = Disk.empty();
     private TestNode node;
@@ -60,7 +60,7 @@ class SuitePartsTest {
     }
 
     @Test
-    void eachPartIsAskedByItsOwnCodec() {
+    void eachPartIsUsedThroughItsOwnCodec() {
         Put put = new Put("k", Payload.utf8("v"), RegistryCommand.Condition.NONE);
         assertThat(await(keys.submit(put, TestNode.PATIENCE)).orElseThrow())
                 .isInstanceOf(Stored.class);
@@ -77,7 +77,7 @@ class SuitePartsTest {
                 .isInstanceOf(Taken.class);
     }
 
-    /** It would hold nothing, and another service the same lease. */
+    /** Such a lease would not exclude another service that holds the same name. */
     @Test
     void noLeaseIsGrantedByTheCodecForGroupsOfLeasesOnly() {
         var wrong = service.group("suite", WriterLease.codec());

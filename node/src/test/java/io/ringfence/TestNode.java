@@ -37,7 +37,7 @@ import java.util.stream.StreamSupport;
 
 /** A node of a cluster in this JVM: an actor system, and a replica whose disk outlives it. */
 public final class TestNode implements AutoCloseable {
-    /** How long anything may take. */
+    /** The timeout for every wait. */
     public static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final String GROUP = "counter";
@@ -56,7 +56,7 @@ public final class TestNode implements AutoCloseable {
         return start(replica, disk, machine, ConfigFactory.empty(), voters);
     }
 
-    /** The same with settings over those of all such nodes. */
+    /** Starts a node with settings that override the common ones. */
     public static TestNode start(
             String replica, Disk disk, Counter machine, Config over, String... voters) {
         Config config = config(replica, disk, over);
@@ -75,7 +75,7 @@ public final class TestNode implements AutoCloseable {
         return start(replica, disk, new Counter(false), joins, voters);
     }
 
-    /** Starts a node whose replica joins to be read from. */
+    /** Starts a node whose replica joins as a read-only replica. */
     static TestNode startReading(String replica, Disk disk, String... voters) {
         Config reads = ConfigFactory.parseString("ringfence.reader = on");
         return start(replica, disk, new Counter(false), reads, voters);
@@ -100,7 +100,7 @@ public final class TestNode implements AutoCloseable {
                         .withFallback(TestSettings.REPLICA));
     }
 
-    /** To read that replica while no node runs it. */
+    /** For reading that replica while no node runs it. */
     static Config stopped(String replica, Disk disk) {
         return ConfigFactory.parseString("akka.actor.provider = local")
                 .withFallback(config(replica, disk, ConfigFactory.empty()));
@@ -114,7 +114,7 @@ public final class TestNode implements AutoCloseable {
         return group;
     }
 
-    /** Joins the cluster of that node; of itself, to found one. */
+    /** Joins the cluster of that node. A node that joins itself bootstraps a cluster. */
     public TestNode join(TestNode seed) {
         Cluster.get(system)
                 .manager()
@@ -127,7 +127,7 @@ public final class TestNode implements AutoCloseable {
         return new HostPort(address.getHost().orElseThrow(), address.getPort().orElseThrow());
     }
 
-    /** What would tell the node's program to leave this cluster. */
+    /** The monitor that decides whether this node has to leave its cluster. */
     IsolationMonitor monitor(List<HostPort> seeds, String... voters) {
         ReplicaId replica = ReplicaId.of(status().replica());
         NodePlace place =
@@ -135,7 +135,7 @@ public final class TestNode implements AutoCloseable {
         return new IsolationMonitor(place, system, () -> seeds);
     }
 
-    /** How many nodes are full members of the cluster, as this one knows. */
+    /** The number of members that this node sees as up. */
     public long membersUp() {
         Iterable<Member> members = Cluster.get(system).state().getMembers();
         return StreamSupport.stream(members.spliterator(), false)
@@ -143,12 +143,12 @@ public final class TestNode implements AutoCloseable {
                 .count();
     }
 
-    /** Waits until it knows of that many. */
+    /** Waits until this node sees that many members as up. */
     public void awaitMembersUp(int count) {
         serving().awaitAssert(PATIENCE, () -> assertThat(membersUp()).isEqualTo(count));
     }
 
-    /** The names of the voters after that change, which must be done. */
+    /** Makes a membership change, which must succeed, and returns the voters. */
     List<String> changed(MemberChange change) {
         Outcome<Members> outcome = change(change, Optional.empty());
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
@@ -160,19 +160,19 @@ public final class TestNode implements AutoCloseable {
         return group.change(change, ifAt, PATIENCE).toCompletableFuture().join();
     }
 
-    /** Has the leader serve here, wherever it is now. */
+    /** Transfers leadership to this node. */
     public TestNode lead() {
         assertThat(group.transfer(status().replica(), PATIENCE).toCompletableFuture().join())
                 .isInstanceOf(Outcome.Done.class);
         return this;
     }
 
-    /** Waits until its own leader serves. */
+    /** Waits until the leader serves on this node. */
     void awaitLeads() {
         serving().awaitAssert(PATIENCE, () -> assertThat(status().phase()).contains("SERVING"));
     }
 
-    /** Waits until it cannot reach that many. */
+    /** Waits until that many members are unreachable. */
     void awaitUnreachable(int count) {
         serving()
                 .awaitAssert(
@@ -182,17 +182,14 @@ public final class TestNode implements AutoCloseable {
                                         .hasSize(count));
     }
 
-    /** Has that node removed from the cluster, as one that is taken for dead. */
+    /** Downs that node. */
     public void down(TestNode other) {
         Cluster.get(system)
                 .manager()
                 .tell(new Down(Cluster.get(other.system).selfMember().address()));
     }
 
-    /**
-     * From now on {@code Cluster.state} stays as it is: the actor that brings events there gets no
-     * time.
-     */
+    /** Freezes {@code Cluster.state} by starving the actor that updates it. */
     public TestNode withStaleView() {
         ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
         ActorRef view =
@@ -201,7 +198,7 @@ public final class TestNode implements AutoCloseable {
         return this;
     }
 
-    /** Leaves the cluster as one that is asked to, and ends. */
+    /** Leaves the cluster gracefully, and stops. */
     public void leave() {
         CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
         assertThat(system.getWhenTerminated()).succeedsWithin(PATIENCE);
@@ -221,7 +218,7 @@ public final class TestNode implements AutoCloseable {
         return result(group.query("get", PATIENCE).toCompletableFuture().join());
     }
 
-    /** The counter as this node's own replica has it, whoever leads. */
+    /** Reads the counter from this node's replica, without the leader. */
     public long local() {
         return result(group.query("get", Consistency.LOCAL, PATIENCE).toCompletableFuture().join());
     }
@@ -239,7 +236,7 @@ public final class TestNode implements AutoCloseable {
         return group.cluster().toCompletableFuture().join();
     }
 
-    /** Waits until nothing is wrong with that. */
+    /** Waits until the assertion passes. */
     public void await(Runnable assertion) {
         serving()
                 .awaitAssert(
@@ -250,7 +247,7 @@ public final class TestNode implements AutoCloseable {
                         });
     }
 
-    /** Waits until all replicas are voters that applied the same, and all that there is. */
+    /** Waits until all replicas are voters, and have applied the whole log. */
     List<ReplicaStatus> awaitLevel() {
         return serving()
                 .awaitAssert(
@@ -269,7 +266,7 @@ public final class TestNode implements AutoCloseable {
                         });
     }
 
-    /** A probe that is told the serving state, and its changes. */
+    /** A probe that is subscribed to the serving state. */
     public TestProbe<ServingState> serving() {
         TestProbe<ServingState> probe = TestProbe.create(ServingState.class, system);
         group.subscribeServing(probe.getRef());
@@ -287,7 +284,7 @@ public final class TestNode implements AutoCloseable {
         nodes.forEach(TestNode::crash);
     }
 
-    /** Ends without a word to the others. */
+    /** Crashes the node, without leaving the cluster. */
     void crash() {
         system.terminate();
         system.getWhenTerminated().toCompletableFuture().join();

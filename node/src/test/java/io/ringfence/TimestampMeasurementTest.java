@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What timestamps cost, run by hand only ({@code docs/internals/testing.md}): three nodes in this
- * JVM, each with its PostgreSQL. In turns they are taken by a command each, and given by the
- * leader.
+ * JVM, each with its PostgreSQL. It alternates between one command per timestamp, and timestamps
+ * from the leader's memory.
  */
 @EnabledIfSystemProperty(named = "timestamps.pairs", matches = "\\d+")
 class TimestampMeasurementTest {
@@ -47,7 +47,7 @@ class TimestampMeasurementTest {
         }
     }
 
-    /** Each way once; what comes second finds a warmer machine. */
+    /** Measures each way once. The second one benefits from a warmer JVM. */
     private double pair(int outstanding, boolean givenFirst) throws InterruptedException {
         double given = givenFirst ? given(outstanding) : 0;
         double commands = nodes.perSecond(outstanding, node -> node.submit(ONE, PATIENCE));

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A replica that fell behind the log receives a snapshot of four pieces, and its process ends: of
- * three nodes in this JVM the last.
+ * The last of three nodes in this JVM lags behind the compacted log, and crashes while it receives
+ * a snapshot of four chunks.
  */
 @Tag("ci")
 class TransferCrashTest {
@@ -30,10 +30,10 @@ class TransferCrashTest {
     private static final int PIECES = 4;
     private static final int PAST_THE_LOG = 30;
 
-    /** Many digits, and so several pieces. */
+    /** Many digits, so that the snapshot has several chunks. */
     private static final String MUCH = "1000000000000000000";
 
-    /** One piece after the other; and a leader keeps nothing in memory for who lags. */
+    /** One chunk at a time. The leader keeps no entries in memory for a lagging replica. */
     private static final Config SETTINGS =
             ConfigFactory.parseString(
                     "ringfence.snapshots { pieces-in-flight = 1, held-size = 0 }");
@@ -42,10 +42,10 @@ class TransferCrashTest {
     private static final List<TestNode> NODES = new ArrayList<>();
     private static final Disk DISK = DISKS.get(2);
 
-    /** What the last node has when it is started, and nobody tells it more. */
+    /** The counter of the last node after a restart in isolation. */
     private long old;
 
-    /** What the others have. */
+    /** The counter of the other nodes. */
     private long sum;
 
     @BeforeAll
@@ -54,7 +54,7 @@ class TransferCrashTest {
         NODES.forEach(node -> node.join(NODES.get(0)));
         assertThat(NODES.get(0).done(MUCH)).isEqualTo(Long.parseLong(MUCH));
         NODES.forEach(node -> node.awaitMembersUp(3));
-        // With the next entry each learns that the one before is committed.
+        // The next entry shows each replica that the previous one is committed.
         NODES.get(0).done("1");
         NODES.get(0).done("1");
     }
@@ -68,7 +68,7 @@ class TransferCrashTest {
         return TestNode.start(VOTERS[i], DISKS.get(i), new Counter(), SETTINGS, VOTERS);
     }
 
-    /** Its process ends, and another one begins, which is in no cluster yet. */
+    /** Crashes the last node, and restarts it without joining a cluster. */
     private static void crash() {
         NODES.get(2).close();
         DISK.forget();
@@ -93,7 +93,7 @@ class TransferCrashTest {
         assertThat(old).isLessThan(sum);
     }
 
-    /** Joins the others, and has in the end what they have. */
+    /** Joins the others, and waits until the last node has caught up. */
     private void assertItGoesOn() {
         NODES.get(2).join(NODES.get(0));
         NODES.get(0).awaitLevel();
@@ -114,8 +114,8 @@ class TransferCrashTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
-    @DisplayName("N6 killed with some pieces it has its old state, and goes on with the others")
-    void withSomePieces(int stored) {
+    @DisplayName("N6 killed after some chunks, it has its old state, and resumes with the rest")
+    void aCrashAfterSomeChunksResumesTheTransfer(int stored) {
         MemoryChunks.Reception first = receive(stored);
         NODES.get(2).join(NODES.get(0));
         await(() -> assertThat(first.isFull()).isTrue());
@@ -130,8 +130,8 @@ class TransferCrashTest {
     }
 
     @Test
-    @DisplayName("N6 killed with all pieces before the event is written, it has its old state")
-    void beforeTheEvent() {
+    @DisplayName("N6 killed with all chunks before the event is written, it has its old state")
+    void aCrashBeforeTheEventKeepsTheOldState() {
         MemoryChunks.Reception all = receive(PIECES);
         DISK.hold(Event.SnapshotInstalled.class);
         NODES.get(2).join(NODES.get(0));
@@ -148,7 +148,7 @@ class TransferCrashTest {
 
     @Test
     @DisplayName("N6 killed after the event was written, it has the state of the snapshot")
-    void afterTheEvent() {
+    void aCrashAfterTheEventKeepsTheSnapshotsState() {
         List<Object> written = new CopyOnWriteArrayList<>();
         DISK.watch(written::add);
         DISK.mute(Event.SnapshotInstalled.class);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** The disk of a node takes no entries for long, where the leader is or is to go. */
+/** The disk of the leader, or of a transfer's target, rejects entries for a long time. */
 @Tag("ci")
 class UnfitLeaderTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
@@ -35,7 +35,7 @@ class UnfitLeaderTest {
     /** Between two writes. */
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
-    /** They take longer than an unfit node waits for others: the sum of the two times above. */
+    /** The writes outlast the back-off of an unhealthy node: the sum of the two times above. */
     private static final int WRITES = 70;
 
     private final List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
@@ -64,14 +64,14 @@ class UnfitLeaderTest {
         TestNode.closeAll(nodes);
     }
 
-    /** What the leaders said since the last time. */
+    /** The leaders' log lines since the last call. */
     private List<String> said() {
         List<String> lines = log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
         log.list.clear();
         return lines;
     }
 
-    /** Another leads then. */
+    /** Fails the leader's disk, so that another node takes over. */
     private void becomeUnfit() {
         disks.get(0).fail(Integer.MAX_VALUE, Event.EntriesAppended.class);
         nodes.get(1)
@@ -83,7 +83,7 @@ class UnfitLeaderTest {
     }
 
     @Test
-    void itsNodeStartsNoOtherLeaderMeanwhile() {
+    void aNodeWithAFailingDiskStartsNoLeader() {
         becomeUnfit();
         nodes.get(1).await(() -> assertThat(said()).isEmpty());
         long epoch = nodes.get(1).status().term();
@@ -103,9 +103,9 @@ class UnfitLeaderTest {
         assertThat(nodes.get(1).done("1")).isEqualTo(++sum);
     }
 
-    /** The leader would wait for it in vain, and then one there could not serve. */
+    /** The leader would wait for the target in vain, and a leader there could not serve. */
     @Test
-    void nobodyStopsServingForATransferToIt() {
+    void aTransferToAFailingDiskDoesNotInterruptServing() {
         disks.get(2).fail(Integer.MAX_VALUE, Event.class);
         long epoch = nodes.get(0).status().term();
         assertThat(nodes.get(1).done("1")).isEqualTo(2);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * r2 lets r1 join, and is killed before its gossip has told r3. Akka at r3 ignores the gossip of a
+ * r2 lets r1 join, and is killed before its gossip reaches r3. Akka at r3 ignores the gossip of a
  * node that it does not know, so r1 never becomes a member there.
  */
 @Tag("ci")

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes that cannot read the state of their snapshots, though every byte on their disks is as it
- * was written: they end, and what is on the disks stays.
+ * Nodes that cannot decode their snapshots although their disks are intact. They shut down, and
+ * keep their data.
  */
 class UnreadableStateTest {
     private final List<Disk> disks = new ArrayList<>();
@@ -47,7 +47,7 @@ class UnreadableStateTest {
         return disks.stream().map(disk -> MemoryChunks.contents(disk.name())).toList();
     }
 
-    /** All count to 24, have two snapshots and end. */
+    /** All nodes count to 24, take two snapshots, and stop. */
     private void groupThatEnded(String... voters) {
         start(new Counter(), voters);
         join();
@@ -90,8 +90,8 @@ class UnreadableStateTest {
     }
 
     @Test
-    @DisplayName("L6 too little memory for the state: all nodes end, and lose nothing")
-    void tooLittleMemoryIsNoDamage() throws Exception {
+    @DisplayName("L6 too little memory for the state: all nodes stop, and lose nothing")
+    void tooLittleMemoryIsNotTreatedAsDamage() throws Exception {
         assertEndsAndChangesNothing(
                 state -> {
                     throw new OutOfMemoryError("Java heap space");
@@ -102,8 +102,8 @@ class UnreadableStateTest {
     }
 
     @Test
-    @DisplayName("L6 a machine that cannot read what was written is no damage of the disk")
-    void aMachineOfAnotherVersionIsNoDamage() throws Exception {
+    @DisplayName("L6 a state machine that cannot read its snapshot is not taken for disk damage")
+    void anIncompatibleStateMachineIsNotTreatedAsDamage() throws Exception {
         assertEndsAndChangesNothing(
                 state -> {
                     throw new IllegalArgumentException("no state of version 1: " + state);

@@ -74,7 +74,7 @@ class WatchTest {
         return system;
     }
 
-    /** Adds one so many times, at a group that may change its leader meanwhile. */
+    /** Adds one that many times, while the leader may change. */
     private void add(int times) {
         var session = counter.session();
         for (int i = 0; i < times; i++) {
@@ -102,7 +102,7 @@ class WatchTest {
     }
 
     @Test
-    @DisplayName("C7 a service's watch tells each change once, in order, while nodes are lost")
+    @DisplayName("C7 a service's watch delivers each change once, in order, while nodes are lost")
     void aServiceWatchesThroughTheLossOfNodes() {
         start(VOTERS);
         CompletableFuture<List<Change<Long>>> watched = first(45, counter.watch("get", FIRST));
@@ -119,8 +119,8 @@ class WatchTest {
     }
 
     @Test
-    @DisplayName("C7 a node's replica tells what it applied, whoever leads")
-    void everyNodeTellsTheSame() {
+    @DisplayName("C7 a node's replica delivers what it applied, whichever node leads")
+    void everyNodeDeliversTheSameChanges() {
         start(VOTERS);
         add(10);
         for (TestNode node : nodes) assertAll(first(10, node.group().watch("get", FIRST)).join());
@@ -149,17 +149,17 @@ class WatchTest {
                 .join();
     }
 
-    /** Its snapshots, one at each tenth entry, stand for all changes before them. */
+    /** The node's snapshots, one every ten entries, replace all earlier changes. */
     @Test
-    @DisplayName("C7 a node that has no more than a snapshot asks the others; then it says so")
+    @DisplayName("C7 a node with only a snapshot asks the others before it reports changes as gone")
     @Tag("ci")
-    void whatANodeDoesNotHaveTheOthersTell() {
+    void compactedChangesAreFetchedFromOtherNodes() {
         start(VOTERS);
         add(24);
         restart(2);
         assertAll(first(25, nodes.get(2).group().watch("get", FIRST)).join());
         restart(1);
-        // Of the others one has them and one has not, whoever answers last.
+        // Only one of the other nodes has the changes, and either may respond last.
         for (int asked = 0; asked < 20; asked++) {
             assertThat(changesAt(2)).isInstanceOf(Outcome.Done.class);
         }
@@ -177,7 +177,7 @@ class WatchTest {
     @Test
     @DisplayName("C7 changes are not gone while a node that may have them does not answer")
     @Tag("ci")
-    void whoDoesNotAnswerMayHaveThem() {
+    void changesAreNotReportedLostWhileANodeIsUnresponsive() {
         start(VOTERS);
         add(24);
         restart(0);
@@ -200,7 +200,7 @@ class WatchTest {
     }
 
     @Test
-    void aWatchIsToldWhatItsQueryShows() {
+    void aWatchDeliversOnlyChangesThatMatchItsQuery() {
         start("r1");
         add(6);
         List<Change<Long>> even = first(3, counter.watch("2", FIRST)).join();
@@ -208,7 +208,7 @@ class WatchTest {
     }
 
     @Test
-    void whatIsNothingToWatchEndsAWatch() {
+    void anInvalidQueryEndsAWatch() {
         start("r1");
         assertThatThrownBy(() -> first(1, counter.watch("x", FIRST)).join())
                 .isInstanceOf(CompletionException.class)
@@ -219,7 +219,7 @@ class WatchTest {
     }
 
     @Test
-    void anActorAsksForChangesAndThenForTheNext() {
+    void anActorPollsForSuccessiveChanges() {
         start("r1");
         add(2);
         TestProbe<Outcome<Changes<Long>>> probe = TestProbe.create(service);
@@ -238,8 +238,8 @@ class WatchTest {
     }
 
     @Test
-    @DisplayName("L15 a service is told the serving state first, then each change, in order")
-    void aServiceIsToldWhetherTheGroupServes() {
+    @DisplayName("L15 a service receives the serving state first, then each change, in order")
+    void aServiceIsNotifiedOfTheServingState() {
         start(VOTERS);
         add(1);
         TestProbe<ServingState> probe = TestProbe.create(ServingState.class, service);
@@ -260,7 +260,7 @@ class WatchTest {
         assertThat(probe.receiveMessage(TestNode.PATIENCE)).isNotEqualTo(last);
     }
 
-    /** The next that is one; until then, each state is another than the one before. */
+    /** Waits for the next serving state, and checks that no state is repeated before it. */
     private static ServingState.Serving serving(TestProbe<ServingState> probe) {
         ServingState last = probe.receiveMessage(TestNode.PATIENCE);
         while (!(last instanceof ServingState.Serving serving)) {

@@ -34,9 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the cluster for a node without seeds, by Akka Management's Cluster Bootstrap: it asks the
- * HTTP of every node (a contact point) for a cluster, and joins it. When there is none, and a
- * quorum of the nodes answers, the one with the lowest address founds it.
+ * Finds the cluster for a node without seeds, with Akka Management's Cluster Bootstrap. It polls
+ * the HTTP address of every node (a contact point), and joins the cluster that one of them reports.
+ * If there is none and a quorum of the nodes responds, the node with the lowest address bootstraps
+ * the cluster.
  */
 final class Bootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
@@ -57,9 +58,7 @@ final class Bootstrap {
         this.scheme = settings.protection().own().isPresent() ? "https" : "http";
     }
 
-    /**
-     * @throws IllegalArgumentException with a sentence for people when no cluster could come of it
-     */
+    /** Rejects contact points with which no cluster could form. */
     static void check(List<HostPort> contactPoints, HostPort own, int quorum) {
         if (!contactPoints.contains(own)) {
             throw new IllegalArgumentException(
@@ -76,7 +75,7 @@ final class Bootstrap {
         }
     }
 
-    /** The same for a node that founds no cluster, so that nobody waits for it to do so. */
+    /** Rejects a read-only replica as a contact point: it never bootstraps a cluster. */
     static void checkReader(List<HostPort> contactPoints, HostPort own) {
         if (!contactPoints.contains(own)) return;
         throw new IllegalArgumentException(
@@ -85,15 +84,12 @@ final class Bootstrap {
                         + " out of --contact-points, on every node");
     }
 
-    /**
-     * Where other nodes reach this node's HTTP. If it listens on all interfaces, that is the node's
-     * host.
-     */
+    /** This node's HTTP address, with the cluster host in place of a wildcard address. */
     static HostPort ownContactPoint(HttpAddress http, HostPort cluster) {
         return new HostPort(ANY.contains(http.host()) ? cluster.host() : http.host(), http.port());
     }
 
-    /** Settings of the actor system for this; empty with seeds. */
+    /** The Akka settings for Cluster Bootstrap; empty for a node with seeds. */
     static Config overrides(NodeSettings settings) {
         if (settings.contactPoints().isEmpty()) return ConfigFactory.empty();
         HostPort own = ownContactPoint(settings.http(), settings.cluster());
@@ -120,16 +116,13 @@ final class Bootstrap {
                 "--contact-points");
     }
 
-    /** Empty when the node has seeds: Akka joins by them unasked. */
+    /** Empty for a node with seeds, which Akka joins automatically. */
     static Optional<Bootstrap> of(ActorSystem<?> system, NodeSettings settings) {
         if (settings.contactPoints().isEmpty()) return Optional.empty();
         return Optional.of(new Bootstrap(system, settings));
     }
 
-    /**
-     * Looks for the cluster from now on, and gives what this node's HTTP is to answer to the others
-     * that do. Called once.
-     */
+    /** Starts discovery, and returns the handler for other nodes' probes. Called once. */
     Peers begin() {
         LOG.info(
                 "looking for the cluster at {}; if there is none, {} of these nodes will bootstrap"
@@ -168,7 +161,7 @@ final class Bootstrap {
                                         : Optional.<byte[]>empty());
     }
 
-    /** Reads the files for each connection: there are few, and certificates are replaced. */
+    /** Reads the files for each connection: connections are rare, and certificates rotate. */
     private SSLEngine engine(String host, int port) {
         SSLEngine engine =
                 Tls.context(settings.protection().own(), settings.protection().authority())
@@ -180,14 +173,14 @@ final class Bootstrap {
         return engine;
     }
 
-    /** The Artery addresses of the nodes whose HTTP answers now. Blocks. */
+    /** The Artery addresses of the nodes whose contact points respond. Blocks. */
     List<HostPort> nodes() {
         List<CompletableFuture<Optional<HostPort>>> asked =
                 settings.contactPoints().stream().map(this::nodeAt).toList();
         return asked.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
     }
 
-    /** One that does not answer, or not so, is in no cluster now. */
+    /** Empty if the contact point does not respond, or its response is invalid. */
     private CompletableFuture<Optional<HostPort>> nodeAt(HostPort contactPoint) {
         HttpRequest request = HttpRequest.create(scheme + "://" + contactPoint + Peers.PATH);
         return Http.get(system)

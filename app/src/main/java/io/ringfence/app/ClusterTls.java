@@ -14,7 +14,7 @@ final class ClusterTls {
     /**
      * Whether the actor system of that configuration uses TLS.
      *
-     * @throws io.ringfence.http.tls.TlsException with a sentence for people when it could to nobody
+     * @throws io.ringfence.http.tls.TlsException if no node could connect with these certificates
      */
     static boolean checked(Config config) {
         Config artery = config.getConfig("akka.remote.artery");

@@ -6,9 +6,7 @@ public final class LogConfiguration {
 
     private LogConfiguration() {}
 
-    /**
-     * Call it before the first logger is made. Without a configuration, Logback logs everything.
-     */
+    /** Call before the first logger is created. Unconfigured, Logback logs everything. */
     public static void useDefault() {
         if (System.getProperty(LOGGING) == null) {
             System.setProperty(LOGGING, "io/ringfence/app/logback.xml");

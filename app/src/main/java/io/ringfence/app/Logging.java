@@ -14,7 +14,7 @@ public final class Logging {
 
     private Logging() {}
 
-    /** As JSON, one object a line. */
+    /** Logs in JSON, one object per line. */
     public static void useJson() {
         useJson((LoggerContext) LoggerFactory.getILoggerFactory());
     }
@@ -23,7 +23,7 @@ public final class Logging {
         toConsole(context, console -> console.setEncoder(json(context)));
     }
 
-    /** To standard error, because standard output is the command's result. */
+    /** Logs to standard error, because standard output carries the command's result. */
     public static void useStandardError() {
         useStandardError((LoggerContext) LoggerFactory.getILoggerFactory());
     }

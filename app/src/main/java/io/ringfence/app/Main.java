@@ -8,14 +8,14 @@ import java.util.Set;
 /** The entry point of {@code ringfence.jar}. */
 public final class Main {
 
-    /** How long the JVM caches the address of a name, and the absence of one, in seconds. */
+    /** How long the JVM caches successful and failed DNS lookups, in seconds. */
     private static final Map<String, String> NAMES =
             Map.of("networkaddress.cache.ttl", "3", "networkaddress.cache.negative.ttl", "1");
 
-    /** Java's own default for names without an address. */
+    /** The JDK's default for failed lookups. */
     private static final String USUAL = "10";
 
-    /** Commands that scripts repeat. They log nothing, and starting Logback would slow them. */
+    /** Commands that scripts call often. They log nothing, and Logback starts slowly. */
     private static final Set<String> WITHOUT_LOG =
             Set.of("get", "put", "delete", "list", "txn", "lease", "timestamp", "health", "status");
 
@@ -31,7 +31,7 @@ public final class Main {
         System.exit(Execution.runProcess(args));
     }
 
-    /** A node may come back at another address. What an operator set stays. */
+    /** A node may restart at another IP address. A value that an operator set is kept. */
     private static void rememberNamesBriefly() {
         NAMES.forEach(
                 (name, seconds) -> {

@@ -33,22 +33,20 @@ public final class Node {
     private final LiveGroup live = LiveGroup.down("the node is starting");
     private final NodeMetrics metrics = NodeMetrics.start();
 
-    /**
-     * @param config with all settings and the reference configuration
-     */
+    /** Creates a node. {@code config} must include the reference configuration. */
     public Node(NodeSettings settings, Config config) {
         this.settings = settings;
         this.config = config;
     }
 
     /**
-     * Runs until the process is told to stop, or the replica cannot continue. Called once, on a
-     * thread that may block.
+     * Runs until the process is signalled to stop, or the replica cannot continue. Called once, on
+     * a thread that may block.
      *
      * @return the process's exit code
-     * @throws StartupException when it cannot start, with a sentence for people
-     * @throws io.ringfence.http.tls.TlsException likewise
-     * @throws io.ringfence.http.HttpException likewise
+     * @throws StartupException when the node cannot start, with a message for the operator
+     * @throws io.ringfence.http.tls.TlsException when a certificate or key is unusable
+     * @throws io.ringfence.http.HttpException when the HTTP server cannot start
      */
     public int run() throws InterruptedException {
         ShutdownSequence shutdown = ShutdownSequence.onSignal(Thread.currentThread());
@@ -114,8 +112,9 @@ public final class Node {
     }
 
     /**
-     * Akka says it in a page; and late, when the database runs already. What is taken by a process
-     * that is just ending, or not there while a machine starts, is waited for.
+     * Waits until the address can be bound. An exiting process may still hold the port, and a
+     * booting machine may lack the address. Akka would report a bind failure with a long stack
+     * trace, and only after the database has started.
      */
     private static void awaitFree(String host, int port, ShutdownSequence shutdown)
             throws InterruptedException {
@@ -139,7 +138,7 @@ public final class Node {
         }
     }
 
-    /** Looks the name up each time: it may have no address yet. */
+    /** Resolves the host on each call, because its name may not resolve yet. */
     private static Optional<IOException> whyNotFree(String host, int port) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.bind(new InetSocketAddress(host, port));

@@ -24,17 +24,15 @@ import java.util.TreeSet;
 /**
  * The settings of a node.
  *
- * @param replica on this node
- * @param voters that found the group, the same on every node; may be empty for a replica that joins
- * @param cluster where other nodes reach this node's actors
- * @param bind where these listen, if not there
- * @param seeds where other nodes' actors listen; may contain our own; empty with contact points
- * @param contactPoints where the nodes' HTTP listens, our own among them; empty with seeds
- * @param http where HTTP listens; port 0 for any
- * @param protection who is let in, there and by other nodes
- * @param database empty for an embedded one in the data directory
- * @param profile empty for what {@code file} says, else the default one
- * @param file the operator's settings, over which the rest of these stand
+ * @param voters the initial voters, the same on every node; may be empty for a replica that joins
+ * @param cluster the Artery address at which other nodes reach this node
+ * @param bind the address that Artery binds to, if it differs from {@code cluster}
+ * @param seeds the Artery addresses of the seed nodes, possibly with this node's; empty with
+ *     contact points
+ * @param contactPoints the HTTP addresses of the nodes; empty with seeds
+ * @param database empty for the embedded database in the data directory
+ * @param profile empty for the profile in {@code file}, or else the default profile
+ * @param file the operator's settings, which the other components override
  */
 public record NodeSettings(
         ReplicaId replica,
@@ -49,7 +47,7 @@ public record NodeSettings(
         Optional<Database> database,
         Optional<String> profile,
         Config file) {
-    /** The group that the application hosts, since when a registry was all of it. */
+    /** The name of the group that the application hosts. It has the leases and timestamps too. */
     public static final String GROUP = "registry";
 
     /** The name of the actor system; part of every node's address. */
@@ -94,7 +92,7 @@ public record NodeSettings(
         seeds = alone ? NodePlace.othersThan(cluster.toString(), seeds) : List.copyOf(seeds);
     }
 
-    /** How many contact points have to answer before their nodes found a cluster. */
+    /** How many contact points must respond before their nodes bootstrap a cluster. */
     int founders() {
         return founders(voters, contactPoints);
     }
@@ -103,7 +101,7 @@ public record NodeSettings(
         return voters.isEmpty() ? contactPoints.size() / 2 + 1 : group(voters).roster().quorum();
     }
 
-    /** Nodes are named by URIs, in which a host has no underscore. */
+    /** Akka addresses are URIs, whose host cannot contain an underscore. */
     private static void checkHost(String host) {
         if (isInUris(host)) return;
         throw new IllegalArgumentException(
@@ -135,7 +133,6 @@ public record NodeSettings(
         return group(voters);
     }
 
-    /** The same, of which this process has that machine. */
     Group<Suite.State, SuiteCommand, SuiteReply> group(
             StateMachine<Suite.State, SuiteCommand, SuiteReply> machine) {
         return Group.of(GROUP, machine).withVoters(voters);
@@ -150,8 +147,8 @@ public record NodeSettings(
     }
 
     /**
-     * For a node that does not found the cluster: how long it waits for an answer before it asks
-     * again. A founder waits longer, and then is the first member.
+     * The join retry interval of a node that is not the first seed. The first seed keeps the longer
+     * default, after which it bootstraps the cluster.
      */
     private static final Config JOINING =
             ConfigFactory.parseString("akka.cluster.seed-node-timeout = 500 ms");
@@ -159,7 +156,7 @@ public record NodeSettings(
     /**
      * Settings of the actor system that override the reference configuration.
      *
-     * @param inOrder the seeds, the one first that may found the cluster
+     * @param inOrder the seeds; only the first may bootstrap the cluster
      */
     Config overrides(List<HostPort> inOrder) {
         Config ours =
@@ -169,7 +166,7 @@ public record NodeSettings(
                                 "ringfence.voters", String.join(",", new TreeSet<>(voters)),
                                 "akka.remote.artery.canonical.hostname", cluster.host(),
                                 "akka.remote.artery.canonical.port", cluster.port(),
-                                // Ours alone: Artery has one that ends all connections at once.
+                                // Artery's shutdown hook would close all connections at once.
                                 "akka.jvm-shutdown-hooks", "off",
                                 "ringfence.actor-system", "alone",
                                 "akka.cluster.seed-nodes",

@@ -11,10 +11,10 @@ import java.util.Optional;
 /**
  * The token and the certificates that protect a node.
  *
- * @param token that HTTP asks for
- * @param own the node's certificate and key: HTTP is by TLS then
- * @param authority whose certificates nodes show each other: they talk by TLS then
- * @param clientAuthority whose certificates clients of HTTP have to show
+ * @param token the bearer token that HTTP requires
+ * @param own the node's certificate and key, which enable HTTPS
+ * @param authority the CA of the nodes' certificates, which enables mutual TLS between nodes
+ * @param clientAuthority the CA of the certificates that HTTP clients must present
  */
 public record Protection(
         Optional<Token> token,
@@ -36,7 +36,7 @@ public record Protection(
         }
     }
 
-    /** Settings of the actor system for this. */
+    /** The Akka settings for TLS between nodes. */
     Config overrides() {
         if (own.isEmpty() || authority.isEmpty()) return ConfigFactory.empty();
         return ConfigFactory.parseMap(

@@ -16,16 +16,16 @@ import java.io.IOException;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongConsumer;
 
-/** Brings the chunks of a backup into the chunk store of a replica. */
+/** Copies the chunks of a backup into the chunk store of a replica. */
 final class Restoration {
     private Restoration() {}
 
     /**
-     * Returns once all of it is durable, and what the backup says it is.
+     * Returns once all chunks are durable and verified against the header.
      *
-     * @param config with the replica's database
-     * @param in behind the header
-     * @param progress gets the number of bytes so far
+     * @param config includes the replica's database
+     * @param in positioned after the header
+     * @param progress receives the number of bytes written so far
      * @throws StartupException when the backup is damaged
      */
     static void write(

@@ -9,7 +9,6 @@ import java.util.List;
 final class SecurityWarnings {
     private SecurityWarnings() {}
 
-    /** One sentence for each, to be logged. */
     static List<String> warnings(NodeSettings settings, boolean clusterTls) {
         List<String> warnings = new ArrayList<>();
         String http = settings.http().host() + ":" + settings.http().port();
@@ -41,7 +40,7 @@ final class SecurityWarnings {
         return warnings;
     }
 
-    /** A name that cannot be resolved here counts as another machine's. */
+    /** A name that does not resolve is treated as remote. */
     private static boolean isLoopback(String host) {
         try {
             return InetAddress.getByName(host).isLoopbackAddress();

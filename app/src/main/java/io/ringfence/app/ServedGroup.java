@@ -37,9 +37,6 @@ final class ServedGroup implements NodeProgram {
     private final Config shown;
     private volatile Optional<Bootstrap> bootstrap = Optional.empty();
 
-    /**
-     * @param httpPort where HTTP listens
-     */
     ServedGroup(NodeSettings settings, LiveGroup live, NodeMetrics metrics, int httpPort) {
         this.settings = settings;
         this.live = live;
@@ -80,7 +77,7 @@ final class ServedGroup implements NodeProgram {
         refuseOnceLeaving(system);
     }
 
-    /** The others may have to be started first. */
+    /** Logs that the node waits for others, which the operator may still have to start. */
     private void tellWhoIsNeeded() {
         List<HostPort> places =
                 settings.seeds().isEmpty() ? settings.contactPoints() : settings.seeds();
@@ -91,8 +88,9 @@ final class ServedGroup implements NodeProgram {
     }
 
     /**
-     * Logs each change of the serving state, and tells HTTP. When a leader begins to serve, this
-     * node asks all replicas how they are. Its page can then show one that is lost later.
+     * Logs each change of the serving state, and passes it to the HTTP server. When a leader starts
+     * to serve, this node polls all replicas, so that its status page can show the last known state
+     * of a replica that becomes unreachable later.
      */
     private static Behavior<ServingState> told(LiveGroup live, GroupHandle<?, ?> handle) {
         return Behaviors.receiveMessage(
@@ -105,9 +103,8 @@ final class ServedGroup implements NodeProgram {
     }
 
     /**
-     * Once the node leaves, it refuses new requests, and clients go to another node. It still
-     * answers what it accepted before. Later requests would reach actors that end, and never get an
-     * answer.
+     * Rejects new requests once the node is leaving, so that clients go to another node. Accepted
+     * requests still complete. Later ones would reach stopping actors, and never get a response.
      */
     private void refuseOnceLeaving(ActorSystem<?> system) {
         CoordinatedShutdown.get(system)

@@ -8,16 +8,14 @@ import java.net.URISyntaxException;
 import java.util.Map;
 import java.util.Set;
 
-/** What a node's actor system tells the status pages of other nodes. */
+/** The settings that a node reports to the status pages of other nodes. */
 final class StatusSettings {
     private static final Set<String> ANY = Set.of("0.0.0.0", "::", "[::]");
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1", "[::1]");
 
     private StatusSettings() {}
 
-    /**
-     * @param httpPort where HTTP listens, which the settings may leave open
-     */
+    /** {@code httpPort} is the bound port, because the configured one may be 0. */
     static Config of(NodeSettings settings, int httpPort) {
         return ConfigFactory.parseMap(
                 Map.of(
@@ -26,7 +24,7 @@ final class StatusSettings {
                 "the node's status");
     }
 
-    /** Empty when another machine's browser would look for it on its own. */
+    /** Empty if HTTP listens only on loopback, where a remote browser cannot reach it. */
     private static String page(NodeSettings settings, int httpPort) {
         HttpAddress http = settings.http();
         String there = settings.cluster().host();

@@ -35,8 +35,8 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /**
- * A node that does not run, opened by its operator: the data directory is locked, the database
- * runs, and the replica was read.
+ * A stopped node that an operator has opened: its data directory is locked, its database runs, and
+ * its replica is loaded.
  */
 public final class StoppedNode implements AutoCloseable {
     private final Hold hold;
@@ -45,7 +45,7 @@ public final class StoppedNode implements AutoCloseable {
     private final Config config;
     private final StoppedReplica opened;
 
-    /** The lock that keeps others out, and the server that runs for this process. */
+    /** The locks that exclude other processes, and the embedded database server. */
     private record Hold(
             DataDirectory directory,
             Optional<BorrowedPostgres> embedded,
@@ -68,12 +68,14 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * Creates nothing. Starts the embedded server if it does not run; {@link #close} then stops it.
+     * Opens an existing node, and creates nothing. Starts the embedded server if it is not running;
+     * {@link #close} then stops it.
      *
      * @param given empty for the embedded database
      * @param file the operator's settings
-     * @throws StartupException when a living process has the directory or the database, when it is
-     *     none of this replica, or when the database does not answer or holds nothing of it
+     * @throws StartupException when a running process holds the directory or the database, when the
+     *     directory does not belong to this replica, or when the database is unreachable or has no
+     *     data of this replica
      */
     public static StoppedNode open(
             GroupReplica whose, Path path, Optional<Database> given, Config file)
@@ -84,11 +86,11 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * Creates what a node creates at its first start.
+     * Creates the directory and the schema, as a node does at its first start.
      *
      * @param given empty for the embedded database
      * @param file the operator's settings
-     * @throws StartupException when there is something of the replica already
+     * @throws StartupException when the replica already has data
      */
     public static StoppedNode create(
             GroupReplica whose, Path path, Optional<Database> given, Config file)
@@ -199,7 +201,7 @@ public final class StoppedNode implements AutoCloseable {
         }
     }
 
-    /** Why the state of its machine cannot be had from a snapshot; empty when it can. */
+    /** Why no snapshot can restore the state machine; empty if one can, or none is needed. */
     public Optional<String> flaw() {
         List<EntryId> named = state().snapshots().ids().stream().map(SnapshotId::at).toList();
         if (named.isEmpty()) return Optional.empty();
@@ -218,10 +220,10 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * Sets the replica apart, durably, if the rules allow it.
+     * Durably makes the replica the recovery source, if the protocol allows it.
      *
-     * @param quarantined whether it may be a quarantined one
-     * @throws CompletionException when that may be done or not
+     * @param quarantined whether a quarantined replica is accepted
+     * @throws CompletionException when it is unknown whether the change was written
      */
     public void foundAnew(boolean quarantined) {
         String nonce = UUID.randomUUID().toString();
@@ -229,12 +231,12 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * Gives an empty replica the state of a backup, and sets it apart.
+     * Restores a backup into an empty replica, and makes that replica the recovery source.
      *
-     * @param in behind the header
-     * @param progress gets the number of bytes so far
+     * @param in positioned after the header
+     * @param progress receives the number of bytes written so far
      * @throws StartupException when the backup is damaged
-     * @throws CompletionException when that may be done or not
+     * @throws CompletionException when it is unknown whether the backup was restored
      */
     public void restore(BackupHeader saved, DataInputStream in, LongConsumer progress)
             throws IOException {

@@ -1,2 +1,2 @@
-/** The runnable application: its command line, its HTTP, its status page. */
+/** The runnable application: a node that hosts the registry, and serves it over HTTP. */
 package io.ringfence.app;

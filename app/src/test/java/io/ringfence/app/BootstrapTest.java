@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes in this JVM that find one another by their HTTP. */
+/** Nodes in this JVM that discover one another through their contact points. */
 @Tag("ci")
 class BootstrapTest {
     private static final String HERE = "127.0.0.1";
@@ -142,7 +142,7 @@ class BootstrapTest {
         open(replica).begin();
     }
 
-    /** A node that does not look for the cluster yet. */
+    /** Opens a node that has not started discovery yet. */
     private Running open(String replica) {
         NodeSettings settings = settings(replica);
         Config config = RingfenceConfig.load(settings.overrides(settings.seeds()));
@@ -166,7 +166,7 @@ class BootstrapTest {
                 .withTls(ServerTls.read(own, protection.clientAuthority(), PATIENCE));
     }
 
-    /** Waits until all that run are in one cluster, and nobody else is. */
+    /** Waits until the running nodes, and no others, form one cluster. */
     private void awaitOneCluster() {
         Running any = running.values().iterator().next();
         TestProbe.create(any.system())
@@ -182,7 +182,7 @@ class BootstrapTest {
                         });
     }
 
-    /** Waits until that node, asked where the others are, is told of these. */
+    /** Waits until that node's contact points report these addresses. */
     private void awaitKnown(String replica, HostPort... nodes) {
         Running node = running.get(replica);
         TestProbe.create(node.system())
@@ -192,7 +192,7 @@ class BootstrapTest {
     }
 
     @Test
-    void theyFormOneClusterInWhateverOrderTheyStart() {
+    void nodesFormOneClusterInAnyStartOrder() {
         start("r3");
         awaitKnown("r3", clusterOf("r3"));
         start("r2");
@@ -206,7 +206,7 @@ class BootstrapTest {
     }
 
     @Test
-    void whoFoundedAClusterBesideTheirsLeavesItForThem() {
+    void aNodeThatFormedItsOwnClusterLeavesItForTheMajority() {
         start("r2");
         start("r3");
         awaitOneCluster();
@@ -221,7 +221,7 @@ class BootstrapTest {
         assertThat(isToBeLeft(running.get("r2"))).isFalse();
     }
 
-    /** Whether its cluster would be, if all stayed as it is for longer than a node waits. */
+    /** Whether the node would leave its cluster if nothing changed until its timeout. */
     private static boolean isToBeLeft(Running node) {
         IsolationMonitor isolationMonitor =
                 new IsolationMonitor(
@@ -232,7 +232,7 @@ class BootstrapTest {
     }
 
     @Test
-    void byTlsTheyShowTheirCertificatesAndNoToken(@TempDir Path directory) {
+    void probesOverTlsNeedCertificatesButNoToken(@TempDir Path directory) {
         Authority authority = Authority.in(directory, "ours");
         protection =
                 new Protection(

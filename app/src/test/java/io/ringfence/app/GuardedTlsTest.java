@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An actor system that a program created itself, and malformed records at its port of Artery. */
+/** Malformed TLS records at the Artery port of an application's own actor system. */
 class GuardedTlsTest {
     private static final int LIMIT_MILLIS = 20_000;
     private static final int SEEDS = Integer.getInteger("ringfence.tls.seeds", 100);
@@ -89,14 +89,14 @@ class GuardedTlsTest {
     }
 
     @Test
-    void soDoesALongHelloOfSsl2() throws IOException {
+    void aLongSsl2HelloClosesItsConnection() throws IOException {
         byte[] hello = Arrays.copyOf(new byte[] {(byte) 0xe0, 0, 1, 3, 3}, 0x6002);
         assertThat(closesAfter(hello, false)).isTrue();
         aMemberConnects();
     }
 
     @Test
-    void everyConnectionEndsWhateverWasSent() throws IOException {
+    void everyConnectionClosesAfterRandomInput() throws IOException {
         for (int seed = 0; seed < SEEDS; seed++) {
             assertThat(closesAfter(malformed(new Random(seed)), true)).as("seed " + seed).isTrue();
         }
@@ -104,13 +104,13 @@ class GuardedTlsTest {
     }
 
     @Test
-    void aProviderThatIsNotThereIsNamed() {
+    void aMissingProviderIsNamed() {
         String setting = "akka.remote.artery.ssl.ssl-engine-provider = com.example.Missing";
         assertThatThrownBy(() -> guarded(ConfigFactory.parseString(setting).withFallback(config)))
                 .hasMessageContaining(setting);
     }
 
-    /** A hello or none, and records of any type and length; now and then damaged, or cut off. */
+    /** An optional hello, then records of any type and length, some corrupted or truncated. */
     private static byte[] malformed(Random random) throws SSLException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         if (random.nextBoolean()) all.writeBytes(hello());
@@ -142,9 +142,7 @@ class GuardedTlsTest {
         return Arrays.copyOf(hello.array(), hello.position());
     }
 
-    /**
-     * @param last whether the sender then says that nothing more comes
-     */
+    /** With {@code last}, the sender then shuts down its output. */
     private static boolean closesAfter(byte[] bytes, boolean last) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(LIMIT_MILLIS);

@@ -22,7 +22,7 @@ class LoggingTest {
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
 
     @Test
-    void whatIsLoggedIsNoPartOfTheAnswer() {
+    void logsStayOutOfStandardOutput() {
         PrintStream out = System.out;
         PrintStream err = System.err;
         System.setOut(new PrintStream(answer, true));
@@ -41,7 +41,7 @@ class LoggingTest {
     }
 
     @Test
-    void whatGoesToTheConsoleIsJson() throws IOException {
+    void theConsoleLogCanBeJson() throws IOException {
         LoggerContext context = new LoggerContext();
         context.setMDCAdapter(new LogbackMDCAdapter());
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);

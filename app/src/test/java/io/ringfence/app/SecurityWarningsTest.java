@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A node that strangers reach says what they could do to it. */
+/** A node warns about unprotected ports that other machines can reach. */
 class SecurityWarningsTest {
     private static final Optional<Token> TOKEN = Optional.of(Token.of("s3cret"));
     private static final Optional<Path> CA = Optional.of(Path.of("ca.pem"));
@@ -51,7 +51,7 @@ class SecurityWarningsTest {
     }
 
     @Test
-    void httpThatAsksNobodyIsWarnedOf() {
+    void httpWithoutAuthenticationCausesAWarning() {
         assertThat(warnings("127.0.0.1", "0.0.0.0", Protection.NONE))
                 .singleElement()
                 .asString()
@@ -66,7 +66,7 @@ class SecurityWarningsTest {
     }
 
     @Test
-    void aTokenThatCanBeOverheardIsWarnedOf() {
+    void aTokenWithoutTlsCausesAWarning() {
         Protection plain = by(TOKEN, Optional.empty(), Optional.empty());
         assertThat(warnings("127.0.0.1", "0.0.0.0", plain))
                 .singleElement()
@@ -77,7 +77,7 @@ class SecurityWarningsTest {
     }
 
     @Test
-    void aClusterWithoutTlsIsWarnedOf() {
+    void aClusterWithoutTlsCausesAWarning() {
         assertThat(warnings("0.0.0.0", "127.0.0.1", by(TOKEN, OWN, Optional.empty())))
                 .singleElement()
                 .asString()
@@ -87,7 +87,7 @@ class SecurityWarningsTest {
     }
 
     @Test
-    void anAuthorityAloneIsNotEnough() {
+    void aCaWithoutACertificateIsRejected() {
         assertThatThrownBy(() -> new Protection(TOKEN, Optional.empty(), CA, Optional.empty()))
                 .hasMessage("--tls-ca needs --tls-cert and --tls-key");
         assertThatThrownBy(() -> by(TOKEN, Optional.empty(), CA))

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where other nodes' pages link to. */
+/** The URL to which other nodes' status pages link. */
 class StatusSettingsTest {
     private static NodeSettings settings(String host, String http) {
         return new NodeSettings(
@@ -37,7 +37,7 @@ class StatusSettingsTest {
         "10.0.0.4, 0.0.0.0, http://10.0.0.4:8081/",
         "10.0.0.4, 127.0.0.1, ''"
     })
-    void aPageThatOthersReachHasAnAddress(String host, String http, String page) {
+    void onlyAReachableStatusPageIsAdvertised(String host, String http, String page) {
         assertThat(StatusSettings.of(settings(host, http), 8081).getString("ringfence.status.page"))
                 .isEqualTo(page);
     }

@@ -7,7 +7,7 @@ import java.util.Optional;
  * An outbox, as one replica sees it. Only the leader's node delivers, so only its status has
  * failures.
  *
- * @param events that are not acknowledged yet
+ * @param events the number of events that are not acknowledged yet
  * @param bytes what these events count towards {@code ringfence.outbox.size}
  * @param oldest the entry of the next event to deliver; empty when the outbox is empty
  * @param ageMillis how long that event has waited

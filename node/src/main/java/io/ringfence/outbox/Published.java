@@ -12,9 +12,7 @@ import java.time.Instant;
  * @param time of that entry, on the replicated clock
  */
 public record Published<E>(EntryId id, int position, Instant time, E event) {
-    /**
-     * The idempotency key for the receiver, such as {@code 3/1207.0}. It is unique in the group.
-     */
+    /** The idempotency key for the receiver, such as {@code 3/1207.0}; unique in the group. */
     public String key() {
         return new EventId(id, position).toString();
     }

@@ -10,14 +10,13 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.function.Predicate;
 
 /**
- * What the shells may do: carry decisions out. They make no fact, weigh no term, ask no database.
+ * Rules for the actors around the protocol (the shells). They only execute its decisions: they
+ * create no event, compare no terms, and access no database.
  */
 final class ImportLaws {
     private ImportLaws() {}
 
-    /**
-     * The journal is the persistence's; a shell that reads beside it reads what is not yet true.
-     */
+    /** Only the persistence layer reads the journal. A shell could read uncommitted state. */
     static ArchRule touchesNoDatabase(String... shells) {
         return noClasses()
                 .that()
@@ -28,7 +27,7 @@ final class ImportLaws {
                 .allowEmptyShould(true);
     }
 
-    /** What is measured goes where the user of the library says. */
+    /** Metrics go to the registry that the application supplies. */
     static ArchRule knowsNoKindOfRegistry(String... shells) {
         return noClasses()
                 .that()
@@ -39,12 +38,12 @@ final class ImportLaws {
                 .allowEmptyShould(true);
     }
 
-    /** Only a rule says what becomes durable: no constructor of an event, nor a function to one. */
+    /** Only the protocol decides what becomes durable, so a shell never creates an event. */
     static ArchRule makesNoEvent(String event, String... shells) {
         return noAccess("makes an event", access -> makes(access, event), shells);
     }
 
-    /** Which term is older is for a rule to say: nothing of a term that is handed another one. */
+    /** Only the protocol orders terms, so a shell calls no method of a term with another term. */
     static ArchRule comparesNoTerm(String term, String... shells) {
         return noAccess("compares terms", access -> compares(access, term), shells);
     }

@@ -50,16 +50,16 @@ class ImportLawsTest {
         ImportLaws.comparesNoTerm(TERM, SHELLS).check(MODULE);
     }
 
-    /** Who embeds the library brings a registry of whatever kind, or none. */
+    /** An embedding application supplies any kind of registry, or none. */
     @Test
     void aShellKnowsNoKindOfRegistry() {
         ImportLaws.knowsNoKindOfRegistry(SHELLS).check(MODULE);
     }
 
-    /** The laws above go by names: were one gone, the law would hold of nothing. */
+    /** The rules match by name, so they would pass vacuously if a name no longer existed. */
     @ParameterizedTest
     @ValueSource(strings = {EVENT, TERM})
-    void whatTheLawsNameExists(String name) throws ClassNotFoundException {
+    void theTypesThatTheRulesNameExist(String name) throws ClassNotFoundException {
         assertThat(Class.forName(name)).isNotNull();
         assertThat(MODULE.contain(ReplicaHost.class)).isTrue();
     }

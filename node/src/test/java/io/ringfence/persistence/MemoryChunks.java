@@ -22,28 +22,28 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Chunk stores that outlive a node as its disk does; found by the disk's name, as {@code
- * ringfence.chunk-store.disk} says it.
+ * In-memory chunk stores that outlive a node, like its disk. The setting {@code
+ * ringfence.chunk-store.disk} selects one by name.
  */
 public final class MemoryChunks implements ChunkStores {
     private static final int CHUNK_BYTES = 32;
     private static final Map<String, Map<ChunkedSnapshot, SortedMap<Integer, Payload>>> DISKS =
             new ConcurrentHashMap<>();
 
-    /** Of disks, the group that was there first. */
+    /** For each disk, the first group that used it. */
     private static final Map<String, String> FIRST = new ConcurrentHashMap<>();
 
-    /** Of disks, how many chunks are to leave them with a turned byte. */
+    /** For each disk, how many of the next chunk reads are corrupted. */
     private static final Map<Map<?, ?>, AtomicInteger> GARBLED =
             Collections.synchronizedMap(new IdentityHashMap<>());
 
-    /** Of disks, what becomes of pieces that they receive. */
+    /** For each disk, how received chunks are handled. */
     private static final Map<String, Reception> RECEPTIONS = new ConcurrentHashMap<>();
 
-    /** Of disks, how often their drafts were removed. */
+    /** For each disk, how often its drafts were removed. */
     private static final Map<String, AtomicInteger> TIDIED = new ConcurrentHashMap<>();
 
-    /** Of disks, what their own snapshots wait for before they are whole. */
+    /** For each disk, the stage that its own snapshots wait for before they complete. */
     private static final Map<String, CompletionStage<Void>> DELAYS = new ConcurrentHashMap<>();
 
     private final String disk;
@@ -58,19 +58,19 @@ public final class MemoryChunks implements ChunkStores {
     }
 
     /**
-     * How often a replica that started there has removed the drafts of an earlier process: until it
-     * has, it may remove what anybody else writes there.
+     * How often a starting replica has removed the drafts of an earlier process from that disk.
+     * Until it has, it may remove anything that a test writes there.
      */
     public static int tidied(String disk) {
         return TIDIED.getOrDefault(disk, new AtomicInteger()).get();
     }
 
-    /** The snapshots on a disk: where they are, and the digests of their contents. */
+    /** The entries and digests of the snapshots on a disk. */
     public static Set<ChunkedSnapshot> contents(String disk) {
         return Set.copyOf(DISKS.getOrDefault(disk, Map.of()).keySet());
     }
 
-    /** Turns a byte of the first chunk of a snapshot on a disk. */
+    /** Corrupts a byte in the first chunk of a snapshot on a disk. */
     public static void damage(String disk, ChunkedSnapshot snapshot) {
         DISKS.get(disk)
                 .computeIfPresent(
@@ -82,7 +82,7 @@ public final class MemoryChunks implements ChunkStores {
                         });
     }
 
-    /** The next chunk that is read there arrives with a turned byte; what is stored stays. */
+    /** Corrupts a byte in the next chunk that is read. The stored chunk stays intact. */
     public static void garbleNext(String disk) {
         GARBLED.put(DISKS.get(disk), new AtomicInteger(1));
     }
@@ -92,19 +92,19 @@ public final class MemoryChunks implements ChunkStores {
         return GARBLED.get(DISKS.get(disk)).get() <= 0;
     }
 
-    /** No snapshot that is taken on a disk from now on is whole before that is done. */
+    /** Delays the completion of the disk's future snapshots until the stage completes. */
     public static void delaySnapshots(String disk, CompletionStage<Void> until) {
         DELAYS.put(disk, until);
     }
 
-    /** Of the pieces that a disk receives from now on, only so many are written: the rest waits. */
+    /** Writes only that many of the chunks that the disk receives, and blocks the rest. */
     public static Reception receive(String disk, int pieces) {
         Reception reception = new Reception(pieces);
         RECEPTIONS.put(disk, reception);
         return reception;
     }
 
-    /** The pieces of snapshots that a disk receives from other replicas. */
+    /** The snapshot chunks that a disk receives from other replicas. */
     public static final class Reception {
         private final int room;
         private final List<Integer> written = new ArrayList<>();
@@ -114,17 +114,17 @@ public final class MemoryChunks implements ChunkStores {
             this.room = room;
         }
 
-        /** The numbers of those that were written, in order. */
+        /** The numbers of the written chunks, in order. */
         public synchronized List<Integer> written() {
             return List.copyOf(written);
         }
 
-        /** True while one waits. */
+        /** True while a chunk is blocked. */
         public boolean isFull() {
             return more.getNumberOfDependents() > 0;
         }
 
-        /** Has all written, also what waits. */
+        /** Writes the blocked chunks, and all later ones. */
         public void goOn() {
             more.complete(null);
         }
@@ -151,7 +151,7 @@ public final class MemoryChunks implements ChunkStores {
         new Store(disk, DISKS.get(disk)).remove(snapshot, 0).toCompletableFuture().join();
     }
 
-    /** True when all that it consists of is there, and is what its name says. */
+    /** True if all chunks are present, and match the snapshot's digest. */
     public static boolean isWhole(String disk, ChunkedSnapshot snapshot) {
         try {
             SnapshotReader.verify(new Store(disk, DISKS.get(disk)), snapshot);
@@ -163,7 +163,7 @@ public final class MemoryChunks implements ChunkStores {
 
     @Override
     public ChunkStore open(String group, ReplicaId replica, Ownership ownership) {
-        // Further groups of a node have a place of their own.
+        // Each further group of a node has its own store.
         boolean first = FIRST.computeIfAbsent(disk, name -> group).equals(group);
         String place = first ? disk : disk + "/" + group;
         return new Store(place, DISKS.computeIfAbsent(place, name -> new ConcurrentHashMap<>()));
@@ -280,7 +280,7 @@ public final class MemoryChunks implements ChunkStores {
 
         @Override
         public void close() {
-            // What it holds outlives the node.
+            // The content outlives the node.
         }
     }
 

@@ -21,7 +21,6 @@ import io.ringfence.app.command.local.RecoveryCommands;
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.LoadedSettings;
 import java.lang.reflect.Constructor;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,8 +30,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.IFactory;
 
 /**
- * The subcommands of {@code ringfence}, by name. To create one loads its class, and for some of
- * them half of the node. So when the line begins with a command, only that one is created.
+ * The subcommands of {@code ringfence}, by name. Creating a subcommand loads its class, and for
+ * some of them half of the node. So if the arguments name a subcommand, only that one is created.
  */
 final class CommandTree {
     /** In the order in which the help lists them. */
@@ -86,19 +85,17 @@ final class CommandTree {
                     "help",
                     "version");
 
-    /** Other names, and the commands that have them. */
     private static final Map<String, String> ALIASES =
             Map.of("del", "delete", "found-anew", "recover-group");
 
-    /** Commands that tell of all others. */
+    /** Commands that describe all other commands, and so need the complete tree. */
     private static final Set<String> OF_ALL = Set.of("completion", "help");
 
     private CommandTree() {}
 
-    /** Adds what the line can need. */
+    /** Adds the subcommands that these arguments can need. */
     static void grow(CommandLine root, String... args) {
-        List<String> words = new ArrayList<>(List.of(args));
-        if (!words.isEmpty()) words.replaceAll(word -> ALIASES.getOrDefault(word, word));
+        List<String> words = Stream.of(args).map(arg -> ALIASES.getOrDefault(arg, arg)).toList();
         String first = words.isEmpty() ? "" : words.get(0);
         String second = words.size() < 2 ? "" : first + " " + words.get(1);
         for (String name : NAMES) {
@@ -165,7 +162,7 @@ final class CommandTree {
         };
     }
 
-    /** Creates commands with what they need. */
+    /** Creates commands, and injects the console and the settings. */
     static IFactory factory(Console console, LoadedSettings settings) {
         return new Creation(List.of(console, settings));
     }

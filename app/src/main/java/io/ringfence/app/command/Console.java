@@ -17,17 +17,17 @@ import java.util.function.LongSupplier;
  * The output streams of a command: its result goes to {@code out}, everything else to {@code err}.
  */
 public record Console(PrintStream out, PrintStream err) {
-    /** Whether nobody reads the output any more, as with {@code | head}. */
+    /** Whether the reader of the output has exited, as with {@code | head}. */
     public boolean isUnread() {
         return out.checkError() || Reader.isGone();
     }
 
-    /** Shows how far a long operation is. */
+    /** Creates a progress report for a long operation. */
     public Progress progress(String what, long total) {
         return new Progress(err, what, total, System::nanoTime);
     }
 
-    /** In UTF-8 where the locale has nothing but ASCII: what is written there stays what it is. */
+    /** The standard streams. They use UTF-8 if the locale is ASCII, so that no text is lost. */
     public static Console ofSystem() {
         if (!Charset.defaultCharset().equals(StandardCharsets.US_ASCII)) {
             return new Console(System.out, System.err);
@@ -38,10 +38,10 @@ public record Console(PrintStream out, PrintStream err) {
     }
 
     /**
-     * Whether it goes to a pipe or a terminal. Those lose nothing: they fail when nobody reads them
-     * any more, as with {@code | head}. Only what is kept, a file, has a position.
+     * Whether standard output is a pipe or a terminal, which unlike a file has no position. A write
+     * error there only means that the reader has exited, as with {@code | head}.
      */
-    @SuppressWarnings("resource") // it stays open
+    @SuppressWarnings("resource") // standard output stays open
     static boolean isReadAtOnce() {
         try {
             new FileOutputStream(FileDescriptor.out).getChannel().position();
@@ -52,14 +52,14 @@ public record Console(PrintStream out, PrintStream err) {
     }
 
     /**
-     * Whether anybody can still read what this process writes, found out without writing. Java asks
-     * its system that for its own channels only, so this takes the way that they have: open to us
-     * where the JVM was started with {@code --add-opens java.base/sun.nio.ch=ALL-UNNAMED}, as
-     * {@code ./ringfence watch} and the jar's manifest have it. Elsewhere, and on Windows, which is
-     * asked that of sockets only, a closed pipe is noticed at the next line.
+     * Detects a closed output pipe without writing to it. The JDK offers {@code poll} only for its
+     * own channels, so this calls the internal method. That needs {@code --add-opens
+     * java.base/sun.nio.ch=ALL-UNNAMED}, which {@code ./ringfence watch} and the jar's manifest
+     * set. Without it, and on Windows, which polls only sockets, a closed pipe is noticed at the
+     * next write.
      */
     private static final class Reader {
-        /** The same on Linux and macOS: the other end of the pipe is gone. */
+        /** The read end of the pipe is closed. Linux and macOS use the same value. */
         private static final int POLLERR = 8;
 
         private static final Optional<MethodHandle> POLL = poll();
@@ -102,10 +102,7 @@ public record Console(PrintStream out, PrintStream err) {
         private final LongSupplier nanos;
         private long told;
 
-        /**
-         * @param what is done so many times
-         * @param nanos a clock that never goes back
-         */
+        /** {@code what} is the unit, such as "MB saved", and {@code nanos} a monotonic clock. */
         Progress(PrintStream out, String what, long total, LongSupplier nanos) {
             this.out = out;
             this.what = what;
@@ -114,7 +111,7 @@ public record Console(PrintStream out, PrintStream err) {
             this.told = nanos.getAsLong();
         }
 
-        /** Called whenever more is done; by one thread. */
+        /** Reports the amount that is done so far. Not thread-safe. */
         public void at(long done) {
             long now = nanos.getAsLong();
             if (done < total && now - told < EVERY_NANOS) return;

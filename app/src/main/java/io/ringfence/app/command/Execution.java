@@ -17,18 +17,16 @@ public final class Execution {
 
     private Execution() {}
 
-    /**
-     * Like {@link #run}, for this process: with its console, and its arguments as they were typed.
-     */
+    /** Calls {@link #run} with this process's console, environment and original arguments. */
     public static int runProcess(String... args) {
         Console console = Console.ofSystem();
-        // Numbers for programs have the same format in every locale.
+        // Scripts parse the output, so numbers have the same format in every locale.
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         try {
             TypedText text = TypedText.ofThisProcess();
             String[] typed = text.arguments(args);
             int exit = run(console, text.environment(System.getenv()), typed);
-            // That of a node is its log.
+            // The output of a node is its log, not a result.
             boolean log = typed.length > 0 && typed[0].equals("node");
             return log ? exit : written(console, exit);
         } catch (CommandFailure e) {
@@ -36,7 +34,7 @@ public final class Execution {
         }
     }
 
-    /** Whoever wanted to keep the result has to know when it is not there. */
+    /** Turns success into {@link Exit#UNKNOWN} if the output could not be written to its file. */
     private static int written(Console console, int exit) {
         if (!console.out().checkError() || Console.isReadAtOnce()) return exit;
         String line = "the output could not be written completely: is its disk full?";
@@ -44,14 +42,13 @@ public final class Execution {
         return exit == Exit.OK ? lost : exit;
     }
 
-    /** Runs a command line to its end, and returns the exit code. Blocks; called once, by main. */
+    /** Runs a command line, and returns the exit code. Blocks; called once, by main. */
     public static int run(Console console, Map<String, String> environment, String... args) {
-        Map<String, String> variables =
-                TypedText.variables(environment, console, args.length == 0 ? "" : args[0]);
+        String command = args.length == 0 ? "" : args[0];
+        Map<String, String> variables = TypedText.variables(environment, console, command);
         try {
             LoadedSettings settings = settings(variables, args);
-            UnknownSettings.warnings(console, settings, args.length == 0 ? "" : args[0])
-                    .forEach(console.err()::println);
+            UnknownSettings.warnings(console, settings, command).forEach(console.err()::println);
             return RingfenceCommand.execute(console, new Defaults(settings, variables), args);
         } catch (CommandFailure e) {
             return told(console, e);
@@ -63,10 +60,10 @@ public final class Execution {
         return e.exit();
     }
 
-    /** The settings file is needed first, because it has the defaults of the options. */
+    /** Loads the settings before parsing, because they contain the defaults of the options. */
     private static LoadedSettings settings(Map<String, String> environment, String... args) {
         String file = environment.get("RINGFENCE_CONFIG");
-        // What follows -- is for another program.
+        // The arguments after -- belong to another program.
         int end = List.of(args).indexOf("--");
         for (int i = 0; i < (end < 0 ? args.length : end); i++) {
             if (args[i].startsWith(CONFIG + "=")) file = args[i].substring(CONFIG.length() + 1);

@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Commands that tell of the others, and how their options are listed. */
+/** The commands {@code help}, {@code version} and {@code completion}, and the help's layout. */
 final class HelpCommands {
     private static final Set<String> OF_CONNECTION =
             Set.of(
@@ -33,10 +33,7 @@ final class HelpCommands {
 
     private HelpCommands() {}
 
-    /**
-     * Has that command and all below it list the options for the connection, which most commands
-     * have, last and under a heading.
-     */
+    /** Lists the connection options last, under a heading, in the help of every subcommand. */
     static void install(CommandLine line) {
         Map<String, IHelpSectionRenderer> sections = new HashMap<>(line.getHelpSectionMap());
         sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, HelpCommands::options);

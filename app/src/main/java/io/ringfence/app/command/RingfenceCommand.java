@@ -4,7 +4,6 @@ import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Defaults;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Input;
-import io.ringfence.app.command.support.LoadedSettings;
 import java.io.File;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -44,7 +43,7 @@ public final class RingfenceCommand {
     private boolean help;
 
     @Option(names = "--version", versionHelp = true, description = "Show the version, and exit.")
-    @SuppressWarnings("UnusedVariable") // as above
+    @SuppressWarnings("UnusedVariable") // picocli sets it, and acts on it
     private boolean version;
 
     @Option(
@@ -52,7 +51,7 @@ public final class RingfenceCommand {
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
             description = "Settings (HOCON) for the options that the command line does not set.")
-    @SuppressWarnings("UnusedVariable") // LoadedSettings looks for it before the line is parsed
+    @SuppressWarnings("UnusedVariable") // Execution reads it before the line is parsed
     private File config;
 
     static final class Version implements IVersionProvider {
@@ -77,15 +76,9 @@ public final class RingfenceCommand {
                 .execute(args.length == 0 ? new String[] {"--help"} : args);
     }
 
-    /** All commands, to look at. */
-    static CommandLine commandLine(Console console, LoadedSettings settings) {
-        return commandLine(console, new Defaults(settings, Map.of()));
-    }
-
-    /** What reads any line, with what this one needs. */
-    @SuppressWarnings("DefaultCharset")
-    public // that of the terminal
-    static CommandLine commandLine(Console console, Defaults defaults, String... args) {
+    /** Creates a parser with the subcommands that {@code args} need; without arguments, all. */
+    @SuppressWarnings("DefaultCharset") // the terminal's charset is intended
+    public static CommandLine commandLine(Console console, Defaults defaults, String... args) {
         CommandLine line =
                 new CommandLine(
                         new RingfenceCommand(), CommandTree.factory(console, defaults.settings()));
@@ -111,7 +104,7 @@ public final class RingfenceCommand {
                         option.command().qualifiedName("."),
                         option.longestName().replaceFirst("^--", ""),
                         isClient)
-                // picocli would put something in its place, also in a password.
+                // picocli would interpolate ${...}, even in a password.
                 .map(value -> value.replace("${", "$${"))
                 .orElse(null);
     }

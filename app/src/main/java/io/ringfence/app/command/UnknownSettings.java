@@ -3,11 +3,13 @@ package io.ringfence.app.command;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import io.ringfence.app.command.support.Defaults;
 import io.ringfence.app.command.support.LoadedSettings;
 import io.ringfence.app.command.support.Table;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,7 +22,7 @@ final class UnknownSettings {
     private static final String ALL = "ringfence";
     private static final String CLIENT = "ringfence.client";
 
-    /** What stands there has the names of others, or of groups, profiles and plugins. */
+    /** Sections with arbitrary keys: other libraries' settings, groups, profiles and plugins. */
     private static final Set<String> OPEN =
             Set.of(
                     "actor-system",
@@ -37,8 +39,8 @@ final class UnknownSettings {
                     "snapshot-store");
 
     /**
-     * To find out what is known takes longer than most commands. They do so only when there is more
-     * than these.
+     * Common client settings. Collecting all known settings takes longer than most commands, so
+     * clients skip the check if they set only these.
      */
     private static final Set<String> USUAL =
             Set.of(
@@ -55,16 +57,15 @@ final class UnknownSettings {
     private UnknownSettings() {}
 
     /**
-     * A sentence for each. Programs that run nodes look at all settings, and others at those of
-     * clients.
-     *
-     * @param command the first word of the line
+     * Returns a warning for each unknown setting. The commands {@code node} and {@code demo} check
+     * all settings, and other commands only the client settings.
      */
     static List<String> warnings(Console console, LoadedSettings loaded, String command) {
         if (loaded.path().isEmpty()) return List.of();
         boolean runsNodes = command.equals("node") || command.equals("demo");
         if (!runsNodes && isUsual(loaded.options())) return List.of();
-        Set<String> known = known(RingfenceCommand.commandLine(console, loaded));
+        Defaults defaults = new Defaults(loaded, Map.of());
+        Set<String> known = known(RingfenceCommand.commandLine(console, defaults));
         return paths(loaded.all(), runsNodes ? ALL : CLIENT).stream()
                 .filter(path -> !known.contains(path))
                 .filter(path -> ConfigUtil.splitPath(path).stream().noneMatch(OPEN::contains))
@@ -90,7 +91,7 @@ final class UnknownSettings {
                 || USUAL.containsAll(options.getConfig(CLIENT).root().keySet());
     }
 
-    /** Of the reference configuration, the profiles, and the options of all commands. */
+    /** The paths of the reference configuration, the profiles, and all commands' options. */
     private static Set<String> known(CommandLine commands) {
         Config reference = ConfigFactory.defaultReference();
         Set<String> known = paths(reference, ALL);
@@ -116,17 +117,14 @@ final class UnknownSettings {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /**
-     * The name that somebody probably meant. Empty when none is near: more than a third of the
-     * letters differ.
-     */
+    /** The closest known name; empty if more than a third of the letters differ. */
     static Optional<String> nearest(String typed, Collection<String> known) {
         return known.stream()
                 .min(Comparator.<String>comparingInt(name -> distance(typed, name)))
                 .filter(name -> distance(typed, name) <= Math.max(1, typed.length() / 3));
     }
 
-    /** Letters that are missing, added, changed, or swapped with the next one. */
+    /** The edit distance: insertions, deletions, substitutions and adjacent transpositions. */
     static int distance(String a, String b) {
         int[][] d = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {

@@ -14,9 +14,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Writes an archive of the classes that a node loads, which a JVM maps into its memory with {@code
- * -XX:SharedArchiveFile}: with it a node starts faster. It records one of two nodes, with this
- * JVM's options, while the leader moves between them. So it has the classes of a takeover too.
+ * Writes a class data sharing archive, with which a node starts faster ({@code
+ * -XX:SharedArchiveFile}). It runs two nodes with this JVM's options, and records one of them while
+ * leadership moves back and forth, so that the archive includes the classes of a failover.
  *
  * <p>{@code java -cp ringfence.jar io.ringfence.app.demo.ClassArchive FILE}
  */
@@ -24,14 +24,12 @@ public final class ClassArchive {
     private static final Duration START = Duration.ofMinutes(4);
     private static final Duration LOOK = Duration.ofMillis(100);
 
-    /** A JVM writes the archive when it ends. */
+    /** Long, because the JVM writes the archive when it exits. */
     private static final Duration STOP = Duration.ofMinutes(3);
 
     private ClassArchive() {}
 
-    /**
-     * @param arguments the file, which is replaced when the new one is complete
-     */
+    /** The only argument is the archive file, which is replaced once the new one is complete. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         LogConfiguration.useDefault();
         if (arguments.length != 1) {
@@ -52,7 +50,7 @@ public final class ClassArchive {
                     archive + " is not a regular file: name an existing file or a new one");
         }
         Path directory = Files.createTempDirectory("ringfence-classes");
-        // A JVM that maps half an archive crashes, so the file gets its name when it is complete.
+        // A JVM that maps a partial archive crashes, so the file is renamed when it is complete.
         Path unfinished =
                 archive.resolveSibling(archive.getFileName() + "." + directory.getFileName());
         try {
@@ -81,7 +79,8 @@ public final class ClassArchive {
                         directory.resolve("r2"),
                         addresses.get(2),
                         addresses.get(3).port(),
-                        group);
+                        group,
+                        List.of());
         List<DemoNode> nodes = List.of(other, recorded);
         try {
             nodes.forEach(DemoNode::start);
@@ -90,7 +89,7 @@ public final class ClassArchive {
                 await(nodes, () -> probe.transfers(recorded, next) && probe.isUsed(recorded));
             }
         } finally {
-            // The recorded node is the last, and sees a process end.
+            // The recorded node stops last, so that it records the handling of a node's exit.
             for (DemoNode node : nodes) {
                 node.askToStop();
                 node.awaitStop(STOP);

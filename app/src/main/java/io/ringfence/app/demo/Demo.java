@@ -32,7 +32,7 @@ public final class Demo {
     private final CountDownLatch stopAsked = new CountDownLatch(1);
     private boolean stopped;
 
-    /** Everything that happens after the start happens on its one thread. */
+    /** The single thread that handles everything after the start. */
     private final ScheduledExecutorService events = Executors.newSingleThreadScheduledExecutor();
 
     private Optional<Leadership> leadership = Optional.empty();
@@ -44,9 +44,9 @@ public final class Demo {
     }
 
     /**
-     * Runs until the process is told to stop. Called once, on a thread that may block.
+     * Runs until the process is signalled to stop. Called once, on a thread that may block.
      *
-     * @throws DemoException when the group does not come up
+     * @throws DemoException when the group does not start
      */
     public static void run(DemoSettings settings, DemoOutput out) throws InterruptedException {
         Demo demo = new Demo(settings, out);
@@ -134,11 +134,7 @@ public final class Demo {
                 "ended",
                 details(node),
                 "%s (pid %d) ended %s; it is started again in %d s"
-                        .formatted(
-                                node.replica(),
-                                node.pid(),
-                                Exits.words(node.exitValue()),
-                                AGAIN_SECONDS));
+                        .formatted(node.replica(), node.pid(), node.describeExit(), AGAIN_SECONDS));
         events.schedule(() -> restart(node), AGAIN_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -152,7 +148,7 @@ public final class Demo {
         watch(node);
     }
 
-    /** Tells of each change of leader. */
+    /** Reports a leader change. */
     private void observe() {
         try {
             Optional<Leadership> now = seen();
@@ -169,7 +165,7 @@ public final class Demo {
         }
     }
 
-    /** The newest of what the nodes say: one that was just cut off may not know yet. */
+    /** The leader with the highest epoch that any node reports. An isolated node may be stale. */
     private Optional<Leadership> seen() throws InterruptedException {
         Optional<Leadership> newest = Optional.empty();
         for (DemoNode node : nodes) {

@@ -37,8 +37,8 @@ public final class DemoAddresses {
     }
 
     /**
-     * All addresses with commas, if the demo in that directory has its first node at that address.
-     * Only loopback counts, so that a file in the working directory sends no token elsewhere.
+     * The comma-separated URLs of the demo in that directory, if {@code url} is the first. Only
+     * loopback URLs are accepted, so that a file in the working directory cannot redirect a token.
      */
     public static Optional<String> startingWith(String url, Path directory) {
         Path file = directory.resolve(FILE);

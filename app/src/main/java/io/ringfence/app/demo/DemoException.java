@@ -1,6 +1,6 @@
 package io.ringfence.app.demo;
 
-/** The demonstration cannot go on; the message is for people. */
+/** A failure of the demo, with a message for the user. */
 public final class DemoException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -22,7 +22,7 @@ final class DemoGuide {
         this.leader = leadership.map(Leadership::replica).orElse("");
     }
 
-    /** For programs. */
+    /** The guide for {@code --json}. */
     Map<String, ?> details() {
         List<Map<String, ?>> all = new ArrayList<>();
         for (DemoNode node : nodes) {
@@ -42,7 +42,7 @@ final class DemoGuide {
         return node.replica().equals(leader);
     }
 
-    /** For people. */
+    /** The guide as text. */
     String words() {
         StringBuilder words = new StringBuilder("\n");
         for (DemoNode node : nodes) {

@@ -16,9 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A node of the demonstration, a process of its own. */
+/** A demo node, which runs in its own process. */
 final class DemoNode {
     private static final String LOOPBACK = "127.0.0.1";
+    private static final int SIGNAL_BASE = 128;
+    private static final int SIGKILL = 9;
 
     private final String replica;
     private final Path directory;
@@ -28,18 +30,7 @@ final class DemoNode {
     private final List<String> jvm;
     private volatile Process process;
 
-    DemoNode(
-            String replica,
-            Path directory,
-            HostPort cluster,
-            int httpPort,
-            List<String> arguments) {
-        this(replica, directory, cluster, httpPort, arguments, List.of());
-    }
-
-    /**
-     * @param jvm options of its JVM, beside ours
-     */
+    /** {@code jvm} are options in addition to those of this JVM. */
     DemoNode(
             String replica,
             Path directory,
@@ -63,7 +54,7 @@ final class DemoNode {
         return URI.create("http://" + LOOPBACK + ":" + httpPort);
     }
 
-    /** As another actor system names it. */
+    /** The Akka address of the node. */
     String seed() {
         return "akka://" + NodeSettings.SYSTEM + "@" + cluster;
     }
@@ -80,15 +71,18 @@ final class DemoNode {
         return process != null && process.isAlive();
     }
 
-    int exitValue() {
-        return process.exitValue();
+    String describeExit() {
+        int exitValue = process.exitValue();
+        if (exitValue == SIGNAL_BASE + SIGKILL) return "by kill -9";
+        if (exitValue > SIGNAL_BASE) return "by signal " + (exitValue - SIGNAL_BASE);
+        return "with exit code " + exitValue;
     }
 
     CompletableFuture<Process> onExit() {
         return process.onExit();
     }
 
-    /** Its input stays open for as long as we live: when it ends, the node stops by itself. */
+    /** Starts the node. It stops by itself when this process exits and its input closes. */
     void start() {
         try {
             Files.createDirectories(directory);
@@ -118,7 +112,7 @@ final class DemoNode {
         return command;
     }
 
-    /** The last line of its log, which often tells why it ended. */
+    /** The last line of the node's log, which often shows why the node exited. */
     String lastLine() {
         try (Stream<String> lines = Files.lines(log())) {
             return lines.filter(line -> !line.isBlank())
@@ -129,12 +123,12 @@ final class DemoNode {
         }
     }
 
-    /** Asks it to stop; returns at once. */
+    /** Sends SIGTERM, and returns at once. */
     void askToStop() {
         if (alive()) process.destroy();
     }
 
-    /** Waits until it and its database are gone; what does not go is killed. */
+    /** Waits for the node to exit, kills it after the limit, and stops its database. */
     void awaitStop(Duration limit) {
         if (process == null) return;
         boolean inTime =

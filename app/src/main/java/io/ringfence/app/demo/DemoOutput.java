@@ -7,18 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The output of the demonstration.
+ * The output of the demo.
  *
- * @param json whether programs read it, one object a line with the event's name in {@code event},
- *     or people
+ * @param json whether to print one JSON object per line, with the event's name in {@code event}
  */
 public record DemoOutput(PrintStream out, boolean json) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /**
-     * @param details for programs
-     * @param words the same for people
-     */
+    /** Prints an event: its details in JSON mode, and otherwise the text. */
     void tell(String event, Map<String, ?> details, String words) {
         if (!json) {
             out.println(words);

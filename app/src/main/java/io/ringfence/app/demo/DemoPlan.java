@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The nodes of a demonstration, with their directories and ports. */
+/** Assigns directories and ports to the nodes of a demo. */
 final class DemoPlan {
     private static final Pattern REPLICA = Pattern.compile("r[1-9]");
 
     /**
-     * Below what systems give to outgoing connections, and below what embedded databases take: a
-     * node finds its port free when it comes back.
+     * Below the ephemeral ports and those of embedded databases, so that a restarted node finds its
+     * port free.
      */
     private static final int PORT_MIN = 20_000;
 
@@ -43,12 +43,14 @@ final class DemoPlan {
         for (int i = 0; i < replicas.size(); i++) {
             Path directory = settings.directory().resolve(replicas.get(i));
             int http = httpPorts.get(i);
-            nodes.add(new DemoNode(replicas.get(i), directory, addresses.get(i), http, common));
+            nodes.add(
+                    new DemoNode(
+                            replicas.get(i), directory, addresses.get(i), http, common, List.of()));
         }
         return nodes;
     }
 
-    /** A group's voters are fixed: what is stored there belongs to exactly those replicas. */
+    /** Existing data belongs to exactly the replicas that bootstrapped the group. */
     private static void requireSameGroup(Path directory, List<String> replicas) {
         if (!Files.isDirectory(directory)) return;
         try (Stream<Path> files = Files.list(directory)) {

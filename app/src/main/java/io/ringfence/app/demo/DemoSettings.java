@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The settings of the demonstration.
+ * The settings of the demo.
  *
- * @param directory holds a directory for each replica; what was stored is there at the next start
- * @param httpPort of the first node; the others take the next ones
- * @param arguments further ones for every node
+ * @param directory contains a data directory for each replica, which the next demo reuses
+ * @param httpPort the HTTP port of the first node; the others use the following ports
+ * @param arguments further arguments for every node
  */
 public record DemoSettings(int nodes, Path directory, int httpPort, List<String> arguments) {
     private static final int NODES_MAX = 9;

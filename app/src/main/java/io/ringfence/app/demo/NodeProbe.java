@@ -11,20 +11,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks a node for its status over HTTP. */
+/** Polls demo nodes over HTTP. */
 final class NodeProbe {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration LIMIT = Duration.ofSeconds(2);
 
     private final Connections connections = new Connections(Optional.empty());
 
-    /** The leader and its epoch. */
     record Leadership(String replica, long epoch) {}
 
-    /**
-     * @param ready whether it can serve linearizable requests now
-     * @param words the reason
-     */
+    /** Whether a node can serve linearizable requests, with a description of its state. */
     record Readiness(boolean ready, String words) {}
 
     Readiness readiness(DemoNode node) {
@@ -36,9 +32,7 @@ final class NodeProbe {
         return new Readiness(false, "waits: " + reason);
     }
 
-    /**
-     * As far as that node knows. Empty when the group does not serve, or the node does not answer.
-     */
+    /** The leader as the node knows it; empty if the group is not serving, or the node is down. */
     Optional<Leadership> leadership(DemoNode node) {
         Optional<HttpResponse> answer = get(node, "/v1/status").filter(HttpResponse::isOk);
         if (answer.isEmpty()) return Optional.empty();
@@ -51,7 +45,7 @@ final class NodeProbe {
                 : Optional.empty();
     }
 
-    /** Writes a key and reads what most people look at; false when it does not serve yet. */
+    /** Exercises the common routes, and returns false if the group is not serving yet. */
     boolean isUsed(DemoNode node) {
         HttpRequest write = HttpRequest.get("/v1/registry/a").as("PUT");
         boolean written =
@@ -62,7 +56,7 @@ final class NodeProbe {
         return written && leadership(node).isPresent();
     }
 
-    /** Asks that the leader moves there; false when it is not there yet. */
+    /** Requests a leadership transfer, and returns whether it completed. */
     boolean transfers(DemoNode asked, DemoNode to) {
         if (!readiness(asked).ready()) return false;
         String body = JSON.createObjectNode().put("to", to.replica()).toString();

@@ -1,2 +1,2 @@
-/** A whole group on one machine, to be tried and to be hurt. */
+/** A complete group on one machine, for trying out Ringfence and its failover. */
 package io.ringfence.app.demo;

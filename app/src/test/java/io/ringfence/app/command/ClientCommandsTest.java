@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The clients against a group that serves. */
+/** The client commands against a serving group. */
 class ClientCommandsTest extends ServedCommands {
     private JsonNode json() throws IOException {
         return Json.read(terminal.out());
@@ -45,7 +45,7 @@ class ClientCommandsTest extends ServedCommands {
     }
 
     @Test
-    void whoNeverAnswersIsNamed() {
+    void aLearnerThatNeverRespondsIsNamed() {
         assertThat(run("member", "promote", "r44")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).contains("there is no replica r44, only r1: correct the name");
         assertThat(run("member", "add", "r44")).as(terminal.err()).isZero();
@@ -61,9 +61,9 @@ class ClientCommandsTest extends ServedCommands {
         assertThat(promoted.join()).isNotZero();
     }
 
-    /** Also where there is such a file. */
+    /** An argument that starts with an at sign is not expanded, even if that file exists. */
     @Test
-    void argumentsAreWhatWasTyped() {
+    void argumentsAreNotExpanded() {
         String file = "@" + Path.of("pom.xml").toAbsolutePath();
         for (String value :
                 List.of("@oncall", file, "@@x", "${user.dir}", "$${x}", "'q'", "\"q\"")) {
@@ -77,7 +77,7 @@ class ClientCommandsTest extends ServedCommands {
     }
 
     @Test
-    void whatIsPutIsGot() throws IOException {
+    void getReturnsWhatPutStored() throws IOException {
         assertThat(run("put", "a/b c", "é", "--json")).isZero();
         JsonNode stored = json();
         assertThat(stored.path("key").asText()).isEqualTo("a/b c");
@@ -91,8 +91,8 @@ class ClientCommandsTest extends ServedCommands {
     }
 
     @Test
-    @DisplayName("C6 get says how old the state is that it reads")
-    void aGetMayReadWhatTheNodeHas() throws IOException {
+    @DisplayName("C6 get reports the age of the state that it reads")
+    void getCanReadTheLocalReplica() throws IOException {
         run("put", "old", "x", "--json");
         String index = json().path("index").asText();
         assertThat(run("get", "old", "--consistency", "at-least", "--index", index, "--json"))
@@ -122,7 +122,7 @@ class ClientCommandsTest extends ServedCommands {
     }
 
     @Test
-    void aKeyThatIsNotThereIsExitCode1() {
+    void aMissingKeyIsExitCode1() {
         assertThat(run("get", "nothing")).isEqualTo(1);
         assertThat(terminal.err()).isEqualTo("ringfence: there is no such key\n");
         assertThat(run("delete", "nothing")).isEqualTo(1);
@@ -138,7 +138,7 @@ class ClientCommandsTest extends ServedCommands {
     }
 
     @Test
-    void allKeysOfAPrefixAreGotAndDeleted(@TempDir Path directory) throws IOException {
+    void getAndDeleteWorkOnAPrefix(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("value");
         Files.write(file, new byte[] {0, (byte) 0xff, '\r', '\n'});
         assertThat(run("put", "p/0", "--file", file.toString())).as(terminal.err()).isZero();
@@ -167,7 +167,7 @@ class ClientCommandsTest extends ServedCommands {
     }
 
     @Test
-    void aListingSaysHowToGoOn() {
+    void aListingShowsHowToContinue() {
         run("put", "l/1", "x");
         run("put", "l/2", "yy");
         terminal.out();
@@ -222,7 +222,7 @@ class ClientCommandsTest extends ServedCommands {
         long gets = mixed.path("gets").path("done").asLong();
         long puts = mixed.path("puts").path("done").asLong();
         assertThat(mixed.path("done").asLong()).isEqualTo(gets + puts).isPositive();
-        // Of all that began every fourth is a put; the last few may be of either kind.
+        // Every fourth request is a put; the last few may be of either kind.
         assertThat(gets).isCloseTo(3 * puts, Offset.offset(4L));
         assertThat(run("bench", "mixed", "--seconds", "1")).isZero();
         assertThat(terminal.out())
@@ -236,7 +236,7 @@ class ClientCommandsTest extends ServedCommands {
     }
 
     @Test
-    void aSnapshotSaysWhereItIs() throws IOException {
+    void snapshotPrintsItsEntry() throws IOException {
         assertThat(run("snapshot", "--json")).isZero();
         long first = json().path("index").asLong();
         assertThat(run("snapshot")).isZero();
@@ -244,8 +244,8 @@ class ClientCommandsTest extends ServedCommands {
     }
 
     @Test
-    @DisplayName("F16 a promote says who leads in which epoch")
-    void aPromoteSaysWhoLeads() throws IOException {
+    @DisplayName("F16 promote prints the leader and its epoch")
+    void promotePrintsTheLeader() throws IOException {
         assertThat(run("new-epoch", "--json")).isZero();
         JsonNode promoted = json();
         long first = promoted.path("epoch").asLong();
@@ -255,7 +255,7 @@ class ClientCommandsTest extends ServedCommands {
     }
 
     @Test
-    void aStepDownOfTheOnlyReplicaIsRefusedInASentence() {
+    void aStepDownOfTheOnlyReplicaIsRejectedWithAReason() {
         assertThat(run("step-down")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).contains("no other replica can lead");
     }

@@ -133,14 +133,14 @@ class CommandLineTest {
                     --contact-points 127.0.0.1:8081        | a majority of the nodes, 2 at least
                     --contact-points 127.0.0.1:8081,h:1 --http-host 0.0.0.0 --host h | : h:8081
                     """)
-    void aNodeWithoutSeedsHasToFindTheOthers(String options, String sentence, @TempDir Path dir) {
+    void aNodeNeedsSeedsOrContactPoints(String options, String sentence, @TempDir Path dir) {
         String rest = "node --replica r1 --voters r1,r2,r3 --data-dir " + dir.resolve("data");
         assertThat(run((rest + " " + options).strip())).isEqualTo(2);
         assertThat(terminal.err()).startsWith("ringfence: ").contains(sentence);
     }
 
     @Test
-    void whereAJournalIsMayBeSaidByTheEnvironment(@TempDir Path dir) {
+    void theEnvironmentCanLocateTheJournal(@TempDir Path dir) {
         String nowhere = dir.resolve("nowhere").toString();
         assertThat(run(Map.of("RINGFENCE_DATA_DIR", nowhere), "journal", "inspect")).isEqualTo(1);
         assertThat(terminal.err()).startsWith("ringfence: ").contains(nowhere);
@@ -155,7 +155,7 @@ class CommandLineTest {
     }
 
     @Test
-    void whatIsNoDataDirectoryIsNoPlaceToFoundFrom(@TempDir Path dir) {
+    void recoveryRejectsAMissingDataDirectory(@TempDir Path dir) {
         Path nowhere = dir.resolve("nowhere");
         assertThat(run("found-anew --yes --replica r1 --data-dir " + nowhere)).isEqualTo(1);
         assertThat(terminal.err())
@@ -179,7 +179,7 @@ class CommandLineTest {
                 "bench write",
                 "bench read"
             })
-    void aNodeThatIsNotThereIsExitCode1(String line) {
+    void anUnreachableNodeIsExitCode1(String line) {
         assertThat(run(line + " --url http://127.0.0.1:1")).isEqualTo(1);
         assertThat(terminal.err()).isEqualTo("ringfence: no node answers at http://127.0.0.1:1\n");
         assertThat(terminal.out()).isEmpty();
@@ -214,7 +214,7 @@ class CommandLineTest {
     }
 
     @Test
-    void theConnectionStandsLastInTheHelp() {
+    void connectionOptionsComeLastInTheHelp() {
         assertThat(run("put --help")).isZero();
         String[] parts = terminal.out().split("\nConnection:\n");
         assertThat(parts).hasSize(2);
@@ -262,7 +262,7 @@ class CommandLineTest {
     }
 
     @Test
-    void aSettingThatNothingReadsIsWarnedOf(@TempDir Path directory) throws IOException {
+    void anUnknownSettingCausesAWarning(@TempDir Path directory) throws IOException {
         Path settings = directory.resolve("my.conf");
         Files.writeString(
                 settings,
@@ -309,7 +309,7 @@ class CommandLineTest {
     }
 
     @Test
-    void settingsThatAreNotUtf8AreRefused(@TempDir Path directory) throws IOException {
+    void settingsThatAreNotUtf8AreRejected(@TempDir Path directory) throws IOException {
         Path latin = directory.resolve("latin.conf");
         String text = "# caf\u00e9\nringfence.client.timeout = 1s\n";
         Files.write(latin, text.getBytes(StandardCharsets.ISO_8859_1));
@@ -318,7 +318,7 @@ class CommandLineTest {
     }
 
     @Test
-    void helpExplainsACommandAndVersionIsOne() {
+    void helpAndVersionAreCommands() {
         assertThat(run("help lease acquire")).isZero();
         assertThat(terminal.out()).startsWith("Usage: ringfence lease acquire");
         assertThat(run("version")).isZero();
@@ -326,19 +326,19 @@ class CommandLineTest {
     }
 
     @Test
-    void aLineThatWindowsEndedIsTheSameLine() {
+    void aTrailingCarriageReturnInAVariableIsIgnored() {
         run(Map.of("RINGFENCE_URL", "http://127.0.0.1:1\r"), "get", "k");
         assertThat(terminal.err()).isEqualTo("ringfence: no node answers at http://127.0.0.1:1\n");
     }
 
     @Test
-    void aVariableIsWhatWasSet() {
+    void variablesAreNotInterpolated() {
         run(Map.of("RINGFENCE_URL", "a${java.version}$b"), "get", "k");
         assertThat(terminal.err()).contains("'a${java.version}$b' is not an address of a node");
     }
 
     @Test
-    void whatKubernetesSetsForAServiceOfTheSameNameIsNoPort(@TempDir Path dir) {
+    void kubernetesServiceLinksAreIgnored(@TempDir Path dir) {
         String link = "tcp://10.96.0.7:8081";
         Map<String, String> pod = Map.of("RINGFENCE_PORT", link, "RINGFENCE_HTTP_PORT", link);
         run(pod, "node", "--replica", "r9", "--voters", "r1", "--data-dir", dir.toString());
@@ -351,7 +351,7 @@ class CommandLineTest {
     }
 
     @Test
-    void aKeyIsEscapedSoThatItArrivesAsItIs() {
+    void keysAreEscapedInUrls() {
         assertThat(NodeCalls.escaped("a b+c*%é~../x"))
                 .isEqualTo("a%20b%2Bc%2A%25%C3%A9%7E%2E%2E%2Fx");
     }

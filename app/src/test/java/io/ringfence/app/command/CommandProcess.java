@@ -15,16 +15,14 @@ public record CommandProcess(
     public static final List<String> QUICK_START =
             List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
-    /** How it ended, and all that it wrote. */
+    /** The exit code and the complete output. */
     record Ended(int exit, String said) {}
 
     Ended run(String... args) throws IOException, InterruptedException {
         return runIn("", args);
     }
 
-    /**
-     * @param rest of the shell's line behind the command
-     */
+    /** {@code rest} is the shell line after the command. */
     Ended runIn(String rest, String... args) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -32,7 +30,7 @@ public record CommandProcess(
         words.addAll(jvmOptions);
         words.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
         words.addAll(List.of(args));
-        // A shell hands words on as bytes, whatever this JVM's locale is.
+        // A shell passes arguments as bytes, regardless of this JVM's locale.
         Path script = directory.resolve("run.sh");
         Files.writeString(script, "'" + String.join("' '", words) + "' " + rest + "\n");
         Path out = directory.resolve("out");

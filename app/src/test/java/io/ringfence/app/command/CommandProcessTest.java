@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands as shells and scripts call them: in whatever locale, and behind whatever pipe. */
+/** Commands as shells and scripts call them, in various locales and pipelines. */
 @Timeout(240)
 @EnabledOnOs(OS.LINUX)
 @Tag("ci")
@@ -34,7 +34,7 @@ class CommandProcessTest extends ServedCommands {
     }
 
     @Test
-    void twoKeysStayTwoInTheLocaleC() throws Exception {
+    void nonAsciiKeysStayDistinctInTheCLocale() throws Exception {
         CommandProcess c = in("C");
         assertThat(c.run("put", "ключ", "а", "--timeout", "30s").exit()).isZero();
         assertThat(c.run("put", "слон", "б").exit()).isZero();
@@ -43,9 +43,9 @@ class CommandProcessTest extends ServedCommands {
         assertThat(c.run("list", "кл").said()).contains("ключ").doesNotContain("слон");
     }
 
-    /** Such a file cannot be named then, however it is written. */
+    /** The JVM cannot open such a file, however its name is passed. */
     @Test
-    void aPathThatTheLocaleCannotNameIsRefused() throws Exception {
+    void aPathThatTheLocaleCannotEncodeIsRejected() throws Exception {
         CommandProcess c = in("C");
         for (String[] line : new String[][] {{"import", "ключ"}, {"backup", "ключ"}}) {
             CommandProcess.Ended ended = c.run(line);
@@ -64,10 +64,10 @@ class CommandProcessTest extends ServedCommands {
         assertThat(terminal.out()).isEqualTo("a\r\nb");
     }
 
-    /** Where it can be kept, and there is no room. */
+    /** The output goes to a file on a full disk. */
     @ParameterizedTest
     @ValueSource(strings = {"export", "get kept", "txn -", "help get", "completion bash"})
-    void aResultThatIsNotWrittenIsNoSuccess(String command) throws Exception {
+    void aFailedWriteOfTheOutputIsAnError(String command) throws Exception {
         put("kept");
         CommandProcess c = in("C.UTF-8");
         Path get = directory.resolve("get.json");
@@ -82,7 +82,7 @@ class CommandProcessTest extends ServedCommands {
 
     /** A pipe holds 64 KiB. */
     @Test
-    void whatNobodyWantsToReadIsNoFailure() throws Exception {
+    void aClosedPipeIsNotAnError() throws Exception {
         for (int i = 0; i < 70; i++) {
             String value = "x".repeat(999);
             assertThat(terminal.run(group().port(), "put", "many/" + i, value)).isZero();
@@ -99,7 +99,7 @@ class CommandProcessTest extends ServedCommands {
     }
 
     @Test
-    void completionIsAScriptThatBashTakes() throws Exception {
+    void completionIsAValidBashScript() throws Exception {
         CommandProcess c = in("C.UTF-8");
         Path script = directory.resolve("completion");
         assertThat(c.runIn(">" + script, "completion", "bash").exit()).isZero();
@@ -124,7 +124,7 @@ class CommandProcessTest extends ServedCommands {
     }
 
     @Test
-    void aBenchThatIsStoppedLeavesNothing() throws Exception {
+    void anInterruptedBenchDeletesItsKeys() throws Exception {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         String classes = System.getProperty("java.class.path");
         ProcessBuilder builder =
@@ -144,9 +144,9 @@ class CommandProcessTest extends ServedCommands {
         assertThat(terminal.out() + terminal.err()).isEmpty();
     }
 
-    /** The next line that nobody takes ends it. */
+    /** The first write to the closed pipe ends the command. */
     @Test
-    void aWatchEndsWhenNobodyReadsIt() throws Exception {
+    void aWatchExitsWhenItsOutputIsClosed() throws Exception {
         CommandProcess c = in("C.UTF-8");
         CompletableFuture<CommandProcess.Ended> watch =
                 CompletableFuture.supplyAsync(() -> behindHead(c, "watch", "jobs/"));
@@ -159,9 +159,9 @@ class CommandProcessTest extends ServedCommands {
         assertThat(behindHead(c, "status", "--watch").said()).contains("REPLICA");
     }
 
-    /** As the launcher starts it: it need not wait for a second change. */
+    /** With the launcher's JVM options, the command notices the closed pipe without a write. */
     @Test
-    void aWatchEndsThoughNothingChangesAnyMore() throws Exception {
+    void anIdleWatchExitsWhenItsOutputIsClosed() throws Exception {
         CommandProcess c = in("C.UTF-8", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
         assertThat(run("put", "once/1", "b", "--json")).isZero();
         String index = Json.read(terminal.out()).required("index").asText();

@@ -49,7 +49,7 @@ class EverydayMistakesTest extends ServedCommands {
 
     @ParameterizedTest
     @ValueSource(strings = {"{\"then\":[", "{\"than\":[]}", "[]"})
-    void anInvalidTransactionIsNoFailedCheck(String text) throws IOException {
+    void anInvalidTransactionIsNotReportedAsAFailedCheck(String text) throws IOException {
         assertThat(run("txn", file(text))).isEqualTo(Exit.USAGE);
     }
 

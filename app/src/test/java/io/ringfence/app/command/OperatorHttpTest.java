@@ -36,14 +36,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program with two groups of its own, and what its operators do. */
+/** Operator commands against an application with two groups of its own. */
 class OperatorHttpTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final Group<Long, CounterCommand, CounterReply> ORDERS =
             Group.of("orders", AtomicCounter.machine()).withVoters("r1");
 
-    /** Where another node would have its page. */
+    /** The status page address of another node. */
     private static final String PAGE = "http://127.0.0.1:1";
 
     private static final String SETTINGS =
@@ -103,7 +103,7 @@ class OperatorHttpTest {
                 HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString());
     }
 
-    /** The exit code of a command that asks that group. */
+    /** Runs a command against that group, and returns its exit code. */
     private int run(String group, String... line) {
         return terminal.run(
                 java.util.Map.of("RINGFENCE_URL", url(group), "RINGFENCE_TIMEOUT", "30s"), line);
@@ -119,20 +119,20 @@ class OperatorHttpTest {
     }
 
     @Test
-    void whoFollowsAGroupIsToldThatItServes() {
+    void aSubscriberIsNotifiedThatTheGroupServes() {
         assertThat(TOLD).anyMatch(ServingState.Serving.class::isInstance);
         assertThat(host.group(ORDERS).serving()).isEqualTo(TOLD.get(TOLD.size() - 1));
     }
 
     @Test
-    void aGroupLikeOursHasItsKeysThere() {
+    void aRegistryGroupServesItsKeysUnderItsPath() {
         assertThat(run("/groups/stock", "put", "table", "4 legs")).as(terminal.err()).isZero();
         assertThat(run("", "get", "table")).as(terminal.err()).isZero();
         assertThat(terminal.out()).contains("4 legs");
         assertThat(run("/groups/orders", "get", "table")).as(terminal.out()).isNotZero();
     }
 
-    /** Nodes tell the address of their page, where the first of their groups is. */
+    /** Nodes advertise their status page, whose address is that of their first group. */
     @Test
     void aClientGoesToItsOwnGroupAtOtherNodes() {
         try (RegistryClient client = RegistryClient.connect(url("/groups/stock"))) {
@@ -174,14 +174,14 @@ class OperatorHttpTest {
     }
 
     @Test
-    void theMetricsAreThoseOfTheProgram() throws Exception {
+    void metricsComeFromTheApplicationsRegistry() throws Exception {
         assertThat(get(url("/metrics")).body())
                 .contains("ringfence_term{group=\"orders\"", "ringfence_term{group=\"stock\"")
                 .doesNotContain("ringfence_keys");
     }
 
     @Test
-    void aRightForOneGroupDoesNotHoldInAnother() throws Exception {
+    void aPermissionForOneGroupDoesNotApplyToAnother() throws Exception {
         Path file = root.resolve("tokens");
         Files.writeString(file, "root\nof-orders name=shop status@orders\n");
         HttpListening guarded = HttpListening.at("127.0.0.1", 0).withToken(Token.read(file));
@@ -204,7 +204,7 @@ class OperatorHttpTest {
     }
 
     @Test
-    void whoHasNoTokenSeesThePageOnly() throws Exception {
+    void aClientWithoutATokenSeesOnlyThePage() throws Exception {
         HttpListening guarded =
                 HttpListening.at("127.0.0.1", 0).withToken(Token.of("a-token-of-the-operators"));
         try (OperatorHttp another = OperatorHttp.start(host, guarded)) {

@@ -20,7 +20,7 @@ class ProgressTest {
     }
 
     @Test
-    void itIsToldOnceASecondAndAtTheEnd() {
+    void progressIsPrintedOnceASecondAndAtTheEnd() {
         at(100, 999);
         at(200, 1);
         at(300, 500);

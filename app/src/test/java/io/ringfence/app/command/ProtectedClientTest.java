@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The clients against nodes that ask for a token, talk by TLS, and ask for a certificate. */
+/** The client commands against nodes that require a token, TLS, or a client certificate. */
 class ProtectedClientTest {
     private static final String TOKEN = "s3cret.token";
 
@@ -32,7 +32,7 @@ class ProtectedClientTest {
     private static PemFiles own;
     private static Path tokenFile;
 
-    /** One that asks for a token, by TLS. */
+    /** A node that requires a token, over TLS. */
     private static HttpGroup group;
 
     private final Terminal terminal = new Terminal();
@@ -80,7 +80,7 @@ class ProtectedClientTest {
     }
 
     @Test
-    void whoHasTheTokenAndTrustsTheNodeIsServed() {
+    void aClientWithTheTokenAndTheCaIsServed() {
         String ca = authority.certificate().toString();
         String file = tokenFile.toString();
         assertThat(run("put", "k", "v", "--tls-ca", ca, "--http-token-file", file)).isZero();
@@ -92,7 +92,7 @@ class ProtectedClientTest {
     }
 
     @Test
-    void whoIsNotLetInIsToldWhatToDo() {
+    void accessDeniedNamesTheRemedy() {
         String ca = authority.certificate().toString();
         for (List<String> line : List.of(List.of("put", "k", "v"), List.of("status"))) {
             String[] asked =
@@ -108,7 +108,7 @@ class ProtectedClientTest {
     }
 
     @Test
-    void aNodeThatNobodyVouchesForIsNotTalkedTo() {
+    void aNodeWithAnUntrustedCertificateIsRejected() {
         assertThat(run("put", "k", "v", "--http-token", TOKEN)).isEqualTo(1);
         assertThat(said()).contains("no TLS with https://127.0.0.1:").contains("see --tls-ca");
         Path others = Authority.in(directory, "theirs").certificate();
@@ -117,7 +117,7 @@ class ProtectedClientTest {
     }
 
     @Test
-    void filesThatAreOfNoUseAreWrongUsage() {
+    void unusableFilesAreUsageErrors() {
         assertThat(run("get", "k", "--tls-ca", "nowhere.pem")).isEqualTo(2);
         assertThat(said()).isEqualTo("ringfence: there is no file nowhere.pem\n");
         assertThat(run("get", "k", "--tls-cert", own.certificate().toString())).isEqualTo(2);
@@ -134,7 +134,7 @@ class ProtectedClientTest {
     }
 
     @Test
-    void whereACertificateIsAskedForItIsShown() {
+    void aClientCertificateIsPresentedWhenRequired() {
         String ca = authority.certificate().toString();
         try (HttpGroup strict = new HttpGroup(byTls(Optional.of(authority.certificate())))) {
             strict.goesUp();

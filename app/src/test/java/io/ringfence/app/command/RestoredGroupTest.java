@@ -37,21 +37,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients hold of a group means nothing else after it was restored. */
+/** A restored group never reissues an index, token or timestamp that clients may hold. */
 @Tag("ci")
 class RestoredGroupTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir private Path root;
 
-    /** What a group gave last. */
+    /** The last values that a group issued. */
     private record Given(EntryId token, long timestamp) {}
 
     @Test
     @DisplayName(
             "backed up at entry 24, written to 64 and restored twice, no index, token or timestamp"
-                    + " is given again")
-    void nothingIsGivenAgain() throws Exception {
+                    + " is reissued")
+    void noIndexTokenOrTimestampIsReissued() throws Exception {
         Path file = root.resolve("saved");
         try (var old = start("old")) {
             writeTo(old, 24);
@@ -134,7 +134,7 @@ class RestoredGroupTest {
         return done(group.submit(put, PATIENCE)).at();
     }
 
-    /** Until the entry at that index is the last, and stored its own index. */
+    /** Writes until the log ends at that index, with an entry that stores its own index. */
     private static void writeTo(ReplicaHost<SuiteCommand, SuiteReply> host, long index) {
         long next = put(handle(host), "k", "first").index().value() + 1;
         while (next <= index) {

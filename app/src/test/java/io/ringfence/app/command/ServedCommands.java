@@ -4,7 +4,7 @@ import io.ringfence.http.HttpGroup;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** Commands that ask a group, which serves for all tests of a class. */
+/** Runs commands against a group that all tests of a class share. */
 public abstract class ServedCommands {
     private static HttpGroup group;
 

@@ -5,12 +5,12 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Runs commands as a user types them, and keeps what the last one said. */
+/** Runs commands as a user types them, and keeps the output of the last one. */
 public final class Terminal {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-    /** The exit code. */
+    /** Returns the exit code. */
     public int run(Map<String, String> environment, String... line) {
         out.reset();
         err.reset();
@@ -19,7 +19,7 @@ public final class Terminal {
         return RingfenceCommand.execute(new Console(toOut, toErr), environment, line);
     }
 
-    /** Asks the node at that port, with patience for one that is still starting. */
+    /** Runs against the node at that port, with a timeout long enough for a starting node. */
     public int run(int port, String... line) {
         return run(environment(port), line);
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DemoPlanTest {
     private static final int NODES = 9;
 
-    /** By chance alone, one plan of 74 would draw a port of its own HTTP. */
+    /** Without the check, one plan in 74 would pick one of its HTTP ports for the cluster. */
     private static final int PLANS = 2_000;
 
     @Test

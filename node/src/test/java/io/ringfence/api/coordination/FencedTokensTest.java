@@ -30,12 +30,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What the metrics tell of requests whose fencing token does not hold the lease any more. */
+/** The metrics for requests with a stale fencing token. */
 class FencedTokensTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String[] VOTERS = {"r1", "r2", "r3"};
 
-    /** Of all nodes. */
+    /** One registry for all nodes. */
     private final MeterRegistry metrics = new SimpleMeterRegistry();
 
     private final List<LeaseNode> nodes = new ArrayList<>();
@@ -75,7 +75,7 @@ class FencedTokensTest {
                 .sum();
     }
 
-    /** By every replica. */
+    /** Waits until every replica has applied the log. */
     private void awaitApplied() {
         LeaseNode asked = nodes.get(0);
         TestProbe.create(asked.system())
@@ -94,7 +94,7 @@ class FencedTokensTest {
     }
 
     @Test
-    @DisplayName("a stale token that three replicas refuse is counted once, at the leader")
+    @DisplayName("a stale token that three replicas reject is counted once, at the leader")
     void aStaleTokenIsCountedOnce() {
         for (String replica : VOTERS) measured(LeaseNode.start(replica, "", VOTERS));
         nodes.forEach(node -> LeaseNode.join(node.system(), nodes.get(0).system()));

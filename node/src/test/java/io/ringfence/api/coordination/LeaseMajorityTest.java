@@ -21,7 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Akka's Split Brain Resolver, in a cluster whose lease is in a group of another one. */
+/** Akka's Split Brain Resolver, with its lease in a group that runs in another cluster. */
 @Tag("ci")
 class LeaseMajorityTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -51,7 +51,7 @@ class LeaseMajorityTest {
     private final ActorSystem<Void> a = start(gates.get(0));
     private final ActorSystem<Void> b = start(gates.get(1));
 
-    /** The group is reached at any time: its cluster is another one. */
+    /** The group stays reachable during a partition, because it is in another cluster. */
     private ActorSystem<Void> start(Gate gate) {
         Config config =
                 RESOLVER.withFallback(gate.settings())
@@ -98,20 +98,20 @@ class LeaseMajorityTest {
     }
 
     @Test
-    @DisplayName("with lease-majority the half that has the lease goes on without the other")
-    void theHalfWithTheLeaseLives() {
+    @DisplayName("with lease-majority the half that has the lease continues without the other")
+    void theHalfWithTheLeaseSurvives() {
         LeaseNode.end(b);
         awaitMembers(a, 1);
         assertThat(hasTheLease(a)).isTrue();
     }
 
     @Test
-    @DisplayName("with lease-majority a partition ends the half that does not get the lease")
-    void theHalfWithoutTheLeaseEnds() {
+    @DisplayName("with lease-majority a partition downs the half that does not get the lease")
+    void theHalfWithoutTheLeaseIsDowned() {
         CompletableFuture<?> endOfA = a.getWhenTerminated().toCompletableFuture();
         CompletableFuture<?> endOfB = b.getWhenTerminated().toCompletableFuture();
         gates.forEach(Gate::close);
-        // Both live, and ask the group; either may be the first.
+        // Both halves request the lease, and either may win.
         assertThat(CompletableFuture.anyOf(endOfA, endOfB)).succeedsWithin(PATIENCE);
         ActorSystem<Void> left = endOfA.isDone() ? b : a;
         awaitMembers(left, 1);

@@ -27,18 +27,14 @@ import java.time.Duration;
  */
 record LeaseNode(ActorSystem<Void> system, GroupHandle<SuiteCommand, SuiteReply> group)
         implements AutoCloseable {
-    /**
-     * The only one of its cluster and of the group.
-     *
-     * @param settings over those of all such nodes
-     */
+    /** Starts the only node of a cluster and its group. The settings override the common ones. */
     static LeaseNode alone(String settings) {
         LeaseNode node = start("r1", settings, "r1");
         join(node.system, node.system);
         return node;
     }
 
-    /** One that has yet to join a cluster. */
+    /** Starts a node that has yet to join a cluster. */
     static LeaseNode start(String replica, String settings, String... voters) {
         String all =
                 """
@@ -59,11 +55,7 @@ record LeaseNode(ActorSystem<Void> system, GroupHandle<SuiteCommand, SuiteReply>
         return new LeaseNode(system, Ringfence.get(system).init(group));
     }
 
-    /**
-     * A service without a replica, which has yet to join a cluster.
-     *
-     * @param settings over those of all such services
-     */
+    /** Starts a service without a replica, which has yet to join a cluster. */
     static ActorSystem<Void> service(String settings) {
         String all =
                 """
@@ -80,9 +72,7 @@ record LeaseNode(ActorSystem<Void> system, GroupHandle<SuiteCommand, SuiteReply>
         Cluster.get(system).manager().tell(Join.create(Cluster.get(seed).selfMember().address()));
     }
 
-    /**
-     * Until so many are up, and no others there, a node that crashes may be half of the cluster.
-     */
+    /** Waits until exactly that many are up. Before, a crashed node may be half of the cluster. */
     void awaitMembers(int count) {
         TestProbe.create(system)
                 .awaitAssert(
@@ -93,7 +83,7 @@ record LeaseNode(ActorSystem<Void> system, GroupHandle<SuiteCommand, SuiteReply>
                                         .allMatch(m -> m.status().equals(MemberStatus.up())));
     }
 
-    /** Ends without a word to the others. */
+    /** Crashes the node, without leaving the cluster. */
     @Override
     public void close() {
         end(system);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** On a node that hosts the group whose leases they are. */
+/** Akka leases on a node that hosts the group that stores them. */
 class RingfenceLeaseTest {
     private static final String PATH = "ringfence.coordination.lease";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -53,7 +53,7 @@ class RingfenceLeaseTest {
         node.close();
     }
 
-    /** Tells its token as it starts. */
+    /** Reports its token when it starts. */
     private static Behavior<String> singleton(ActorRef<Optional<EntryId>> to) {
         return Behaviors.setup(
                 context -> {
@@ -96,14 +96,14 @@ class RingfenceLeaseTest {
     }
 
     @Test
-    void whoAsksTheRegistryAloneHasLeasesToo() throws Exception {
+    void leasesWorkBesideAClientWithTheRegistryCodec() throws Exception {
         RingfenceClient.get(system).group("registry", Registry.codec());
         Lease lease = LeaseProvider.get(system).getLease("beside", PATH, "a");
         assertThat(result(lease.acquire())).isTrue();
     }
 
     @Test
-    void aMachineWithoutLeasesIsRefused() {
+    void aMachineWithoutLeasesIsRejected() {
         LeaseSettings settings =
                 LeaseSettings.apply(
                         ConfigFactory.parseString("machine = registry")

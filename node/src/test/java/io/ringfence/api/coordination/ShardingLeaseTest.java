@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 class ShardingLeaseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** Longer than anybody waits here: only who is given it back has such a lease. */
+    /** Longer than any wait here, so that such a lease moves only if it is released. */
     private static final Duration LONG = Duration.ofMinutes(10);
 
     private static final Duration SHORT = Duration.ofSeconds(6);
@@ -56,7 +56,7 @@ class ShardingLeaseTest {
     private final LeaseNode node = LeaseNode.alone("");
     private final TestProbe<Word> probe = TestProbe.create(node.system());
 
-    /** What the entity says when it begins, and when it ends. */
+    /** What the entity reports when it starts and stops. */
     private record Word(ActorSystem<?> at, boolean begins, EntryId token) {}
 
     @AfterEach
@@ -65,7 +65,7 @@ class ShardingLeaseTest {
         node.close();
     }
 
-    /** Of the entity's shard, as Akka names it. */
+    /** The lease of the entity's shard, as Akka names it. */
     private static String leaseOf(String entity) {
         return "lease-shard-jobs-" + Math.abs(entity.hashCode() % SHARDS);
     }
@@ -132,7 +132,7 @@ class ShardingLeaseTest {
         return heard.get(heard.size() - 1);
     }
 
-    /** Akka may lose what is sent to where the shard was: so it is sent again. */
+    /** Retries, because Akka may lose a message to a shard's old location. */
     private Word beginsAfterWork(ActorSystem<?> from, String entity) {
         return probe.awaitAssert(
                 PATIENCE,
@@ -159,8 +159,8 @@ class ShardingLeaseTest {
 
     @Test
     @DisplayName(
-            "a shard whose node leaves gives its lease back, and goes on elsewhere without a wait"
-                    + " for its end")
+            "a shard whose node leaves releases its lease, and moves without waiting"
+                    + " for its expiry")
     void aShardMovesWithItsLease() {
         startServices(LONG);
         Word first = beginsAfterWork(services.get(0), A);
@@ -173,7 +173,7 @@ class ShardingLeaseTest {
     }
 
     @Test
-    @DisplayName("a shard whose node is downed goes on elsewhere when its lease has expired")
+    @DisplayName("a shard whose node is downed moves when its lease has expired")
     void aShardOutlivesItsNode() {
         startServices(SHORT);
         Word first = beginsAfterWork(services.get(0), A);
@@ -189,7 +189,7 @@ class ShardingLeaseTest {
 
     @Test
     @DisplayName(
-            "a shard does not begin while another has its lease, and does when it is released or"
+            "a shard does not start while another has its lease, and does when it is released or"
                     + " expires")
     void aShardWaitsForAReleaseOrAnExpiry() {
         EntryId released = anotherTakes(A);

@@ -54,7 +54,7 @@ class SingletonLeaseTest {
     private final List<ActorSystem<Void>> services = new ArrayList<>();
     private TestProbe<Word> probe;
 
-    /** What a singleton says when it begins, and when it ends. */
+    /** What a singleton reports when it starts and stops. */
     private record Word(ActorSystem<?> at, boolean begins, EntryId token) {}
 
     @BeforeEach
@@ -121,7 +121,7 @@ class SingletonLeaseTest {
         assertThat(nodes.get(0).group().status().toCompletableFuture().join().role())
                 .isEqualTo("leader");
         nodes.get(0).close();
-        // Without renewals by the next leader the lease would be over by then.
+        // Without renewals by the next leader, the lease would have expired by then.
         probe.expectNoMessage(TIMEOUT.plusSeconds(2));
         assertThat(FencingTokens.get(first.at()).ofSingleton("jobs")).contains(first.token());
         assertThat(nodes.get(1).group().submit(new Take(1), PATIENCE).toCompletableFuture().join())

@@ -15,7 +15,7 @@ final class WithoutSharding extends ClassLoader {
         super(all);
     }
 
-    /** What is configured meanwhile, by this thread, knows nothing of sharding. */
+    /** Configuration that this thread loads meanwhile has no sharding settings. */
     static <T> T start(Supplier<T> start) {
         Thread here = Thread.currentThread();
         ClassLoader all = here.getContextClassLoader();

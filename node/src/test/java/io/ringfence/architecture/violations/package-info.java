@@ -1,2 +1,2 @@
-/** Classes that break the law of imports on purpose: each shows that a law can fail. */
+/** Classes that break the import rules on purpose, to show that each rule can fail. */
 package io.ringfence.architecture.violations;

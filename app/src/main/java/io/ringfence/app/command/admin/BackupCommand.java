@@ -50,7 +50,7 @@ public final class BackupCommand extends ClientCommand {
     private static final long MARKING_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int NOT_YET = 503;
 
-    /** No leader serves, or it has too much to do. */
+    /** The statuses that are retried: no leader is serving, or the leader is overloaded. */
     private static final List<Integer> PASSING = List.of(429, NOT_YET, 504);
 
     private static final int MEGABYTE = 1_000_000;
@@ -65,7 +65,7 @@ public final class BackupCommand extends ClientCommand {
         }
         Destination to = new Destination(file);
         try {
-            // Nothing is asked of the group when there is no place for the answer.
+            // Opens the destination first, so that a wrong path causes no snapshot.
             BackupHeader saved = to.write(out -> save(mark(), out));
             tell(saved, to.isStandardOutput() ? console.err() : console.out());
             return Exit.OK;
@@ -74,7 +74,7 @@ public final class BackupCommand extends ClientCommand {
         }
     }
 
-    /** The index of the state to save. To ask again does no harm. */
+    /** Requests a snapshot, and returns its index. A retry is harmless. */
     private long mark() throws InterruptedException {
         long begun = System.nanoTime();
         while (true) {
@@ -155,7 +155,7 @@ public final class BackupCommand extends ClientCommand {
         stream.println(Json.text(json));
     }
 
-    /** What a user names for a command to write to: a file, a link to one, a pipe or a device. */
+    /** The path that a backup is written to: a file, a link to a file, a pipe or a device. */
     record Destination(Path named) {
         private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
 
@@ -163,10 +163,7 @@ public final class BackupCommand extends ClientCommand {
             T to(OutputStream out) throws IOException, InterruptedException;
         }
 
-        /**
-         * A file has its old content until the new one is whole and on disk. A pipe or a device
-         * gets it as it comes.
-         */
+        /** Replaces a file once the new content is durable. Streams to a pipe or a device. */
         <T> T write(Writing<T> writing) throws IOException, InterruptedException {
             if (isStandardOutput() || (Files.exists(named) && !Files.isRegularFile(named))) {
                 try (OutputStream out = new FileOutputStream(named.toFile())) {
@@ -191,7 +188,7 @@ public final class BackupCommand extends ClientCommand {
                     && Files.isSameFile(named, STANDARD_OUTPUT);
         }
 
-        /** For its owner alone; gone when the command is stopped. */
+        /** Creates a temporary file that only its owner can read, and that is deleted on exit. */
         private static Path part(Path file) throws IOException {
             try {
                 Path part =
@@ -215,7 +212,7 @@ public final class BackupCommand extends ClientCommand {
             }
         }
 
-        /** Those who may read the older file may read the new one. */
+        /** Copies the owner, group and permissions of the old file to the new one. */
         private static void share(Path part, Path older) throws IOException {
             var access = Files.getFileAttributeView(part, PosixFileAttributeView.class);
             if (access == null) return;
@@ -224,7 +221,7 @@ public final class BackupCommand extends ClientCommand {
                 access.setOwner(was.owner());
                 access.setGroup(was.group());
             } catch (FileSystemException e) {
-                return; // It was another user's, and only root could give it back.
+                return; // The old file is another user's, and only root can change owners.
             }
             access.setPermissions(was.permissions());
         }

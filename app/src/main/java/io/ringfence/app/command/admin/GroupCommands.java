@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Commands that ask the group for one thing, each with one request. */
+/** The commands for health, snapshots, timestamps and leadership. */
 public final class GroupCommands {
     private GroupCommands() {}
 
@@ -70,7 +70,7 @@ public final class GroupCommands {
         }
 
         /**
-         * Whether a replica has the snapshot, or a later one, and no other is still to write it.
+         * Whether a replica has the snapshot or a later one, and no replica is still writing it.
          *
          * @throws CommandFailure when the snapshot failed on a replica
          */
@@ -125,7 +125,7 @@ public final class GroupCommands {
         }
     }
 
-    /** Commands about the leader print who leads after them. */
+    /** A command that changes the leadership, and prints the resulting leader. */
     private abstract static class Leadership extends ClientCommand {
         final int move(HttpRequest request) {
             JsonNode now = moved(request);
@@ -137,7 +137,7 @@ public final class GroupCommands {
                                     now.path("epoch").asLong()));
         }
 
-        /** Who else could lead may be away because there is no quorum. */
+        /** On failure, reports a lost quorum, which may be why no other replica can lead. */
         private JsonNode moved(HttpRequest request) {
             try {
                 return ask(request);
@@ -159,7 +159,7 @@ public final class GroupCommands {
         }
     }
 
-    /** Not an alias, because the settings of a command go by its name. */
+    /** Not an alias, because a command's settings are looked up by its name. */
     @Command(
             name = "promote",
             description = "Deprecated name of new-epoch. To move the leader, use transfer.")

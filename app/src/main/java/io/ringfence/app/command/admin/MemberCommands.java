@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         },
         synopsisSubcommandLabel = "COMMAND")
 public final class MemberCommands {
-    /** Those that are told of members print them. */
+    /** A command that prints the members. */
     private abstract static class Telling extends ClientCommand {
         final int tell(JsonNode members) {
             return tell(members, String.join(System.lineSeparator(), lines(members)));
@@ -77,7 +77,7 @@ public final class MemberCommands {
         }
     }
 
-    /** What the commands share that change the members. */
+    /** A command that changes the members. */
     private abstract static class Changing extends Telling {
         @Option(
                 names = "--if",
@@ -88,9 +88,9 @@ public final class MemberCommands {
         private String expected;
 
         /**
-         * Asks for a change, and prints the members after it.
+         * Requests a membership change, and prints the resulting members.
          *
-         * @param awaited those that are to vote, and first need the log
+         * @param awaited the future voters, which must catch up first
          */
         final int change(String action, ObjectNode body, Set<String> awaited) {
             String query = expected == null ? "" : "?if=" + NodeCalls.escaped(expected);
@@ -101,7 +101,7 @@ public final class MemberCommands {
         }
     }
 
-    /** A change that names some replicas. */
+    /** A membership change that takes a list of replicas. */
     private abstract static class OfReplicas extends Changing {
         @Parameters(paramLabel = "REPLICA", arity = "1..*", description = "Their ids.")
         List<String> replicas;
@@ -168,11 +168,11 @@ public final class MemberCommands {
         }
     }
 
-    /** Shows what the replicas still lack while a change of the members waits for them. */
+    /** Reports the lag of replicas while a membership change waits for them. */
     private static final class CatchingUp implements AutoCloseable {
         private static final int EVERY_SECONDS = 2;
 
-        /** A replica lacks the last few entries at any moment. */
+        /** A smaller lag is normal for a replica that has caught up. */
         private static final long LAG_MIN = 1_000;
 
         private final Console console;
@@ -205,7 +205,7 @@ public final class MemberCommands {
             }
         }
 
-        /** A name may be misspelled, and its replica never come. */
+        /** Reports awaited replicas that do not respond, because their names may be misspelled. */
         private void showSilent(JsonNode replicas) {
             List<String> silent = new ArrayList<>();
             List<String> there = new ArrayList<>();

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
         description = "Shows the outboxes of an application's group, and skips events.",
         synopsisSubcommandLabel = "COMMAND")
 public final class OutboxCommands {
-    /** What holds up each of those outboxes, a line for each. */
+    /** One line for each outbox that is not being delivered, with the reason. */
     static List<String> problems(JsonNode outboxes) {
         List<String> lines = new ArrayList<>();
         for (JsonNode each : outboxes) {

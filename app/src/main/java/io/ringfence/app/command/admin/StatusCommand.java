@@ -41,7 +41,7 @@ public final class StatusCommand extends ClientCommand {
         return Exit.OK;
     }
 
-    /** A node that is away for a while does not end the watch. */
+    /** Returns the error as text, so that a temporary outage does not end {@code --watch}. */
     private String shownOrWhyNot() {
         try {
             return shown();
@@ -114,7 +114,7 @@ public final class StatusCommand extends ClientCommand {
                 + (lateSeconds == 0 ? "" : ", the earliest is overdue by " + lateSeconds + " s");
     }
 
-    /** How much a replica has of the snapshot that it receives; empty when it receives none. */
+    /** The progress of a replica's snapshot transfer; empty if there is none. */
     static Optional<String> receives(JsonNode r) {
         JsonNode resync = r.path("resync");
         if (!resync.isObject()) return Optional.empty();
@@ -127,7 +127,7 @@ public final class StatusCommand extends ClientCommand {
                                 resync.path("bytes").asLong() / MIB));
     }
 
-    /** Of two that say they lead, the one with the older epoch has not noticed yet. */
+    /** The highest epoch of a reachable leader. A stale leader may still claim an older one. */
     private static long leaderEpoch(JsonNode replicas) {
         long epoch = 0;
         for (JsonNode r : replicas) {
@@ -144,7 +144,7 @@ public final class StatusCommand extends ClientCommand {
         return r.path("reachable").asBoolean(true);
     }
 
-    /** What one that is away was when it was last seen is no news of today. */
+    /** An unreachable or stale leader is shown as "was leader". */
     private static String role(JsonNode r, long leaderEpoch) {
         boolean past = !isReachable(r) || r.path("term").asLong() < leaderEpoch;
         if (isLeader(r) && past) return "was leader";

@@ -107,7 +107,6 @@ public final class BenchCommands {
                 description = "How many keys (default: ${DEFAULT-VALUE}).")
         private int keys;
 
-        /** A request for the value of a key. */
         HttpRequest get(String key) {
             return client().key(key);
         }

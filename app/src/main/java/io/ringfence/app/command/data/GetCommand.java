@@ -31,7 +31,7 @@ public final class GetCommand extends ClientCommand {
 
     @Mixin private Consistency consistency;
 
-    /** What a read has to see. */
+    /** The options for read consistency. */
     static final class Consistency {
         private static final List<String> NAMES =
                 List.of("linearizable", "lease", "local", "at-least");
@@ -53,9 +53,9 @@ public final class GetCommand extends ClientCommand {
         private Optional<Long> index = Optional.empty();
 
         /**
-         * The part of the request's query.
+         * Returns the query parameters for these options.
          *
-         * @throws CommandFailure when there is no such consistency
+         * @throws CommandFailure when the consistency is unknown, or lacks its index
          */
         String query() {
             if (!NAMES.contains(consistency)) {
@@ -95,7 +95,7 @@ public final class GetCommand extends ClientCommand {
         return client().key(one).query(consistency.query());
     }
 
-    /** Whether nobody reads it any more. */
+    /** Prints a page of keys, and returns whether the output is closed. */
     private boolean print(List<String> keys) {
         List<HttpResponse> values = client().answers(keys.stream().map(this::read).toList());
         for (int i = 0; i < keys.size(); i++) {

@@ -20,14 +20,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands that list and delete keys, and all keys below a prefix. */
+/** The commands {@code list} and {@code delete}, and paging through the keys of a prefix. */
 public final class KeyCommands {
     private static final int PAGE = 100;
     private static final int NOT_FOUND = 404;
 
     private KeyCommands() {}
 
-    /** Which part of a listing to show, in order. */
+    /** The options that select a page of a listing. */
     static final class Listing {
         @Parameters(
                 paramLabel = "PREFIX",
@@ -51,11 +51,10 @@ public final class KeyCommands {
         private String after;
 
         /**
-         * Shows it, and how to go on behind it.
+         * Prints the page, and the option with which to continue after it.
          *
-         * @param path of the route that lists
-         * @param most that it lists at once
-         * @param name the field that names an item
+         * @param most the largest limit that the route at {@code path} accepts
+         * @param name the JSON field with an item's name
          * @param row adds an item to the table
          */
         int show(
@@ -153,7 +152,7 @@ public final class KeyCommands {
         }
     }
 
-    /** The result of a write, as a line. */
+    /** Describes the result of a write in one line. */
     static String written(String verb, JsonNode written) {
         return "%s %s, version %d (epoch %d, index %d)"
                 .formatted(
@@ -165,10 +164,10 @@ public final class KeyCommands {
     }
 
     /**
-     * Goes through all keys that begin with a prefix, in their order, some at a time, until a page
-     * is the last that is wanted.
+     * Passes the keys with a prefix to {@code isLast}, in order and page by page, until it returns
+     * true.
      *
-     * @param query the rest of the listing's: empty, or {@code &name=value}
+     * @param query further query parameters: empty, or {@code &name=value}
      */
     static void forPages(
             NodeCalls client, String prefix, String query, Predicate<List<String>> isLast) {
@@ -188,7 +187,7 @@ public final class KeyCommands {
         }
     }
 
-    /** Somebody else was quicker. */
+    /** Whether another client deleted the key after it was listed. */
     static boolean isGone(HttpResponse answer) {
         return answer.status() == NOT_FOUND;
     }

@@ -21,8 +21,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * Commands that write keys with their values to a file, and read them from it. A line is {@code
- * {"key":"a","value":"text"}}, or has {@code valueBase64} for what is not text.
+ * The commands {@code export} and {@code import}. Each line is {@code {"key":"a","value":"text"}},
+ * with {@code valueBase64} instead for a binary value.
  */
 public final class KeyFiles {
     private static final String VALUE = "value";
@@ -52,7 +52,7 @@ public final class KeyFiles {
             return Exit.OK;
         }
 
-        /** Whether nobody reads it any more. */
+        /** Prints a page of keys, and returns whether the output is closed. */
         private boolean print(List<String> keys) {
             List<HttpResponse> answers =
                     client().answers(keys.stream().map(client()::key).toList());
@@ -109,7 +109,9 @@ public final class KeyFiles {
             return "%,d %s".formatted(keys.written(), keys.written() == 1 ? "key" : "keys");
         }
 
-        /** Each with a character for each of its bytes, so that {@link #text} finds a wrong one. */
+        /**
+         * Reads one character per byte, so that {@link #text} can name a line that is not UTF-8.
+         */
         private BufferedReader lines() {
             try {
                 return new BufferedReader(

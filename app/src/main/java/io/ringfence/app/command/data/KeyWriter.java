@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes and deletes many keys, some at a time as a transaction. */
+/** Writes and deletes many keys, with one transaction per batch. */
 final class KeyWriter {
     private static final int TOGETHER = 100;
 
-    /** Well below what a group takes as one command. */
+    /** Well below a group's limit for one command. */
     private static final int TOGETHER_BYTES = 64 << 10;
 
     private final NodeCalls client;
@@ -31,7 +31,7 @@ final class KeyWriter {
     }
 
     /**
-     * Of a key that is there twice the last value stays.
+     * Adds a key to the batch, and writes the batch if it is full. The last value of a key wins.
      *
      * @throws CommandFailure when one of the keys cannot be written
      */
@@ -42,7 +42,7 @@ final class KeyWriter {
         if (next.size() == TOGETHER || nextBytes >= TOGETHER_BYTES) finish();
     }
 
-    /** Writes what is left. */
+    /** Writes the current batch. */
     void finish() {
         if (next.isEmpty()) return;
         ObjectNode all = Json.object();
@@ -56,16 +56,12 @@ final class KeyWriter {
         written = begun;
     }
 
-    /** How many certainly are. */
+    /** The number of keys that are known to be written. */
     long written() {
         return written;
     }
 
-    /**
-     * Deletes all keys that begin with a prefix.
-     *
-     * @param deleted counts those that were there
-     */
+    /** Deletes all keys with a prefix, and counts those that existed in {@code deleted}. */
     static void deleteAll(NodeCalls client, String prefix, AtomicLong deleted) {
         KeyCommands.forPages(
                 client,
@@ -96,7 +92,7 @@ final class KeyWriter {
         return found;
     }
 
-    /** Empty where that is refused, and one of the keys may be the reason, or their number. */
+    /** Empty if the transaction fails, possibly because of one key or the size of the batch. */
     private static Optional<JsonNode> together(NodeCalls client, ObjectNode transaction) {
         HttpResponse answer = client.answer(client.json("POST", "/v1/transactions", transaction));
         return answer.isOk() ? Optional.of(Json.of(answer).path("results")) : Optional.empty();

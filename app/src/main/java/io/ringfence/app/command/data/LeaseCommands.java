@@ -32,11 +32,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class LeaseCommands {
     private static final Duration TTL_MAX = Duration.ofMillis(LeaseCommand.TTL_MILLIS_MAX);
 
-    /**
-     * How long a lease lasts.
-     *
-     * @throws CommandFailure when none can last so long
-     */
+    /** Parses {@code --ttl}. Throws a {@link CommandFailure} if it is out of range. */
     static long ttlMillis(String ttl) {
         Duration duration = Durations.parse(ttl);
         boolean tooShort = duration.compareTo(Duration.ofMillis(1)) < 0;
@@ -50,31 +46,21 @@ public final class LeaseCommands {
         return "/v1/leases/" + NodeCalls.escaped(name);
     }
 
-    /** Proof that one holds a lease, {@code EPOCH/INDEX}. */
+    /** The fencing token of a lease, {@code EPOCH/INDEX}. */
     record Token(long epoch, long index) {
         private static final Pattern TEXT = Pattern.compile("(\\d{1,18})/(\\d{1,18})");
 
         static final class Converter implements ITypeConverter<Token> {
             @Override
             public Token convert(String text) {
-                try {
-                    return parse(text);
-                } catch (IllegalArgumentException e) {
-                    throw new TypeConversionException(e.getMessage());
+                Matcher matcher = TEXT.matcher(text);
+                if (!matcher.matches()) {
+                    throw new TypeConversionException(
+                            "'" + text + "' is not a token: an epoch and an index, such as 3/17");
                 }
+                return new Token(
+                        Long.parseLong(matcher.group(1)), Long.parseLong(matcher.group(2)));
             }
-        }
-
-        /**
-         * @throws IllegalArgumentException with a sentence for people when the text is not a token
-         */
-        static Token parse(String text) {
-            Matcher matcher = TEXT.matcher(text);
-            if (!matcher.matches()) {
-                throw new IllegalArgumentException(
-                        "'" + text + "' is not a token: an epoch and an index, such as 3/17");
-            }
-            return new Token(Long.parseLong(matcher.group(1)), Long.parseLong(matcher.group(2)));
         }
 
         private static Token of(JsonNode answer) {
@@ -88,7 +74,7 @@ public final class LeaseCommands {
         }
     }
 
-    /** Those that write print the lease as it is then. */
+    /** A command that writes, and prints the resulting lease. */
     private abstract static class Writing extends ClientCommand {
         final int tell(String name, JsonNode lease) {
             long expiresInMillis = lease.path("expiresInMillis").asLong();
@@ -132,7 +118,7 @@ public final class LeaseCommands {
         }
     }
 
-    /** What the commands share that only the holder can give. */
+    /** A command that needs the holder's token. */
     private abstract static class OfHolder extends Writing {
         @Parameters(paramLabel = "NAME")
         private String name;
@@ -145,7 +131,6 @@ public final class LeaseCommands {
                 description = "The token that acquire printed.")
         private Token token;
 
-        /** What proves it. */
         final ObjectNode proof() {
             ObjectNode body = Json.object();
             body.putObject("token").put("epoch", token.epoch()).put("index", token.index());

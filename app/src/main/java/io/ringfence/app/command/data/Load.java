@@ -18,9 +18,7 @@ import java.util.function.LongConsumer;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/**
- * Generates load: a fixed number of requests are always outstanding, each of a thread of its own.
- */
+/** Generates load with a fixed number of outstanding requests, each on its own thread. */
 final class Load {
     private static final long PAUSE_MILLIS = 100;
     private static final int ALL = 100;
@@ -28,11 +26,10 @@ final class Load {
     private static final long STACK_BYTES = 256 << 10;
 
     /**
-     * A load.
+     * The parameters of a load.
      *
-     * @param outstanding requests under way at once
-     * @param keys over which they go in turn
-     * @param readPercent how many of a hundred requests are gets, evenly spread
+     * @param keys the number of keys, which are used round-robin
+     * @param readPercent the share of reads, which are evenly spread
      */
     record Shape(int outstanding, int valueBytes, int keys, int readPercent) {
         private boolean isRead(long request) {
@@ -40,11 +37,7 @@ final class Load {
         }
     }
 
-    /**
-     * The result of a load.
-     *
-     * @param latencyMicros of those that were done
-     */
+    /** The result of a load. The latencies are those of successful requests. */
     record Tally(Histogram latencyMicros, long rejected, long unknown) {
         long done() {
             return latencyMicros.getTotalCount();
@@ -102,15 +95,13 @@ final class Load {
     private final CountDownLatch ended;
     private final CountDownLatch cleaned = new CountDownLatch(1);
 
-    /** No other load has it, and neither have keys of users. */
+    /** Random, so that the keys collide with no other benchmark and no application. */
     private final String prefix =
             "bench/%08x/".formatted(ThreadLocalRandom.current().nextInt() & 0xffffffffL);
 
     private volatile boolean stopping;
 
-    /**
-     * @param reading makes the request for a key's value
-     */
+    /** {@code reading} creates the read request for a key. */
     Load(NodeCalls client, Shape shape, Function<String, HttpRequest> reading) {
         this.client = client;
         this.reading = reading;
@@ -123,8 +114,8 @@ final class Load {
     /**
      * Writes a value to each key, so that reads find one.
      *
-     * @param written is told how many have one, now and then
-     * @throws CommandFailure when one cannot be put
+     * @param written receives the number of keys written so far
+     * @throws CommandFailure when a key cannot be written
      */
     void fill(LongConsumer written) {
         KeyWriter writer = new KeyWriter(client);
@@ -144,27 +135,22 @@ final class Load {
         }
     }
 
-    /** Lets it run on for so long. False when the process was told to stop. */
+    /** Waits for the period. Returns false if the load was interrupted meanwhile. */
     boolean run(Duration period) throws InterruptedException {
         return !ended.await(period.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Starts nothing more, and waits for what is under way; each request has a deadline. */
+    /** Starts no more requests, and waits for those in flight; each has a deadline. */
     void stop() throws InterruptedException {
         stopping = true;
         ended.await();
     }
 
-    /** With which its keys begin. */
     String prefix() {
         return prefix;
     }
 
-    /**
-     * Deletes its keys.
-     *
-     * @throws CommandFailure when some are left
-     */
+    /** Deletes the load's keys. Throws a {@link CommandFailure} if some are left. */
     void clean() {
         try {
             KeyWriter.deleteAll(client, prefix, new AtomicLong());
@@ -173,7 +159,7 @@ final class Load {
         }
     }
 
-    /** For a process that was told to stop: ends the load, and waits until its keys are gone. */
+    /** Stops the load, and waits until its keys are deleted. Called by the shutdown hook. */
     void interrupt() {
         stopping = true;
         try {
@@ -201,7 +187,7 @@ final class Load {
     private void work() {
         try {
             while (!stopping) {
-                // A short pause, lest a node that is busy or away be asked in a tight loop.
+                // Backs off, so that a busy or unreachable node is not retried in a tight loop.
                 if (!next()) TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
         } catch (InterruptedException e) {
@@ -211,7 +197,7 @@ final class Load {
         }
     }
 
-    /** Whether it was done. */
+    /** Sends one request, and returns whether it succeeded. */
     private boolean next() {
         boolean read = shape.isRead(requests.getAndIncrement());
         Counts counts = read ? reads : writes;

@@ -46,12 +46,12 @@ import picocli.CommandLine.Parameters;
 public final class LockCommand extends ClientCommand {
     private static final Duration TTL_MIN = Duration.ofSeconds(1);
 
-    /** What shells answer for a program that they do not find. */
+    /** The exit code of shells for a command that is not found. */
     private static final int NO_SUCH_COMMAND = 127;
 
     private static final Duration ASK_AGAIN = Duration.ofSeconds(1);
 
-    /** For the command to end, and for the lease to be released. */
+    /** How long shutdown waits for the command to exit and the lease to be released. */
     private static final long STOP_MILLIS = 20_000;
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The lease.")
@@ -98,7 +98,7 @@ public final class LockCommand extends ClientCommand {
         }
         command.forEach(LockCommand::requireEncodable);
         Optional<Duration> waitMax = Optional.ofNullable(wait).map(Durations::parse);
-        // Says best what is wrong with the connection.
+        // This request gives the best message for a connection error.
         ask(client().request("/v1/status"));
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "lock-stop"));
         try {
@@ -108,7 +108,7 @@ public final class LockCommand extends ClientCommand {
         }
     }
 
-    /** Java hands words on in the encoding of the locale, and replaces what that does not have. */
+    /** The JVM passes arguments in the locale's encoding, and replaces unmappable characters. */
     private static void requireEncodable(String word) {
         Charset locale = Charset.forName(System.getProperty("sun.jnu.encoding"));
         if (locale.newEncoder().canEncode(word)) return;
@@ -117,13 +117,13 @@ public final class LockCommand extends ClientCommand {
                 "'" + word + "' has characters that this locale does not have: set LC_ALL=C.UTF-8");
     }
 
-    /** The process was told to stop, and goes on when the command has ended. */
+    /** The shutdown hook. Delays the exit of this process until the command has exited. */
     private void stop() {
         stopAsked.complete(null);
         ended.completeOnTimeout(null, STOP_MILLIS, TimeUnit.MILLISECONDS).join();
     }
 
-    /** Waits for the lease, at most so long; without a limit for ever. */
+    /** Waits for the lease for at most {@code waitMax}, or forever if that is empty. */
     private HeldLease acquired(Duration lasting, Optional<Duration> waitMax)
             throws InterruptedException {
         RegistryClient group = RegistryClient.connect(options.settings());
@@ -134,7 +134,7 @@ public final class LockCommand extends ClientCommand {
             Outcome<HeldLease> outcome = group.hold(name, own, lasting, () -> lost.complete(null));
             if (outcome instanceof Outcome.Done<HeldLease> held) return held.result();
             Optional<Rejection.Held> taken = taken(outcome);
-            // A node that is away for a while ends no wait that has begun.
+            // Once the wait has started, a temporary outage does not end it.
             if (!told && taken.isEmpty()) throw failure(outcome);
             Duration waited = Duration.ofNanos(System.nanoTime() - begunNanos);
             Duration left = waitMax.map(p -> p.minus(waited)).orElse(ASK_AGAIN);
@@ -168,7 +168,6 @@ public final class LockCommand extends ClientCommand {
                 : new CommandFailure(Exit.UNKNOWN, ((Outcome.Unknown<?>) outcome).reason());
     }
 
-    /** No other process has the same. */
     private String uniqueHolder() {
         String readable = holder == null ? System.getProperty("user.name") + "@" + host() : holder;
         int random = ThreadLocalRandom.current().nextInt(0x1000000);

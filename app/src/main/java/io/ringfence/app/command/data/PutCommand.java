@@ -34,7 +34,7 @@ public final class PutCommand extends ClientCommand {
     @ArgGroup(exclusive = false)
     private Owner owner;
 
-    /** At most one of them. */
+    /** At most one of these options is given. */
     static final class Condition {
         @Option(
                 names = "--if-version",

@@ -16,17 +16,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**
- * A program that runs under a lease, until it and everything that it started have ended. Used by
- * one thread.
+ * Runs a command under a lease, until the command and all its descendants have exited. Used by one
+ * thread.
  */
 final class RunningCommand {
-    /** For what was asked to end. */
+    /** The wait for processes after SIGTERM. */
     private static final Duration END = Duration.ofSeconds(10);
 
-    /** For what was killed: the system may be busy with it. */
+    /** The wait for processes after SIGKILL, which a busy system may deliver late. */
     private static final Duration KILLED = Duration.ofSeconds(5);
 
-    /** What Java answers for a program that Ctrl-C ended, and for itself. */
+    /** The conventional exit code after Ctrl-C (SIGINT). */
     private static final int INTERRUPTED = 130;
 
     private static final Duration LOOK = Duration.ofMillis(50);
@@ -35,7 +35,7 @@ final class RunningCommand {
     private final Console console;
     private final HeldLease lease;
 
-    /** The rest of the lease's time is for the command to end. */
+    /** The final part of the lease, which is reserved for terminating the command. */
     private final Duration spareMin;
 
     private final CompletableFuture<Void> lost;
@@ -45,9 +45,9 @@ final class RunningCommand {
     private boolean wasLost;
 
     /**
-     * @param lasting how long the lease lasts without renewals
-     * @param lost when somebody else may have it
-     * @param stopAsked when this process has to end
+     * @param lasting the TTL of the lease
+     * @param lost completes when another client may hold the lease
+     * @param stopAsked completes when this process has to exit
      */
     RunningCommand(
             Console console,
@@ -62,7 +62,7 @@ final class RunningCommand {
         this.stopAsked = stopAsked;
     }
 
-    /** Whether the lease was lost, or would have been before the command could end. */
+    /** Whether the lease was lost, or has too little time left to terminate the command. */
     boolean isLost() {
         wasLost |= spare().isNegative();
         return wasLost;
@@ -72,16 +72,15 @@ final class RunningCommand {
         return lease.left().minus(spareMin);
     }
 
-    /** What the program told when it ended. */
     int exitCode() throws InterruptedException {
         return started.command().waitFor();
     }
 
     /**
-     * Starts it, and waits until everything has ended; sees to that when the lease is lost or this
-     * process was told to stop.
+     * Starts the command, and waits until all its processes have exited. Terminates them if the
+     * lease is lost, or this process has to exit.
      *
-     * @return what could not be ended; empty otherwise
+     * @return the processes that could not be terminated
      */
     List<ProcessHandle> run(List<String> command) throws IOException, InterruptedException {
         Optional<EntryId> token = lease.token();
@@ -100,8 +99,8 @@ final class RunningCommand {
     }
 
     /**
-     * A terminal sends Ctrl-C to the command, too, and what that does about it is its own affair,
-     * as with {@code system} in C.
+     * Handles Ctrl-C. The terminal sends it to the command too, which decides how to react, as with
+     * {@code system} in C.
      */
     private void interrupt() {
         boolean runs = started == null || started.command().isAlive();
@@ -110,11 +109,7 @@ final class RunningCommand {
         else Runtime.getRuntime().exit(INTERRUPTED);
     }
 
-    /**
-     * The command may have ended by itself, and have left something in the background.
-     *
-     * @return whether that has ended, too
-     */
+    /** Waits for the command's background processes, and returns whether they have exited. */
     private boolean awaitLeft() throws InterruptedException {
         boolean told = false;
         while (!isLost() && !stopAsked.isDone()) {
@@ -128,7 +123,7 @@ final class RunningCommand {
         return false;
     }
 
-    /** Asks everything to end, and kills what does not in time, before the lease is over. */
+    /** Sends SIGTERM, and then SIGKILL after the grace period or before the lease expires. */
     private List<ProcessHandle> end() throws InterruptedException {
         List<ProcessHandle> running = started.running();
         running.forEach(ProcessHandle::destroy);
@@ -156,7 +151,7 @@ final class RunningCommand {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Waits for it, at most so long. */
+    /** Waits for the future, and returns whether it completed in time. */
     static boolean isDone(CompletableFuture<?> future, Duration within)
             throws InterruptedException {
         try {
@@ -170,8 +165,8 @@ final class RunningCommand {
     }
 
     /**
-     * What Ctrl-C does to this process. The JDK has no public type for that, and the compiler warns
-     * of {@code sun.misc.Signal}.
+     * Replaces the SIGINT handler. It uses reflection, because the JDK has no public API for
+     * signals, and the compiler warns about {@code sun.misc.Signal}.
      */
     static final class TerminalInterrupt {
         private final Optional<Object> before;
@@ -180,7 +175,7 @@ final class RunningCommand {
             this.before = before;
         }
 
-        /** Has that done instead, until this is closed. */
+        /** Runs {@code work} on SIGINT, until {@link #close}. */
         static TerminalInterrupt handledBy(Runnable work) {
             Class<?> type = type("sun.misc.SignalHandler");
             Object handler =
@@ -194,7 +189,7 @@ final class RunningCommand {
             return new TerminalInterrupt(handle(handler));
         }
 
-        /** What handled it before; empty when the JVM was told to leave signals alone, by -Xrs. */
+        /** Installs a handler, and returns the previous one; empty if the JVM runs with -Xrs. */
         private static Optional<Object> handle(Object handler) {
             Class<?> signal = type("sun.misc.Signal");
             try {

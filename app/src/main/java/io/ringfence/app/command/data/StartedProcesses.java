@@ -10,12 +10,12 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A command and everything that it started. Who started a process is forgotten when its parent
- * ends, but each inherits the environment: so that has a mark. Where the system does not show
- * environments, as on macOS, only those are found whose parents still run.
+ * A command and all its descendants. An orphan loses the link to its parent but keeps the inherited
+ * environment, so the command gets a marker variable. Where environments cannot be read, as on
+ * macOS, only processes whose parents still run are found.
  */
 final class StartedProcesses {
-    /** Also those of the locks around this one. */
+    /** Contains this lock's marker, and those of enclosing locks. */
     static final String VARIABLE = "RINGFENCE_LOCKS";
 
     private final Process command;
@@ -43,7 +43,6 @@ final class StartedProcesses {
                 .orElseGet(() -> System.console() != null);
     }
 
-    /** Those that have not ended. */
     List<ProcessHandle> running() {
         Stream<ProcessHandle> marked = ProcessHandle.allProcesses().filter(this::isMarked);
         return Stream.concat(Stream.of(command.toHandle()), marked)
@@ -53,7 +52,7 @@ final class StartedProcesses {
                 .toList();
     }
 
-    /** The same without daemons, which made a session of their own to outlive the others. */
+    /** The running processes, except daemons, which start their own session to outlive others. */
     List<ProcessHandle> inThisSession() {
         Optional<Long> session = session(ProcessHandle.current());
         return running().stream().filter(each -> session(each).equals(session)).toList();
@@ -74,16 +73,16 @@ final class StartedProcesses {
             byte[] bytes = Files.readAllBytes(environment);
             return new String(bytes, StandardCharsets.ISO_8859_1).contains(mark);
         } catch (IOException e) {
-            // It has just ended, or is another user's.
+            // The process has just exited, or belongs to another user.
             return false;
         }
     }
 
     /**
-     * What Linux tells of a process.
+     * The fields of Linux's {@code /proc/PID/stat}.
      *
-     * @param ended whether it has ended, and nobody has fetched its exit code yet
-     * @param foreground the group that its terminal sends Ctrl-C to; negative without a terminal
+     * @param ended whether the process is a zombie
+     * @param foreground the foreground process group of its terminal; negative without a terminal
      */
     record ProcessStat(boolean ended, long group, long session, long foreground) {
         private static final Path PROC = Path.of("/proc");
@@ -97,7 +96,7 @@ final class StartedProcesses {
             } catch (IOException e) {
                 return Optional.empty();
             }
-            // Its name stands before that, in parentheses, and may have any characters.
+            // The fields follow the process name, which is in parentheses and may contain any text.
             String[] fields = text.substring(text.lastIndexOf(')') + 2).split(" ");
             return Optional.of(
                     new ProcessStat(

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "  ringfence watch jobs/ --from 1201"
         })
 public final class WatchCommand extends ClientCommand {
-    /** Between two looks whether anybody still reads it. */
+    /** The interval at which the command checks whether its output is closed. */
     private static final Duration LOOK = Duration.ofMillis(500);
 
     private static final Duration START = Duration.ofSeconds(5);
@@ -90,7 +90,7 @@ public final class WatchCommand extends ClientCommand {
         }
     }
 
-    /** Ends the command when no node has accepted the watch at all. */
+    /** Reports a failed node. Fails the command if every node was tried and none accepted. */
     private void left(String reason, Optional<String> problem) throws InterruptedException {
         String line = problem.map(json -> explained(json, reason)).orElse(reason);
         if (!changes.hasStarted() && --nodesUntried == 0) {
@@ -105,7 +105,7 @@ public final class WatchCommand extends ClientCommand {
         return calls.noQuorum().orElse(json.path("detail").asText(otherwise));
     }
 
-    /** One line, no wider than a table. */
+    /** Formats a change as one line, no wider than a table. */
     private static String text(JsonNode change) {
         String value =
                 change.has("valueBase64")

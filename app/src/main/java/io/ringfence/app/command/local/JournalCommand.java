@@ -125,7 +125,7 @@ public final class JournalCommand {
         }
     }
 
-    /** Describes the result of an inspection in lines for people. */
+    /** Inspects the journal of one replica, and formats the findings. */
     static final class ReplicaInspection {
         private final String persistenceId;
         private final int lastMax;
@@ -138,9 +138,7 @@ public final class JournalCommand {
         private long rows;
         private long discarded;
 
-        /**
-         * @param lastMax how many events are shown
-         */
+        /** Only the last {@code lastMax} events are shown. */
         ReplicaInspection(String persistenceId, int lastMax) {
             this.persistenceId = persistenceId;
             this.lastMax = lastMax;
@@ -148,7 +146,7 @@ public final class JournalCommand {
             this.state = ReplicaState.blank(ReplicaId.of(replica));
         }
 
-        /** False when something is missing or damaged. */
+        /** Reads the journal, and returns false if anything is missing or damaged. */
         boolean look(JournalInspection inspection) {
             inspection.states(persistenceId, this::onState);
             inspection.events(persistenceId, this::onEvent);
@@ -183,7 +181,7 @@ public final class JournalCommand {
             }
         }
 
-        /** The event in words. Events that Akka's snapshot includes are not folded again. */
+        /** Replays an event, unless Akka's snapshot includes it, and returns its description. */
         private String fold(Row row, Event event) {
             String line = ReplicaLines.event(event);
             if (row.sequenceNumber() <= stateNumber) return line;
@@ -226,7 +224,7 @@ public final class JournalCommand {
             }
         }
 
-        /** What the replica uses the snapshot at that entry for; empty if no event names it. */
+        /** Describes which of the kept snapshots is at that entry; empty if neither is. */
         private String standing(EntryId at) {
             KeptSnapshots kept = state.snapshots();
             if (isAt(kept.newest(), at)) return ", the newest";
@@ -237,7 +235,7 @@ public final class JournalCommand {
             return snapshot.map(Snapshot::at).equals(Optional.of(at));
         }
 
-        /** A version that kept one snapshot removed the one before. That is not damage. */
+        /** Only a missing newest snapshot is damage: earlier releases kept a single snapshot. */
         private void miss(KeptSnapshots kept) {
             for (SnapshotId id : kept.ids()) {
                 if (present.contains(id.at())) continue;
@@ -247,7 +245,7 @@ public final class JournalCommand {
             }
         }
 
-        /** The same as JSON: what is a line for people is a text there. */
+        /** The content of {@link #lines} as JSON. */
         ObjectNode json() {
             ObjectNode json = Json.object();
             json.put("persistenceId", persistenceId);

@@ -100,8 +100,7 @@ public final class NodeCommand implements Callable<Integer> {
             paramLabel = "H:P",
             split = ",",
             converter = Address.class,
-            description =
-                    "Nodes through which to find the cluster, the same list on every " + "node.")
+            description = "Nodes through which to find the cluster, the same list on every node.")
     private List<HostPort> seeds = List.of();
 
     @Option(
@@ -266,7 +265,7 @@ public final class NodeCommand implements Callable<Integer> {
         private Path clientAuthority;
 
         /**
-         * @throws IllegalArgumentException with a sentence for people when they do not fit together
+         * @throws IllegalArgumentException when the options are inconsistent
          * @throws CommandFailure when the token cannot be read
          */
         Protection asked() {
@@ -298,11 +297,10 @@ public final class NodeCommand implements Callable<Integer> {
         private String password;
 
         /**
-         * Empty when no database was given.
+         * The external database; empty if none was given. Exception messages are for the operator.
          *
-         * @throws IllegalArgumentException without a user
-         * @throws io.ringfence.persistence.StartupException when the URL is none; both messages are
-         *     for people
+         * @throws IllegalArgumentException when the user is missing
+         * @throws StartupException when the URL is invalid
          */
         Optional<Database> database() {
             if (url == null) return Optional.empty();

@@ -39,11 +39,20 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Commands that begin a group again, with the data of a stopped replica or of a backup. */
+/** Commands that recover a group from a stopped replica, or restore it from a backup. */
 public final class RecoveryCommands {
     private RecoveryCommands() {}
 
-    /** Which replica a command is for that works on a data directory. */
+    /** Reports an invalid option as a usage error. */
+    private static <T> T validated(CommandSpec spec, Supplier<T> option) {
+        try {
+            return option.get();
+        } catch (IllegalArgumentException | StartupException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage());
+        }
+    }
+
+    /** The options that name the replica of a data directory. */
     static final class ReplicaOptions {
         @Option(
                 names = "--replica",
@@ -60,9 +69,7 @@ public final class RecoveryCommands {
                         "Its group. Needed for your own application (default: ${DEFAULT-VALUE}).")
         private String group;
 
-        /**
-         * @throws IllegalArgumentException when the replica's name is none; says why
-         */
+        /** Throws an {@link IllegalArgumentException} if the replica id is invalid. */
         GroupReplica named() {
             return new GroupReplica(group, ReplicaId.of(replica));
         }
@@ -116,8 +123,8 @@ public final class RecoveryCommands {
         @Override
         public Integer call() throws InterruptedException {
             Logging.useStandardError();
-            GroupReplica chosen = chosen();
-            Optional<Database> named = named();
+            GroupReplica chosen = validated(spec, replica::named);
+            Optional<Database> named = validated(spec, database::database);
             try (StoppedNode node =
                     StoppedNode.open(chosen, dataDirectory, named, settings.file())) {
                 ReplicaState state = node.state();
@@ -131,22 +138,6 @@ public final class RecoveryCommands {
                 return yes ? Exit.OK : Exit.REJECTED;
             } catch (InspectionFailure | StartupException e) {
                 throw new CommandFailure(Exit.REJECTED, e.getMessage());
-            }
-        }
-
-        private GroupReplica chosen() {
-            try {
-                return replica.named();
-            } catch (IllegalArgumentException e) {
-                throw new ParameterException(spec.commandLine(), e.getMessage());
-            }
-        }
-
-        private Optional<Database> named() {
-            try {
-                return database.database();
-            } catch (IllegalArgumentException | StartupException e) {
-                throw new ParameterException(spec.commandLine(), e.getMessage());
             }
         }
 
@@ -169,15 +160,11 @@ public final class RecoveryCommands {
         }
     }
 
-    /**
-     * The explanations of {@code recover-group}: what is lost, what is kept, and what to do next.
-     */
+    /** The output of {@code recover-group}: what is lost, what is kept, and what to do next. */
     static final class Consequences {
         private final ReplicaState state;
 
-        /**
-         * @param state of the replica that is chosen, before
-         */
+        /** {@code state} is that of the chosen replica before the recovery. */
         Consequences(ReplicaState state) {
             this.state = state;
         }
@@ -229,7 +216,7 @@ public final class RecoveryCommands {
                     .formatted(state.commitIndex());
         }
 
-        /** The same as JSON: where the log ends, the explanations, and whether it is done. */
+        /** The end of the log, the explanations, and whether the recovery was done, as JSON. */
         JsonNode json(boolean done) {
             ObjectNode json = Json.object();
             json.put("replica", state.replica().name()).put("done", done);
@@ -311,8 +298,8 @@ public final class RecoveryCommands {
         @Override
         public Integer call() throws InterruptedException {
             Logging.useStandardError();
-            GroupReplica chosen = legal(replica::named);
-            Optional<Database> named = legal(database::database);
+            GroupReplica chosen = validated(spec, replica::named);
+            Optional<Database> named = validated(spec, database::database);
             try (DataInputStream in =
                     new DataInputStream(new BufferedInputStream(Input.file(file)))) {
                 BackupHeader header = BackupHeader.read(in);
@@ -355,14 +342,6 @@ public final class RecoveryCommands {
                         "it may be restored or not: empty the data directory, and run the command"
                                 + " again: "
                                 + e.getCause().getMessage());
-            }
-        }
-
-        private <T> T legal(Supplier<T> reading) {
-            try {
-                return reading.get();
-            } catch (IllegalArgumentException | StartupException e) {
-                throw new ParameterException(spec.commandLine(), e.getMessage());
             }
         }
     }

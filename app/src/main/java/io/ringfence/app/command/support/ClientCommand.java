@@ -20,12 +20,12 @@ public abstract class ClientCommand implements Callable<Integer> {
         return client;
     }
 
-    /** The answer to a request, in JSON. */
+    /** Sends a request, and parses the body of its successful response. */
     public final JsonNode ask(HttpRequest request) {
         return Json.of(client().send(request));
     }
 
-    /** Prints the answer as it came, or a line for people. */
+    /** Prints the response with {@code --json}, and otherwise the line. */
     public final int tell(JsonNode answer, String line) {
         console.out().println(options.json ? Json.text(answer) : line);
         return Exit.OK;

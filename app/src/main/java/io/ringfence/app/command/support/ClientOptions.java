@@ -65,14 +65,11 @@ public final class ClientOptions {
     @Option(names = "--tls-key", paramLabel = "FILE", description = "Its private key (PEM).")
     private Path key;
 
-    /**
-     * @throws CommandFailure when it cannot be read
-     */
     Optional<Token> token() {
         return token(token, tokenFile);
     }
 
-    /** The same for the library's client. */
+    /** These options as settings for the Java client. */
     public ClientSettings settings() {
         ClientSettings settings =
                 ClientSettings.of(urls.stream().map(URI::toString).toArray(String[]::new))
@@ -84,9 +81,7 @@ public final class ClientOptions {
         return word.isPresent() ? settings.withToken(word.get().word()) : settings;
     }
 
-    /**
-     * @throws CommandFailure when one of the files is of no use
-     */
+    /** Throws a {@link CommandFailure} if a certificate or key file is unusable. */
     SSLContext tls() {
         try {
             return Tls.context(pair(certificate, key), Optional.ofNullable(authority));
@@ -99,7 +94,7 @@ public final class ClientOptions {
         @Override
         public URI convert(String text) {
             try {
-                return nodeUrl(text);
+                return Nodes.address(text.strip());
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException(e.getMessage());
             }
@@ -107,17 +102,9 @@ public final class ClientOptions {
     }
 
     /**
-     * @throws IllegalArgumentException with a sentence for people when the text is not such an
-     *     address
-     */
-    private static URI nodeUrl(String text) {
-        return Nodes.address(text.strip());
-    }
-
-    /**
      * The token of a client or of a node, if one is given.
      *
-     * @throws CommandFailure with one line for people when the token is missing or unusable
+     * @throws CommandFailure when the token is given twice, unreadable or invalid
      */
     public static Optional<Token> token(String text, Path file) {
         if (text != null && file != null) {

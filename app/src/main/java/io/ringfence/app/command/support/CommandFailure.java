@@ -2,7 +2,7 @@ package io.ringfence.app.command.support;
 
 import java.util.stream.Collectors;
 
-/** Ends a command with an exit code; the message is one line for people, shown as it is. */
+/** Ends a command with an exit code and a one-line message for the user. */
 public final class CommandFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -13,14 +13,14 @@ public final class CommandFailure extends RuntimeException {
         this.exit = exit;
     }
 
-    /** An option whose value is out of its bounds. */
+    /** Fails with a usage error if the option's value is out of range. */
     public static void requireBetween(String option, long value, long min, long max) {
         if (value >= min && value <= max) return;
         throw new CommandFailure(
                 Exit.USAGE, option + " must be from " + min + " to " + max + ", but was " + value);
     }
 
-    /** The message for a terminal. It may quote what users wrote. */
+    /** The message without control characters, because it may quote user input. */
     public String line() {
         return "ringfence: "
                 + getMessage().lines().map(Table::plain).collect(Collectors.joining("\n"));

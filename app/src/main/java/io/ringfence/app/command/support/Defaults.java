@@ -15,8 +15,8 @@ import java.util.Set;
  */
 public record Defaults(LoadedSettings settings, Map<String, String> environment) {
     /**
-     * What the options' settings are in {@code reference.conf}, which takes longer to read than
-     * most commands. A test compares the two.
+     * A copy of the options' defaults in {@code reference.conf}, because parsing that file takes
+     * longer than most commands. A test compares the two.
      */
     private static final String REFERENCE =
             """
@@ -59,17 +59,16 @@ public record Defaults(LoadedSettings settings, Map<String, String> environment)
             bench.mixed.reads=90
             """;
 
-    /** Options that take a time. A number alone is one in milliseconds, as in all settings. */
+    /** Options that take a duration. A bare number means milliseconds, as in all settings. */
     private static final Set<String> TIMES = Set.of("timeout", "ttl", "wait");
 
-    /** What only makes sense for one call. Such variables may mean something else. */
+    /** Options without defaults, because variables of these names may mean something else. */
     private static final Set<String> ONLY_TYPED = Set.of("prefix", "file");
 
     /**
-     * @param command its whole name, {@code ringfence.lease.acquire}
-     * @param option its name without dashes
-     * @param isClient whether the command talks to a node: one that runs a node has options of the
-     *     same names
+     * @param command the qualified name, such as {@code ringfence.lease.acquire}
+     * @param option the name without leading dashes
+     * @param isClient whether the command is a client; {@code node} has options of the same names
      */
     public Optional<String> of(String command, String option, boolean isClient) {
         if (ONLY_TYPED.contains(option)) return Optional.empty();
@@ -82,7 +81,7 @@ public record Defaults(LoadedSettings settings, Map<String, String> environment)
         return set.map(value -> isMillis(option, value) ? value + "ms" : value);
     }
 
-    /** The first node of a demo that runs here stands for all of its nodes. */
+    /** Expands the URL of a running demo's first node to the URLs of all its nodes. */
     private String withDemo(String url) {
         return of("ringfence.demo", "dir", false)
                 .flatMap(directory -> DemoAddresses.startingWith(url, Path.of(directory)))
@@ -97,7 +96,7 @@ public record Defaults(LoadedSettings settings, Map<String, String> environment)
         return "RINGFENCE_" + option.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    /** What nobody has set, by the paths of the settings. */
+    /** The built-in defaults, by setting path. */
     static Map<String, String> reference() {
         Map<String, String> settings = new HashMap<>();
         for (String line : REFERENCE.split("\n")) {

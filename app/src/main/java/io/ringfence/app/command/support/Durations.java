@@ -9,10 +9,10 @@ public final class Durations {
     private Durations() {}
 
     /**
-     * A duration as settings write it, with its unit. Common forms are read without the settings
-     * library.
+     * Parses a HOCON duration, which must have a unit. Common forms are parsed without loading the
+     * config library.
      *
-     * @throws CommandFailure when it is none
+     * @throws CommandFailure when the text is not a duration
      */
     public static Duration parse(String text) {
         if (text.matches("\\d{1,9}ms")) return Duration.ofMillis(number(text, 2));

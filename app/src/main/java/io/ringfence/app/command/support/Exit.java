@@ -4,15 +4,13 @@ package io.ringfence.app.command.support;
 public final class Exit {
     public static final int OK = 0;
 
-    /**
-     * Certainly not done: rejected, not found, a condition that failed, a node that cannot start.
-     */
+    /** Certainly not done: rejected, not found, a failed condition, or a failed node start. */
     public static final int REJECTED = 1;
 
     /** The command line itself is wrong; nothing was tried. */
     public static final int USAGE = 2;
 
-    /** It may be done or not: the answer was lost. */
+    /** Possibly done: the response was lost. */
     public static final int UNKNOWN = 3;
 
     private Exit() {}

@@ -8,21 +8,17 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** What a command reads. */
+/** Reads files and standard input for commands. */
 public final class Input {
-    /** Standard input, where a file can be named. */
+    /** The file name that means standard input. */
     public static final String STANDARD = "-";
 
-    /** More than any group takes. */
+    /** Above the command size limit of any group. */
     private static final int VALUE_BYTES_MAX = 64 << 20;
 
     private Input() {}
 
-    /**
-     * The path that was typed.
-     *
-     * @throws CommandFailure when this JVM cannot name such a file
-     */
+    /** Parses a path. Throws a {@link CommandFailure} if the locale cannot encode it. */
     public static Path path(String typed) {
         try {
             return Path.of(typed);
@@ -44,12 +40,12 @@ public final class Input {
         }
     }
 
-    /** What people call it. */
+    /** The name of the file in messages. */
     public static String name(String file) {
         return file.equals(STANDARD) ? "standard input" : file;
     }
 
-    /** Text in UTF-8, as people and Windows save it. */
+    /** Opens a UTF-8 text file, and skips its byte order mark. */
     public static InputStream text(String file) throws IOException {
         InputStream bytes = file.equals(STANDARD) ? System.in : file(path(file));
         try {
@@ -60,12 +56,12 @@ public final class Input {
         }
     }
 
-    /** What standard input has, byte for byte. */
+    /** Reads all bytes of standard input. */
     public static byte[] value() {
         return value(System.in, name(STANDARD));
     }
 
-    /** What a file has, byte for byte. */
+    /** Reads all bytes of a file. */
     public static byte[] value(Path file) {
         try (InputStream in = file(file)) {
             return value(in, file.toString());

@@ -20,40 +20,29 @@ public final class Json {
         return MAPPER.createObjectNode();
     }
 
-    /**
-     * @throws JsonProcessingException when the text is not JSON
-     */
     public static JsonNode read(String text) throws JsonProcessingException {
         return MAPPER.readTree(text);
     }
 
-    /**
-     * The body of a response.
-     *
-     * @throws CommandFailure when it is none
-     */
+    /** Parses the body of a response. Throws a {@link CommandFailure} if it is not JSON. */
     public static JsonNode of(HttpResponse answer) {
-        return of(answer.body());
-    }
-
-    private static JsonNode of(byte[] body) {
         try {
-            return MAPPER.readTree(body);
+            return MAPPER.readTree(answer.body());
         } catch (IOException e) {
             throw new CommandFailure(Exit.REJECTED, "the answer is not JSON: " + e.getMessage());
         }
     }
 
-    /** Responses of proxies between client and node have no problem in JSON. */
+    /** Parses an error body. Returns an empty object if it is not JSON, as from a proxy. */
     public static JsonNode problem(byte[] body) {
         try {
-            return of(body);
-        } catch (CommandFailure e) {
+            return MAPPER.readTree(body);
+        } catch (IOException e) {
             return object();
         }
     }
 
-    /** Adds the value of a key: as text if it is, or else in Base64. */
+    /** Adds the value of a key: as text if it is valid UTF-8, or else in Base64. */
     public static ObjectNode putValue(ObjectNode json, byte[] value) {
         try {
             ByteBuffer bytes = ByteBuffer.wrap(value);

@@ -15,12 +15,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The settings of this process. They are loaded only if somebody set any, because reading HOCON
- * takes longer than most commands.
+ * The settings of this process. They are loaded only if a file or a system property sets any,
+ * because parsing HOCON takes longer than most commands.
  */
 public final class LoadedSettings {
     private final Optional<File> path;
-    private final Map<String, String> reference;
+    private final Map<String, String> reference = Defaults.reference();
 
     /** The operator's settings file; empty without one. */
     private final Optional<Config> file;
@@ -29,15 +29,11 @@ public final class LoadedSettings {
 
     private LoadedSettings(Optional<File> path, Optional<Config> file) {
         this.path = path;
-        this.reference = Defaults.reference();
         this.file = file;
         this.options = file.map(this::options);
     }
 
-    /**
-     * @param path of the operator's file
-     * @throws CommandFailure when the file cannot be read
-     */
+    /** Loads the operator's file, if any. Throws a {@link CommandFailure} if it is unreadable. */
     public static LoadedSettings of(Optional<File> path) {
         if (path.isEmpty() && !isSet()) return new LoadedSettings(path, Optional.empty());
         try {
@@ -57,11 +53,11 @@ public final class LoadedSettings {
         try {
             TextFile.read(file.toPath());
         } catch (IllegalArgumentException | IOException e) {
-            throw new CommandFailure(Exit.USAGE, "the settings cannot be read: " + e.getMessage());
+            throw unreadable(e);
         }
     }
 
-    /** Whether system properties say something, or how to read settings. */
+    /** Whether a system property sets a Ringfence setting, or configures the config library. */
     private static boolean isSet() {
         for (String name : System.getProperties().stringPropertyNames()) {
             if (name.startsWith("ringfence.") || name.startsWith("config.")) return true;
@@ -69,7 +65,7 @@ public final class LoadedSettings {
         return false;
     }
 
-    /** A file for nodes may refer to what only the whole reference configuration has. */
+    /** Loads the full reference configuration only if a substitution in the file needs it. */
     private Config options(Config read) {
         try {
             return ConfigFactory.defaultOverrides()
@@ -81,7 +77,7 @@ public final class LoadedSettings {
         }
     }
 
-    /** Those that may be defaults of options, over which they are known to have. */
+    /** The settings from which options take their defaults; empty if none were loaded. */
     public Config options() {
         return options.orElse(ConfigFactory.empty());
     }
@@ -108,12 +104,12 @@ public final class LoadedSettings {
         return Optional.of(all.stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
 
-    /** Those of the operator's file alone. */
+    /** The settings in the operator's file alone. */
     public Config file() {
         return file.orElse(ConfigFactory.empty());
     }
 
-    /** Those of the operator's file, over the reference configuration. */
+    /** The settings in the operator's file, merged over the reference configuration. */
     public Config all() {
         try {
             return ConfigFactory.load(file());
@@ -122,7 +118,7 @@ public final class LoadedSettings {
         }
     }
 
-    private static CommandFailure unreadable(ConfigException e) {
+    private static CommandFailure unreadable(Exception e) {
         return new CommandFailure(Exit.USAGE, "the settings cannot be read: " + e.getMessage());
     }
 }

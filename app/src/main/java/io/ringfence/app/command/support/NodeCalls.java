@@ -26,20 +26,20 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Makes the requests of commands, and turns what goes wrong into a line and an exit code. */
+/** Sends the requests of commands, and maps failures to a message and an exit code. */
 public final class NodeCalls {
-    /** How much longer than its timeout a node may take to answer. */
+    /** How much longer than its timeout a node may take to respond. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     private static final int UNAUTHORIZED = 401;
     private static final int UNAVAILABLE = 503;
 
-    /** Why these come, the node may know better. */
+    /** Statuses for which the cluster status may show a lost quorum as the cause. */
     private static final Set<Integer> NO_LEADER = Set.of(503, 504);
 
     private static final Duration QUORUM = Duration.ofSeconds(3);
 
-    /** Requests under way at a time; more do not make it faster. */
+    /** The number of concurrent requests; more do not increase the throughput. */
     private static final int TOGETHER = 16;
 
     private final Nodes nodes;
@@ -64,7 +64,7 @@ public final class NodeCalls {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** A get of a key; its slashes stay slashes, all else is escaped. */
+    /** A GET request for a key. Everything in the key but slashes is escaped. */
     public HttpRequest key(String key) {
         return request("/v1/registry/" + escaped(key).replace("%2F", "/"));
     }
@@ -77,12 +77,11 @@ public final class NodeCalls {
         return HttpRequest.escaped(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A get, to be made into whatever is wanted. */
+    /** A GET request with the timeout. Callers may change its method. */
     public HttpRequest request(String path) {
         return HttpRequest.get(path).query("timeout=" + timeout.toMillis() + "ms");
     }
 
-    /** One with JSON as its body. */
     public HttpRequest json(String method, String path, JsonNode body) {
         return request(path)
                 .header("Content-Type", "application/json")
@@ -90,25 +89,22 @@ public final class NodeCalls {
                 .body(Json.text(body).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The node that was asked last. */
+    /** The node to which requests currently go. */
     public URI url() {
         return nodes.current();
     }
 
     /**
-     * The answer, if it is a good one.
+     * Sends a request, and returns its successful response.
      *
-     * @throws CommandFailure otherwise, with the exit code that tells whether anything was applied
+     * @throws CommandFailure otherwise, with an exit code that shows whether it may have been
+     *     applied
      */
     public HttpResponse send(HttpRequest request) {
         return good(answer(request));
     }
 
-    /**
-     * The answer, whatever it says.
-     *
-     * @throws CommandFailure when there is none
-     */
+    /** Returns a response of any status. Throws a {@link CommandFailure} if there is none. */
     public HttpResponse answer(HttpRequest request) {
         try {
             return exchange(request);
@@ -130,7 +126,7 @@ public final class NodeCalls {
                 : new CommandFailure(Exit.UNKNOWN, "unknown whether it is applied: " + line);
     }
 
-    /** The answer, whatever it says. Goes on to the next node only when that is safe. */
+    /** Returns a response of any status. Retries at the next node only when that is safe. */
     public HttpResponse exchange(HttpRequest request) throws IOException {
         for (int others = nodes.all().size() - 1; ; others--) {
             URI node = url();
@@ -144,7 +140,7 @@ public final class NodeCalls {
         }
     }
 
-    /** An answer that goes on for as long as the node likes. */
+    /** Opens a streaming response. */
     public HttpStream open(HttpRequest request) throws IOException {
         return http.open(url(), request, timeout.plus(GRACE));
     }
@@ -154,11 +150,7 @@ public final class NodeCalls {
         return new ChangeStream(http, nodes, watch, from, listener);
     }
 
-    /**
-     * The answers to requests that are under way at the same time, in their order.
-     *
-     * @throws CommandFailure when one has none
-     */
+    /** Calls {@link #answer} concurrently, and returns the responses in request order. */
     public List<HttpResponse> answers(List<HttpRequest> requests) {
         try {
             List<CompletableFuture<HttpResponse>> begun =
@@ -172,16 +164,12 @@ public final class NodeCalls {
         }
     }
 
-    /** The sentence of a refusal. */
+    /** The message of an error response. */
     public static String detail(HttpResponse answer) {
         return Json.problem(answer.body()).path("detail").asText("HTTP status " + answer.status());
     }
 
-    /**
-     * The same answer, if it is a good one.
-     *
-     * @throws CommandFailure as {@link #send}
-     */
+    /** Returns a successful response unchanged, and otherwise throws like {@link #send}. */
     public HttpResponse good(HttpResponse answer) {
         if (answer.isOk()) return answer;
         String detail =
@@ -199,7 +187,7 @@ public final class NodeCalls {
                 : new CommandFailure(Exit.REJECTED, detail);
     }
 
-    /** That too few replicas answer, if that is so as far as this node knows. */
+    /** A message if the node reports that the group has no quorum. */
     public Optional<String> noQuorum() {
         try {
             HttpResponse cluster = http.send(url(), request("/v1/cluster"), QUORUM);
@@ -209,11 +197,7 @@ public final class NodeCalls {
         }
     }
 
-    /**
-     * A sentence for people when too few replicas answer.
-     *
-     * @param cluster as {@code /v1/cluster} tells it
-     */
+    /** A message if this response of {@code /v1/cluster} shows that there is no quorum. */
     public static Optional<String> noQuorum(JsonNode cluster) {
         Set<String> named = new TreeSet<>();
         for (JsonNode voter : cluster.path("members").path("voters")) named.add(voter.asText());
@@ -234,7 +218,7 @@ public final class NodeCalls {
                                 .formatted(answering.size(), voters.size()));
     }
 
-    /** Before the group is founded, and from older nodes, no voters are named. */
+    /** Older nodes, and groups before their bootstrap, report no voters. */
     private static boolean isVoter(JsonNode replica, Set<String> named) {
         return named.isEmpty()
                 ? !replica.path("role").asText().equals("learner")

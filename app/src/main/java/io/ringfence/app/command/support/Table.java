@@ -12,18 +12,17 @@ public final class Table {
     public static final int WIDTH_MAX = 100;
     private static final int SHORTEST = 6;
 
-    /** Of either kind, and what turns the direction of writing. */
+    /** C0 and C1 controls, line separators, and bidirectional overrides. */
     private static final Pattern CONTROLS =
             Pattern.compile("[\\p{Cc}\\u2028-\\u202E\\u2066-\\u2069]");
 
-    /** Numbers stand to the right and are never cut; details are cut before text is. */
+    /** Numbers are right-aligned and never truncated. Details are truncated before text. */
     private enum Kind {
         TEXT,
         DETAIL,
         NUMBER
     }
 
-    /** A heading, and what stands under it. */
     public record Column(String heading, Kind kind) {}
 
     private final List<Column> columns;
@@ -38,7 +37,7 @@ public final class Table {
         return new Column(heading, Kind.TEXT);
     }
 
-    /** Text of which the beginning will do. */
+    /** A text column that is truncated first. */
     public static Column detail(String heading) {
         return new Column(heading, Kind.DETAIL);
     }
@@ -51,7 +50,7 @@ public final class Table {
         rows.add(Arrays.stream(cells).map(Table::plain).toArray(String[]::new));
     }
 
-    /** Keys are any Unicode: what would move the cursor is shown as a question mark. */
+    /** Replaces control characters with question marks, because keys may contain any Unicode. */
     public static String plain(Object cell) {
         return CONTROLS.matcher(String.valueOf(cell)).replaceAll("?");
     }

@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Reads arguments and environment variables as UTF-8. JDK 17 decodes both by the locale and
- * replaces what that does not have: with {@code LC_ALL=C} all Cyrillic keys of the same length
- * would be equal. Linux keeps the original bytes.
+ * Reads arguments and environment variables as UTF-8. JDK 17 decodes both with the locale's
+ * charset, and replaces unmappable characters: with {@code LC_ALL=C}, all Cyrillic keys of the same
+ * length would be equal. Linux keeps the original bytes in {@code /proc}.
  */
 public final class TypedText {
     private static final char LOST = '\uFFFD';
@@ -30,8 +30,8 @@ public final class TypedText {
     private final Charset locale;
 
     /**
-     * @param process its directory below {@code /proc}, if there is such a thing
-     * @param locale by which the JVM reads
+     * @param process the process's directory in {@code /proc}, which need not exist
+     * @param locale the charset with which the JVM decoded the text
      */
     TypedText(Path process, Charset locale) {
         this.process = process;
@@ -43,10 +43,7 @@ public final class TypedText {
                 Path.of("/proc/self"), Charset.forName(System.getProperty("sun.jnu.encoding")));
     }
 
-    /**
-     * @param read as the JVM has them
-     * @throws CommandFailure when one cannot be known
-     */
+    /** Recovers the original arguments, or throws a {@link CommandFailure}. */
     public String[] arguments(String... read) {
         String[] typed = read.clone();
         for (int i = 0; i < read.length; i++) {
@@ -60,11 +57,7 @@ public final class TypedText {
         return typed;
     }
 
-    /**
-     * The variables that Ringfence reads.
-     *
-     * @throws CommandFailure when one cannot be known
-     */
+    /** Recovers the original {@code RINGFENCE_} variables, or throws a {@link CommandFailure}. */
     public Map<String, String> environment(Map<String, String> read) {
         Map<String, String> typed = new HashMap<>(read);
         read.forEach(
@@ -76,19 +69,18 @@ public final class TypedText {
     }
 
     private byte[] variable(String name) {
-        byte[] begin = (name + "=").getBytes(StandardCharsets.US_ASCII);
+        byte[] prefix = (name + "=").getBytes(StandardCharsets.US_ASCII);
+        int length = prefix.length;
         for (byte[] variable : parts("environ")) {
-            ByteBuffer all = ByteBuffer.wrap(variable);
-            if (variable.length < begin.length) continue;
-            if (!all.slice(0, begin.length).equals(ByteBuffer.wrap(begin))) continue;
-            byte[] value = new byte[variable.length - begin.length];
-            all.position(begin.length).get(value);
-            return value;
+            if (variable.length >= length
+                    && Arrays.equals(variable, 0, length, prefix, 0, length)) {
+                return Arrays.copyOfRange(variable, length, variable.length);
+            }
         }
         return null;
     }
 
-    /** The parts of the file, which end with a zero byte; empty without such a file. */
+    /** The NUL-terminated parts of the file; empty if it cannot be read. */
     private List<byte[]> parts(String file) {
         byte[] all;
         try {
@@ -108,13 +100,13 @@ public final class TypedText {
 
     private String typed(String what, String read, byte[] bytes) {
         if (bytes != null && isSame(read, bytes)) return decoded(what, bytes);
-        // Somebody may mean that very character.
+        // The user may really have typed U+FFFD.
         if (locale.equals(StandardCharsets.UTF_8)) return read;
         throw new CommandFailure(
                 Exit.USAGE, what + " has characters that this locale does not have" + REMEDY);
     }
 
-    /** A JVM may have its arguments from a file: then others stand where ours are looked for. */
+    /** False if the JVM read its arguments from a file, so that /proc shows different ones. */
     private boolean isSame(String read, byte[] bytes) {
         return new String(bytes, locale).equals(read);
     }
@@ -128,11 +120,11 @@ public final class TypedText {
     }
 
     /**
-     * The environment variables, without a trailing carriage return, as lines that Windows ended
-     * have it, and without the variables that Kubernetes sets for services whose names begin with
-     * {@code ringfence}.
+     * Cleans up the {@code RINGFENCE_} variables: strips quotes and the carriage return of Windows
+     * line endings, and drops the service links that Kubernetes sets for services whose names start
+     * with {@code ringfence}.
      *
-     * @param command the first word of the line. A node also warns about variables that it ignores
+     * @param command the subcommand; {@code node} also warns about the dropped variables
      */
     public static Map<String, String> variables(
             Map<String, String> set, Console console, String command) {

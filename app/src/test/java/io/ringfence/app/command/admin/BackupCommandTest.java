@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where a backup goes that a user names a place for. */
+/** The destinations of {@code backup}: files, links, pipes and devices. */
 class BackupCommandTest extends ServedCommands {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String BEGINNING = "ringfence backup 1\n";
@@ -51,9 +51,9 @@ class BackupCommandTest extends ServedCommands {
         return new ProcessBuilder("sh", "-c", command, "sh", file.toString()).start().waitFor();
     }
 
-    /** One like {@code /dev/null}: root would replace that. */
+    /** Run as root, a rename would replace a device such as {@code /dev/null}. */
     @Test
-    void aDeviceStaysOne() throws Exception {
+    void aDeviceIsNotReplaced() throws Exception {
         assumeTrue(shell("mknod \"$1\" c 1 3 && : >\"$1\"", file) == 0, "only root makes devices");
         backup(file);
         assertThat(shell("test -c \"$1\"", file)).isZero();
@@ -61,7 +61,7 @@ class BackupCommandTest extends ServedCommands {
     }
 
     @Test
-    void whoReadsFromAPipeGetsIt() throws Exception {
+    void aBackupCanBeWrittenToAPipe() throws Exception {
         assertThat(shell("mkfifo \"$1\"", file)).isZero();
         CompletableFuture<byte[]> read =
                 CompletableFuture.supplyAsync(
@@ -85,9 +85,9 @@ class BackupCommandTest extends ServedCommands {
         assertIsBackup(Files.readAllBytes(target));
     }
 
-    /** Else a crash between the two leaves none. */
+    /** Otherwise a crash between the two steps would leave no backup. */
     @Test
-    void theOldOneIsNotRemovedBeforeTheNewOneHasItsName() throws Exception {
+    void anOldBackupIsReplacedAtomically() throws Exception {
         backup(file);
         try (WatchService watch = directory.getFileSystem().newWatchService()) {
             directory.register(
@@ -107,7 +107,7 @@ class BackupCommandTest extends ServedCommands {
     }
 
     @Test
-    void nobodyElseCanReadItUnlessTheyCouldReadTheOneBefore() throws Exception {
+    void aBackupIsPrivateOrKeepsTheOldPermissions() throws Exception {
         backup(file);
         assertIsBackup(Files.readAllBytes(file));
         assertThat(mode(file)).isEqualTo("rw-------");
@@ -117,7 +117,7 @@ class BackupCommandTest extends ServedCommands {
     }
 
     @Test
-    void aPlaceThatIsNoneIsNamed() {
+    void aMissingDirectoryIsNamed() {
         assertThat(run("backup", directory.resolve("none/saved").toString())).isEqualTo(1);
         assertThat(terminal.err())
                 .contains("a file cannot be created in " + directory.resolve("none"));

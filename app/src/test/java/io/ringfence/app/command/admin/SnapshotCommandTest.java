@@ -13,7 +13,7 @@ class SnapshotCommandTest {
     private static final String TAKEN = "'snapshot': {'index': 20}";
     private static final String OLDER = "'snapshot': {'index': 10}";
 
-    /** Of two followers with these fields. The second one is unreachable if it has none. */
+    /** A cluster of two followers with these fields. Without fields, the second is unreachable. */
     private static boolean isTaken(String first, String second) throws IOException {
         String replica = "{'replica': '%s', 'role': 'follower', 'reachable': %s, %s}";
         String cluster =

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class StatusCommandTest {
     @Test
-    void withoutAQuorumItSaysSo() throws IOException {
+    void aLostQuorumIsReported() throws IOException {
         String away = "{\"replica\":\"r%d\",\"role\":\"%s\",\"reachable\":false}";
         String here = "{\"replica\":\"r1\",\"role\":\"follower\",\"reachable\":true}";
         String second = away.formatted(2, "unknown");
@@ -40,7 +40,7 @@ class StatusCommandTest {
     }
 
     @Test
-    void aReplicaThatIsWellHasNoRemark() throws Exception {
+    void aHealthyReplicaHasNoRemark() throws Exception {
         assertThat(
                         remarks(
                                 """
@@ -57,7 +57,7 @@ class StatusCommandTest {
     }
 
     @Test
-    void damageAndItsCureAreShown() throws Exception {
+    void quarantineAndRebuildAreShown() throws Exception {
         assertThat(
                         remarks(
                                 """

@@ -18,7 +18,7 @@ class ExportImportTest extends ServedCommands {
     @TempDir private Path directory;
 
     @Test
-    void whatIsExportedIsImported() throws IOException {
+    void importRestoresAnExport() throws IOException {
         StringBuilder lines = new StringBuilder();
         for (int i = 100; i < 230; i++) {
             lines.append("{\"key\":\"x/").append(i).append("\",\"value\":\"\u00fc\\n\"}\n");
@@ -46,7 +46,7 @@ class ExportImportTest extends ServedCommands {
 
     @ParameterizedTest
     @ValueSource(strings = {"import", "txn"})
-    void whatIsNotUtf8IsRefusedAndItsLineNamed(String command) throws IOException {
+    void invalidUtf8IsRejectedWithItsLineNumber(String command) throws IOException {
         String text =
                 command.equals("import")
                         ? "\n{\"key\":\"caf\u00e9\",\"value\":\"x\"}\n"
@@ -66,7 +66,7 @@ class ExportImportTest extends ServedCommands {
                 "{\"key\":\"twice\",\"value\":\"1\"}{\"key\":\"lost\",\"value\":\"2\"}",
                 "{\"key\":\"twice\",\"value\":\"\\ud83d\"}"
             })
-    void aLineOfWhichAPartWouldBeLostIsRefused(String line) throws IOException {
+    void aLineThatWouldLoseDataIsRejected(String line) throws IOException {
         Path file = Files.writeString(directory.resolve("keys.jsonl"), "\n" + line + "\n");
         assertThat(run("import", file.toString())).isEqualTo(Exit.USAGE);
         assertThat(terminal.err()).contains("line 2 cannot be read");
@@ -74,7 +74,7 @@ class ExportImportTest extends ServedCommands {
     }
 
     @Test
-    void theLastOfAKeyStays() throws IOException {
+    void theLastValueOfADuplicateKeyWins() throws IOException {
         String twice = "{\"key\":\"y\",\"value\":\"1\"}\n{\"key\":\"y\",\"value\":\"2\"}\n";
         Path file = Files.writeString(directory.resolve("keys.jsonl"), twice);
         assertThat(run("import", file.toString())).isZero();
@@ -83,7 +83,7 @@ class ExportImportTest extends ServedCommands {
     }
 
     @Test
-    void aLineThatIsWrongIsNamed() throws IOException {
+    void anInvalidLineIsNamed() throws IOException {
         Path file =
                 Files.writeString(
                         directory.resolve("keys.jsonl"), "{\"key\":\"z\",\"value\":\"1\"}\n{}\n");

@@ -19,7 +19,7 @@ class LeaseCommandsTest extends ServedCommands {
         return Json.read(terminal.out());
     }
 
-    /** The token in the line of an acquisition that has to succeed. */
+    /** Acquires a lease, which must succeed, and returns the printed token. */
     private String acquire(String name, String holder, String... more) {
         String[] args = new String[5 + more.length];
         System.arraycopy(
@@ -49,7 +49,7 @@ class LeaseCommandsTest extends ServedCommands {
     }
 
     @Test
-    void whatIsHeldIsShown() throws IOException {
+    void listAndGetShowHeldLeases() throws IOException {
         String first = acquire("shown/1", "a", "--ttl", "1m");
         String second = acquire("shown/2", "b\u001b[2J", "--ttl", "1m");
         assertThat(run("lease", "list", "shown/")).isZero();
@@ -71,14 +71,14 @@ class LeaseCommandsTest extends ServedCommands {
     }
 
     @Test
-    void whatUsersWroteMovesNoCursor() {
+    void controlCharactersInNamesAreNotPrinted() {
         acquire("moves", "b\u001b[2J\u202E", "--ttl", "1m");
         assertThat(run("lease", "acquire", "moves", "--holder", "c")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).startsWith("ringfence: moves is held by b?[2J? for another ");
     }
 
     @Test
-    void whatIsHeldIsRefusedWithItsHolder() {
+    void acquiringAHeldLeaseIsRejectedWithItsHolder() {
         acquire("jobs", "first");
         assertThat(run("lease", "acquire", "jobs", "--holder", "second")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).startsWith("ringfence: jobs is held by first for another ");
@@ -105,7 +105,7 @@ class LeaseCommandsTest extends ServedCommands {
     }
 
     @Test
-    void inJsonItIsTheNodesAnswer() throws IOException {
+    void jsonOutputIsTheNodesResponse() throws IOException {
         assertThat(run("lease", "acquire", "j", "--holder", "h", "--ttl", "9s", "--json")).isZero();
         JsonNode granted = json();
         assertThat(granted.path("expiresInMillis").asLong()).isEqualTo(9_000);
@@ -119,7 +119,7 @@ class LeaseCommandsTest extends ServedCommands {
     }
 
     @Test
-    void wrongUsageIsToldBeforeAnythingIsAsked() {
+    void usageErrorsAreReportedBeforeAnyRequest() {
         assertThat(run("lease", "check", "x", "--token", "3")).isEqualTo(Exit.USAGE);
         assertThat(terminal.err())
                 .contains("'3' is not a token: an epoch and an index, such as 3/17");
@@ -131,7 +131,7 @@ class LeaseCommandsTest extends ServedCommands {
     }
 
     @Test
-    void whatIsOutOfBoundsIsWrongUsage() {
+    void valuesOutOfRangeAreUsageErrors() {
         assertThat(run("lease", "acquire", "x", "--holder", "h", "--ttl", "2d"))
                 .isEqualTo(Exit.USAGE);
         assertThat(terminal.err()).contains("--ttl must be from 1ms to 1d, but was 2d");
@@ -142,7 +142,7 @@ class LeaseCommandsTest extends ServedCommands {
     }
 
     @Test
-    void aTimeNeedsItsUnit() {
+    void aDurationNeedsAUnit() {
         assertThat(run("lease", "acquire", "unit", "--holder", "h", "--ttl", "30"))
                 .isEqualTo(Exit.USAGE);
         assertThat(terminal.err())

@@ -31,7 +31,7 @@ class LockCommandTest extends ServedCommands {
         return directory.resolve(name).toString();
     }
 
-    /** What a program wrote into a file, a line of it, once it has. */
+    /** Waits until a program has written a line to the file, and returns that line. */
     private String written(String name) throws IOException {
         Path file = directory.resolve(name);
         group().eventually(() -> assertThat(file).exists().isNotEmptyFile());
@@ -52,7 +52,7 @@ class LockCommandTest extends ServedCommands {
     }
 
     @Test
-    void theOptionsOfTheCommandAreItsOwn() throws IOException {
+    void theCommandsOptionsArePassedThrough() throws IOException {
         String script = "echo $0 $1 >" + file("args");
         String[] line = {"lock", "own", "--", "sh", "-c", script, "--config", "nowhere"};
         assertThat(run(line)).as(terminal.err()).isZero();
@@ -60,7 +60,7 @@ class LockCommandTest extends ServedCommands {
     }
 
     @Test
-    void whatIsHeldIsWaitedFor() {
+    void lockWaitsForAHeldLease() {
         assertThat(run("lease", "acquire", "busy", "--holder", "another", "--ttl", "10m")).isZero();
         assertThat(run("lock", "busy", "--wait", "0s", "--", "true")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).startsWith("ringfence: busy is held by another for another ");
@@ -79,7 +79,7 @@ class LockCommandTest extends ServedCommands {
     }
 
     @Test
-    void aCommandEndsWhenTheLeaseIsLost() throws IOException {
+    void theCommandIsTerminatedWhenTheLeaseIsLost() throws IOException {
         String script = "echo $RINGFENCE_LOCK_TOKEN >" + file("token") + "; exec sleep 100";
         var locked =
                 CompletableFuture.supplyAsync(
@@ -91,13 +91,13 @@ class LockCommandTest extends ServedCommands {
     }
 
     @Test
-    void aCommandThatIsNotThereReleasesTheLease() {
+    void aMissingCommandReleasesTheLease() {
         assertThat(run("lock", "none", "--", "no-such-program")).isEqualTo(127);
         assertThat(terminal.err()).contains("no-such-program");
         assertFree("none");
     }
 
-    /** A process of its own, as signals need it. */
+    /** Starts {@code lock} in its own process, so that it can receive signals. */
     private static ProcessBuilder lock(String... words) {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         String classes = System.getProperty("java.class.path");
@@ -109,7 +109,7 @@ class LockCommandTest extends ServedCommands {
         return builder.redirectErrorStream(true);
     }
 
-    /** It is held, and for longer than it was a moment before. */
+    /** Waits until the lease is held, and has been renewed. */
     private static void awaitRenewal(String lease) {
         AtomicLong last = new AtomicLong(Long.MAX_VALUE);
         group().eventually(
@@ -125,22 +125,22 @@ class LockCommandTest extends ServedCommands {
         return Long.parseLong(terminal.out().replaceAll("(?s).* (\\d+) ms\\s*", "$1"));
     }
 
-    /** Whether what the first holder started still ran when the next one had the lease. */
+    /** Whether a process of the first holder was still running when the next one got the lease. */
     private boolean nextHolderFinds(String lease, String pid) {
-        // Of a process that has ended, and that nobody cares for, the line is empty.
+        // The command line of a zombie is empty.
         String script = "test -n \"$(tr '\\0' ' ' </proc/" + pid + "/cmdline 2>/dev/null)\"";
         int code = run("lock", lease, "--", "sh", "-c", script);
         assertThat(code).as(terminal.err()).isBetween(0, 1);
         return code == 0;
     }
 
-    /** The sleep belongs to no process of the command any more. */
+    /** The sleep is an orphan: no process of the command is its parent. */
     private String orphan() {
         return "sh -c 'sleep 99 & echo $! >" + file("pid") + "; exit'; sleep 88";
     }
 
     @Test
-    void whoeverStopsTheLockStopsTheCommandAndReleasesTheLease() throws Exception {
+    void sigtermStopsTheCommandAndReleasesTheLease() throws Exception {
         String script = "sleep 100 & echo $! >" + file("pid") + "; wait";
         Process lock = lock("stopped", "--ttl", "1m", "--", "sh", "-c", script).start();
         String pid = written("pid");
@@ -152,7 +152,7 @@ class LockCommandTest extends ServedCommands {
 
     @Test
     @Tag("ci")
-    void whatTheCommandLeftToNobodyEndsBeforeTheLeaseIsReleased() throws Exception {
+    void orphansAreTerminatedBeforeTheLeaseIsReleased() throws Exception {
         Process lock = lock("orphans", "--ttl", "1m", "--", "sh", "-c", orphan()).start();
         String pid = written("pid");
         lock.destroy();
@@ -162,7 +162,7 @@ class LockCommandTest extends ServedCommands {
 
     @Test
     @Tag("ci")
-    void whatTheCommandLeftToNobodyEndsWhenTheLeaseIsLost() throws IOException {
+    void orphansAreTerminatedWhenTheLeaseIsLost() throws IOException {
         String script = "echo $RINGFENCE_LOCK_TOKEN >" + file("token") + "; " + orphan();
         var locked =
                 CompletableFuture.supplyAsync(
@@ -199,7 +199,7 @@ class LockCommandTest extends ServedCommands {
 
     @Test
     @Tag("ci")
-    void whatWorksOnInTheBackgroundIsWaitedFor() throws IOException {
+    void lockWaitsForBackgroundProcesses() throws IOException {
         String work =
                 "until [ -e " + file("go") + " ]; do sleep 0.1; done; echo done >" + file("x");
         String script = "(" + work + ") & echo $! >" + file("pid") + "; exit 6";
@@ -224,7 +224,7 @@ class LockCommandTest extends ServedCommands {
                 .isTrue();
     }
 
-    /** As a person types it: the terminal sends it to the lock and to the command. */
+    /** A terminal sends Ctrl-C to both {@code lock} and the command. */
     @Test
     @Tag("ci")
     void aCommandThatCleansUpAfterCtrlCIsWaitedFor() throws Exception {
@@ -235,7 +235,7 @@ class LockCommandTest extends ServedCommands {
         Files.writeString(
                 file, script.formatted(file("begun"), file("go"), file("done"), file("ready")));
         ProcessBuilder lock = lock("typed", "--", "sh", file.toString());
-        // The tests may run in the background, where nobody hears Ctrl-C.
+        // The tests may run in the background, where SIGINT is ignored.
         String line = "exec env --default-signal=INT '" + String.join("' '", lock.command()) + "'";
         lock.command("script", "-q", "-e", "-c", line, "/dev/null");
         Process terminal = lock.start();
@@ -252,7 +252,7 @@ class LockCommandTest extends ServedCommands {
     }
 
     @Test
-    void aTimeHasToLeaveRoomForRenewals() {
+    void aShortTtlAndAMissingCommandAreUsageErrors() {
         assertThat(run("lock", "x", "--ttl", "900ms", "--", "true")).isEqualTo(Exit.USAGE);
         assertThat(terminal.err()).contains("--ttl has to be 1s at least, but was 900ms");
         assertThat(run("lock", "x")).isEqualTo(Exit.USAGE);

@@ -20,7 +20,7 @@ class TransactionCommandTest extends ServedCommands {
     }
 
     @Test
-    void itSaysWhatWasDone() throws IOException {
+    void theResultOfEachOperationIsPrinted() throws IOException {
         String json =
                 "{'if':[{'key':'a','absent':true}],'then':[{'put':'a','value':'x\\ny'}],"
                         + "'else':[{'get':'a'},{'get':'b'},{'delete':'b'},{'delete':'a'}]}";
@@ -39,7 +39,7 @@ class TransactionCommandTest extends ServedCommands {
     }
 
     @Test
-    void whatIsNoTransactionIsRefusedWithTheReason() throws IOException {
+    void anInvalidTransactionIsRejectedWithTheReason() throws IOException {
         assertThat(submit("{'then':[{'putt':'a'}]}")).isEqualTo(Exit.USAGE);
         assertThat(terminal.err()).contains("'putt' cannot be there");
     }

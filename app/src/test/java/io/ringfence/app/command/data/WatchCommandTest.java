@@ -21,7 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The command against a node whose answers are written down. */
+/** {@code watch} against a fake node with scripted responses. */
 @Timeout(60)
 class WatchCommandTest {
     private static final String FIRST =
@@ -94,8 +94,8 @@ class WatchCommandTest {
     }
 
     @Test
-    @DisplayName("C7 the command goes on where it was, and ends when changes are no longer kept")
-    void itGoesOnWhereItWas() {
+    @DisplayName("C7 the command resumes after its last change, and exits when changes are gone")
+    void aWatchResumesAfterItsLastChange() {
         answers.add(new Answer(200, FIRST));
         answers.add(new Answer(503, "{\"detail\":\"the node is starting\"}"));
         answers.add(new Answer(200, SECOND));
@@ -125,8 +125,8 @@ class WatchCommandTest {
     }
 
     @Test
-    @DisplayName("C7 what changed with one entry is a line for each key, all of them or none")
-    void whatChangedTogetherIsALineForEachKey() {
+    @DisplayName("C7 an entry that changes several keys prints a line for each key, or none")
+    void aTransactionPrintsALineForEachKey() {
         String begun =
                 """
                 id: 7
@@ -148,7 +148,7 @@ class WatchCommandTest {
     }
 
     @Test
-    void inJsonALineIsAChangeAsTheNodeTellsIt() {
+    void jsonOutputIsTheNodesChangeEvent() {
         answers.add(new Answer(200, FIRST));
         answers.add(new Answer(410, GONE));
         run("watch", "--json", "--also", "http://127.0.0.1:1");
@@ -161,7 +161,7 @@ class WatchCommandTest {
     }
 
     @Test
-    void aNodeThatRefusesAtOnceEndsIt() {
+    void anInitialRejectionEndsTheWatch() {
         answers.add(new Answer(401, "{\"detail\":\"no token\"}"));
         assertThat(run("watch")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).isEqualTo("ringfence: no token\n");

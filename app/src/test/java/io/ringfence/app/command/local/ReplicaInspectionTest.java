@@ -42,7 +42,7 @@ class ReplicaInspectionTest {
         return new Founding(new GroupId("g", "1"), Term.of(1), voters);
     }
 
-    /** Entries of an epoch, behind another one. */
+    /** Entries of an epoch that follow the given entry. */
     private static Event append(EntryId previous, long epoch, int count, long commit) {
         List<Entry> entries = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
@@ -59,8 +59,8 @@ class ReplicaInspectionTest {
     }
 
     @Test
-    @DisplayName("F11 entries that went are told and counted, whatever took their place")
-    void whateverTookTheirPlace() {
+    @DisplayName("F11 discarded entries are reported and counted, whatever replaced them")
+    void discardedEntriesAreReportedAndCounted() {
         found(new Event.Started(FIRST));
         found(new Event.GroupFounded(founding()));
         found(append(EntryId.ZERO, 1, 5, 2));

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code restore} refuses before it creates anything. */
+/** The input that {@code restore} rejects before it creates anything. */
 class RestoreCommandTest {
     @TempDir private Path directory;
 
@@ -40,7 +40,7 @@ class RestoreCommandTest {
     }
 
     @Test
-    void anotherFileIsNoBackup() throws IOException {
+    void aFileThatIsNotABackupIsRejected() throws IOException {
         assertRefused(new byte[] {1, 2, 3}, "this file is not a backup that this version can read");
     }
 

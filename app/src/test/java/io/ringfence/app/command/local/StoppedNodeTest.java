@@ -37,12 +37,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands for a node that does not run, on the data of a program of somebody's own. */
+/** The commands for a stopped node, on the data of a user's own application. */
 class StoppedNodeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SERVICE = 4711;
 
-    /** Of a replica that counted to 3 and ended, and a backup of its group. */
+    /** The data of a replica that counted to 3 and stopped, and a backup of its group. */
     @TempDir static Path made;
 
     @TempDir Path temporary;
@@ -99,7 +99,7 @@ class StoppedNodeTest {
         return copy;
     }
 
-    /** Whose each file is, and who may do what with it. */
+    /** The owner and the permissions of each file. */
     private static Map<String, String> owners(Path directory) throws IOException {
         Map<String, String> owners = new TreeMap<>();
         try (Stream<Path> files = Files.walk(directory)) {
@@ -111,7 +111,7 @@ class StoppedNodeTest {
         return owners;
     }
 
-    /** Of a service that has a user of its own. */
+    /** The data directory of a service that runs as its own user. */
     private Path ofAService() throws Exception {
         assumeTrue(Files.getAttribute(made, "unix:uid").equals(0), "only root can do that");
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -143,7 +143,7 @@ class StoppedNodeTest {
 
     @Test
     @Tag("ci")
-    void rootMayLookAtTheJournalOfAServiceThatStartsAgain() throws Exception {
+    void aServiceRestartsAfterRootInspectedItsJournal() throws Exception {
         Path directory = ofAService();
         assertOwnersStay(directory, Exit.OK, "journal", "inspect");
         String[] recover = {"recover-group", "--group", "counter", "--replica", "r1"};
@@ -151,10 +151,10 @@ class StoppedNodeTest {
         assertThat(terminal.out()).contains("Nothing is changed yet");
     }
 
-    /** There, root has no user namespaces, and the server runs as nobody. */
+    /** In a container, root has no user namespaces, and the server runs as the user nobody. */
     @Test
     @Tag("ci")
-    void rootMayLookFromAContainerAtWhatBelongsToRoot() throws Exception {
+    void rootCanInspectItsOwnJournalInAContainer() throws Exception {
         assumeTrue(Files.getAttribute(made, "unix:uid").equals(0), "only root can do that");
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path directory = copy();
@@ -192,7 +192,7 @@ class StoppedNodeTest {
 
     @Test
     @Tag("ci")
-    void rootRestoresABackupForTheUserWhoseDirectoryItIs() throws Exception {
+    void rootRestoresABackupForTheDirectorysOwner() throws Exception {
         Path directory = ofAService();
         Files.move(directory, temporary.resolve("old"));
         Files.setAttribute(temporary, "unix:uid", SERVICE);
@@ -203,7 +203,7 @@ class StoppedNodeTest {
     }
 
     @Test
-    void aGroupOfOnesOwnIsRestored() throws Exception {
+    void anApplicationsGroupIsRestored() throws Exception {
         Path directory = temporary.resolve("new");
         assertThat(terminal.run(Map.of(), restore("registry", directory))).isEqualTo(1);
         assertThat(terminal.err()).contains("it is of the group counter");
@@ -216,7 +216,7 @@ class StoppedNodeTest {
     }
 
     @Test
-    void aGroupOfOnesOwnIsRecovered() throws Exception {
+    void anApplicationsGroupIsRecovered() throws Exception {
         Path directory = copy();
         String[] recover = {
             "recover-group", "--replica", "r1", "--data-dir", directory.toString(), "--yes"

@@ -17,7 +17,7 @@ class DefaultsTest {
     private static final Config WHOLE = ConfigFactory.load();
 
     @Test
-    void whatEachOptionIsByDefaultStandsInTheReferenceConfiguration() {
+    void builtInDefaultsMatchTheReferenceConfiguration() {
         Defaults defaults = new Defaults(LoadedSettings.of(Optional.empty()), Map.of());
         CommandLine all = RingfenceCommand.commandLine(Console.ofSystem(), defaults);
         Map<String, String> asked = new TreeMap<>();
@@ -30,7 +30,7 @@ class DefaultsTest {
         assertThat(asked).containsAllEntriesOf(settings);
     }
 
-    /** The settings of a command's options and of those below it, as the file has them, or null. */
+    /** Adds the options of a command and its subcommands, with their reference values or null. */
     private static void add(CommandLine command, Map<String, String> asked) {
         for (OptionSpec option : command.getCommandSpec().options()) {
             String name = "." + option.longestName().substring(2);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class TableTest {
     @Test
-    void textStandsToTheLeftAndNumbersToTheRight() {
+    void textIsLeftAlignedAndNumbersRightAligned() {
         Table table = new Table(text("KEY"), number("BYTES"));
         table.row("a", 1);
         table.row("long-key", 12345678);
@@ -19,7 +19,7 @@ class TableTest {
     }
 
     @Test
-    void longTextIsCutSoThatNoLineIsWiderThan100() {
+    void longTextIsTruncatedToFit100Columns() {
         Table table = new Table(text("KEY"), number("VERSION"), text("NOTE"));
         table.row("k".repeat(300), 123456789012L, "n".repeat(20));
         assertThat(table.lines()).allMatch(line -> line.length() <= 100);
@@ -27,7 +27,7 @@ class TableTest {
     }
 
     @Test
-    void whatWouldMoveTheCursorIsNotPrinted() {
+    void controlCharactersAreNotPrinted() {
         Table table = new Table(text("KEY"));
         table.row("a\u001b[2J\nb");
         assertThat(table.lines().get(1)).isEqualTo("a?[2J?b");
@@ -51,7 +51,7 @@ class TableTest {
     }
 
     @Test
-    void aStatusShowsLagAndWhoIsAway() throws JsonProcessingException {
+    void aStatusShowsLagAndUnreachableReplicas() throws JsonProcessingException {
         String cluster =
                 """
                 {"replicas": [
@@ -75,7 +75,7 @@ class TableTest {
     }
 
     @Test
-    void whoLedAndIsAwayLeadsNoMore() throws JsonProcessingException {
+    void anUnreachableLeaderIsShownAsFormerLeader() throws JsonProcessingException {
         String cluster =
                 """
                 {"replicas": [

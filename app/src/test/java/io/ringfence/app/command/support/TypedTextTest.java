@@ -19,7 +19,7 @@ class TypedTextTest {
 
     @TempDir private Path process;
 
-    /** What a JVM in that locale makes of the same bytes. */
+    /** The text that a JVM in that locale decodes from the same bytes. */
     private static String read(String typed, Charset typedIn, Charset locale) {
         return new String(typed.getBytes(typedIn), locale);
     }
@@ -29,7 +29,7 @@ class TypedTextTest {
     }
 
     @Test
-    void argumentsAreWhatWasTypedInALocaleWithoutTheirLetters() throws IOException {
+    void argumentsSurviveALocaleThatCannotDecodeThem() throws IOException {
         wrote("cmdline", UTF_8, "java", "-jar", "x.jar", "put", "ключ", "", "a");
         TypedText text = new TypedText(process, ASCII);
         assertThat(text.arguments("put", read("ключ", UTF_8, ASCII), "", "a"))
@@ -37,7 +37,7 @@ class TypedTextTest {
     }
 
     @Test
-    void whatIsNoTextIsRefused() throws IOException {
+    void invalidUtf8IsRejected() throws IOException {
         wrote("cmdline", StandardCharsets.ISO_8859_1, "java", "put", "é", "a");
         for (Charset locale : List.of(ASCII, UTF_8)) {
             TypedText text = new TypedText(process, locale);
@@ -49,7 +49,7 @@ class TypedTextTest {
     }
 
     @Test
-    void whereNobodyKnowsWhatWasTypedItIsRefused() throws IOException {
+    void anUnrecoverableArgumentIsRejected() throws IOException {
         String read = read("ключ", UTF_8, ASCII);
         TypedText text = new TypedText(process, ASCII);
         assertThatThrownBy(() -> text.arguments("get", read))
@@ -62,7 +62,7 @@ class TypedTextTest {
     }
 
     @Test
-    void variablesAreWhatWasSet() throws IOException {
+    void variablesSurviveALocaleThatCannotDecodeThem() throws IOException {
         wrote("environ", UTF_8, "RINGFENCE_URL_X=1", "RINGFENCE_URL=http://ключ=1", "HOME=/дом");
         String lost = read("http://ключ=1", UTF_8, ASCII);
         Map<String, String> read =

@@ -4,7 +4,7 @@ import io.ringfence.architecture.violations.protocol.Event;
 import io.ringfence.architecture.violations.protocol.Term;
 import java.util.List;
 
-/** No breaker: what a shell is for, to carry on what a rule decided. */
+/** Breaks no rule: it only passes on what the protocol decided. */
 public final class LawAbiding {
     List<String> describe(List<Event> events, Term term) {
         return events.stream().map(event -> describe(event, term)).toList();
