@@ -166,7 +166,7 @@ class OperatorTest {
     void aTransferNeedsItsTargetAndAMajority() {
         lose(2);
         assertThat(refusal(transfer(0, "r9"))).startsWith("r9 is not a voter; voters are r1");
-        assertThat(refusal(transfer(0, "r3"))).isEqualTo("the node of r3 is away");
+        assertThat(refusal(transfer(0, "r3"))).isEqualTo("the node of r3 is unreachable");
         assertThat(leads(0)).isTrue();
         done(transfer(0, "r2"));
         assertThat(leads(1)).isTrue();

@@ -97,7 +97,7 @@ class ReadsTest {
             assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
             Rejection why = ((Outcome.Rejected<Long>) outcome).rejection();
             assertThat(why).isInstanceOf(Rejection.BadRequest.class);
-            assertThat(why.toString()).contains("of another history");
+            assertThat(why.toString()).contains("from another history");
         }
     }
 

@@ -237,6 +237,6 @@ class ServiceTest {
                         })
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the group counter was asked for with")
-                .hasMessageContaining("keep one");
+                .hasMessageContaining("reuse one codec");
     }
 }

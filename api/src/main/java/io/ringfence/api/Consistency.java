@@ -40,7 +40,8 @@ public record Consistency(Kind kind, Term epoch, Index index) {
         boolean least = kind == Kind.AT_LEAST;
         if (least == index.equals(Index.ZERO) || (!least && !epoch.equals(Term.ZERO))) {
             throw new IllegalArgumentException(
-                    "an entry is named by at-least, from 1 on, and by no other: " + kind);
+                    "AT_LEAST requires an index of 1 or more, and other kinds take no entry: "
+                            + kind);
         }
     }
 

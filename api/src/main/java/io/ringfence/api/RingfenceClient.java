@@ -89,7 +89,7 @@ public final class RingfenceClient implements Extension {
                             + name
                             + " was asked for with "
                             + CODECS_MAX
-                            + " other codecs: keep one, and use it again");
+                            + " other codecs: reuse one codec instance");
         }
         GroupClient<C, R> started = start(name, codec, known.isEmpty() ? "" : "." + known.size());
         known.put(codec, started);

@@ -19,7 +19,8 @@ public record Founding(
             throw new IllegalArgumentException("a bootstrap needs voters and a term above 0");
         }
         if (!origin.epoch().isBefore(term)) {
-            throw new IllegalArgumentException("a founding is of a later term than its origin");
+            throw new IllegalArgumentException(
+                    "a bootstrap's term must be later than the epoch of its origin");
         }
     }
 

@@ -12,7 +12,7 @@ package io.ringfence.protocol;
 public record Incarnation(String nonce, int generation) {
     public Incarnation {
         if (nonce.isEmpty() || generation < 0) {
-            throw new IllegalArgumentException("no incarnation: " + nonce + "." + generation);
+            throw new IllegalArgumentException("invalid incarnation: " + nonce + "." + generation);
         }
     }
 

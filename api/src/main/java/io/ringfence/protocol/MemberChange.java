@@ -64,7 +64,8 @@ public sealed interface MemberChange {
     }
 
     private static SortedSet<ReplicaId> some(SortedSet<ReplicaId> replicas) {
-        if (replicas.isEmpty()) throw new IllegalArgumentException("a change names replicas");
+        if (replicas.isEmpty())
+            throw new IllegalArgumentException("a membership change needs at least one replica");
         return Collections.unmodifiableSortedSet(new TreeSet<>(replicas));
     }
 }

@@ -51,7 +51,8 @@ public record Members(
         if (voters.isEmpty()) throw new IllegalArgumentException("a group has at least one voter");
         for (ReplicaId learner : learners.keySet()) {
             if (voters.containsKey(learner) || before.containsKey(learner)) {
-                throw new IllegalArgumentException(learner + " is a voter, and no learner");
+                throw new IllegalArgumentException(
+                        learner + " cannot be both a voter and a learner");
             }
         }
     }

@@ -12,7 +12,7 @@ import java.util.TreeSet;
  */
 public record Roster(String group, List<ReplicaId> voters) {
     public Roster {
-        if (group.isEmpty()) throw new IllegalArgumentException("a group has a name");
+        if (group.isEmpty()) throw new IllegalArgumentException("a group's name must not be empty");
         TreeSet<ReplicaId> sorted = new TreeSet<>(voters);
         if (sorted.size() != voters.size()) {
             throw new IllegalArgumentException("a voter is named twice in " + voters);

@@ -17,7 +17,7 @@ public record SessionLimits(long ttlMillis, int sessionsMax, int repliesMax, lon
         boolean endless = ttlMillis == Long.MAX_VALUE || replyBytesMax == Long.MAX_VALUE;
         if (!least || endless) {
             throw new IllegalArgumentException(
-                    "each limit of a session is at least 1, and there is one: "
+                    "session limits must be finite and at least 1, but were "
                             + ttlMillis
                             + " ms, "
                             + sessionsMax

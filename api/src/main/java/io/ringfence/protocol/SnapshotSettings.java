@@ -33,7 +33,7 @@ public record SnapshotSettings(
             throw new IllegalArgumentException("positions and limits are not negative");
         }
         if (tailEntriesMax < 0 || tailBytesMax < 0) {
-            throw new IllegalArgumentException("what stays of the log is not negative");
+            throw new IllegalArgumentException("the limits of the log's tail must not be negative");
         }
         if (chunksInFlightMax < 1 || retransmitMillis < 1) {
             throw new IllegalArgumentException(

@@ -200,7 +200,8 @@ final class Bootstrap {
             return Optional.of(
                     new HostPort(node.getHost().orElseThrow(), node.getPort().orElseThrow()));
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("a contact point did not respond: " + answer, e);
+            throw new IllegalArgumentException(
+                    "invalid response from a contact point: " + answer, e);
         }
     }
 }

@@ -34,7 +34,7 @@ final class StatusSettings {
         try {
             return new URI(scheme, null, host, httpPort, "/", null, null).toString();
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException("no address of a page: " + host, e);
+            throw new IllegalArgumentException("invalid host for the status page: " + host, e);
         }
     }
 }

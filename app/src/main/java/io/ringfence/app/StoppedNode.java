@@ -163,11 +163,11 @@ public final class StoppedNode implements AutoCloseable {
             List<String> all = inspection.persistenceIds();
             if (all.contains(whose.persistenceId()) == wanted) return;
             String what = "replica '%s' of group '%s'".formatted(whose.replica(), whose.group());
-            if (!wanted) throw new StartupException(database + " has data already of " + what);
+            if (!wanted) throw new StartupException(database + " already has data of " + what);
             String others = all.stream().map(StoppedNode::named).collect(Collectors.joining(", "));
             throw new StartupException(
                     database
-                            + " holds nothing of "
+                            + " has no data of "
                             + what
                             + (all.isEmpty()
                                     ? ""

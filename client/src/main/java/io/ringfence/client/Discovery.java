@@ -67,7 +67,7 @@ final class Discovery {
      * Rejects a different scheme, so that a node cannot make the client send its token without TLS,
      * and a loopback address that a remote node reports.
      */
-    private static boolean isUsable(String page, URI node) {
+    static boolean isUsable(String page, URI node) {
         if (!page.startsWith(node.getScheme() + "://")) return false;
         boolean local = LOOPBACK.contains(URI.create(page).getHost());
         return !local || LOOPBACK.contains(node.getHost());

@@ -137,7 +137,7 @@ public class Registry {
                             : json.path("valueBase64").binaryValue();
             return new KeyValue(key, json.path("version").asLong(), value);
         } catch (IOException e) {
-            throw new UncheckedIOException("no Base64 in " + json, e);
+            throw new UncheckedIOException("invalid Base64 in " + json, e);
         }
     }
 

@@ -105,7 +105,7 @@ public final class RegistryClient extends Registry implements AutoCloseable {
      */
     public Outcome<HeldLease> hold(String name, String holder, Duration lasting, Runnable onLost) {
         if (lasting.compareTo(LASTING_MIN) < 0) {
-            throw new IllegalArgumentException("a lease to keep lasts 100 ms or longer");
+            throw new IllegalArgumentException("the TTL of a held lease must be at least 100 ms");
         }
         long askedNanos = System.nanoTime();
         return acquire(name, holder, lasting)

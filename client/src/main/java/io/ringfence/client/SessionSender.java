@@ -83,7 +83,7 @@ final class SessionSender implements Sender {
         if (opened.isPresent()) return new Outcome.Done<>(opened.get());
         try {
             if (!opening.tryLock(deadline.left().toNanos(), TimeUnit.NANOSECONDS)) {
-                return new Outcome.Unknown<>("it takes too long");
+                return new Outcome.Unknown<>("timed out waiting for another thread to open it");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -64,7 +64,7 @@ public final class Watch implements AutoCloseable {
                             : Optional.empty();
             return new Change(key, value, Response.entryId(json));
         } catch (IOException e) {
-            throw new UncheckedIOException("no change: " + data, e);
+            throw new UncheckedIOException("invalid change event: " + data, e);
         }
     }
 

@@ -102,7 +102,13 @@ public final class HttpServer implements AutoCloseable {
 
     private static Response seedNodes(Optional<byte[]> json) {
         return json.map(bytes -> Response.of(200, "application/json", bytes))
-                .orElseGet(() -> Problem.rejected(404, "this node looks for no one").response());
+                .orElseGet(
+                        () ->
+                                Problem.rejected(
+                                                404,
+                                                "this node does not use cluster discovery over"
+                                                    + " HTTP")
+                                        .response());
     }
 
     /**

@@ -75,7 +75,7 @@ class GuardHttpTest {
                 "Bearer x"
             })
     void aWrongTokenIsRejected(String credentials) {
-        assertNotLetIn(ask("GET", "/v1/status", "Authorization", credentials), "is not the one");
+        assertNotLetIn(ask("GET", "/v1/status", "Authorization", credentials), "is not one");
     }
 
     @ParameterizedTest

@@ -102,7 +102,7 @@ class LeaseHttpTest {
         Answer newer = acquire("fenced", "a");
         for (String method : new String[] {"PUT", "DELETE"}) {
             Answer fenced = send(method, "/v1/leases/fenced", older);
-            assertConflict(fenced, "fenced", "this token does not hold any more");
+            assertConflict(fenced, "fenced", "this token is no longer valid");
             assertThat(fenced.json().path("current")).isEqualTo(newer.json().path("token"));
         }
         assertConflict(send("POST", "/v1/leases/fenced/check", older), "fenced", "the last token");

@@ -91,7 +91,7 @@ class TransactionHttpTest {
         "/v1/registry/k, PUT, a value has at most 1000 bytes",
         "/v1/leases/l, POST, a request for a lease has at most 4096 bytes",
         "/v1/leader/transfer, POST, a request to move the leader has at most 4096 bytes",
-        "/v1/members/add, POST, a change of members has at most 65536 bytes"
+        "/v1/members/add, POST, a membership change has at most 65536 bytes"
     })
     void eachOversizedBodyReportsItsOwnLimit(String path, String method, String detail) {
         BodyPublisher large = BodyPublishers.ofString("x".repeat(70_000));
@@ -107,11 +107,11 @@ class TransactionHttpTest {
             value = {
                 "{} | a transaction has at least one operation",
                 "{'then':{}} | then is not an array",
-                "{'when':[]} | 'when' cannot be there, only else, if, then",
+                "{'when':[]} | 'when' is not an allowed field; allowed are else, if, then",
                 "{'then':[{'put':'a'}]} | either value or valueBase64",
                 "{'then':[{'put':'a','value':1}]} | value is no text",
                 "{'then':[{'put':'a','valueBase64':'?'}]} | valueBase64 is not valid Base64",
-                "{'then':[{'del':'a'}]} | 'del' cannot be there, only get",
+                "{'then':[{'del':'a'}]} | 'del' is not an allowed field; allowed are get",
                 "{'then':[{'get':''}]} | a key has 1 to 512 bytes",
                 "{'if':[{'key':'a','version':'x'}]} | version is \"x\", which is not a number",
                 "{'if':[{'key':'a','version':1,'value':'b'}]} | 'value' cannot be there",

@@ -30,7 +30,7 @@ public record BackupHeader(String group, Founding founding, Snapshot snapshot) {
             write(out, new Event.GroupFounded(founding));
             write(out, new Event.SnapshotInstalled(snapshot));
         } catch (IOException e) {
-            throw new UncheckedIOException("bytes in memory cannot be written", e);
+            throw new UncheckedIOException("writing to a byte array failed", e);
         }
         return bytes.toByteArray();
     }
@@ -58,7 +58,8 @@ public record BackupHeader(String group, Founding founding, Snapshot snapshot) {
                     && event(in) instanceof Event.SnapshotInstalled installed) {
                 return new BackupHeader(group, founded.founding(), installed.snapshot());
             }
-            throw new StartupException("the backup is damaged: it begins with other events");
+            throw new StartupException(
+                    "the backup is damaged: its header contains unexpected events");
         } catch (EOFException | CorruptRecord e) {
             throw new StartupException("the backup is damaged: " + e.getMessage(), e);
         }

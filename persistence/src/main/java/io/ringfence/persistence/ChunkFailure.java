@@ -71,7 +71,7 @@ public abstract sealed class ChunkFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         public Unreadable(ChunkedSnapshot snapshot, Throwable cause) {
-            super(snapshot + " is as it was written, and cannot be read: " + cause, cause);
+            super(snapshot + " is intact, but cannot be decoded: " + cause, cause);
         }
     }
 

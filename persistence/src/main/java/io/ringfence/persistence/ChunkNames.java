@@ -32,7 +32,7 @@ public final class ChunkNames {
     public static ChunkedSnapshot of(SnapshotId id) {
         byte[] content = id.content().toByteArray();
         if (content.length != CONTENT_BYTES) {
-            throw new IllegalArgumentException("no content of a snapshot: " + id);
+            throw new IllegalArgumentException("invalid snapshot content id: " + id);
         }
         ByteBuffer numbers = ByteBuffer.wrap(content, SHA_256_BYTES, CONTENT_BYTES - SHA_256_BYTES);
         String digest = id.content().hex().substring(0, 2 * SHA_256_BYTES);

@@ -39,6 +39,6 @@ public interface ChunkStores {
     }
 
     private static String refused(String name) {
-        return "ringfence.chunk-store.provider names no provider of chunk stores: " + name;
+        return "ringfence.chunk-store.provider is not a chunk store provider: " + name;
     }
 }

@@ -23,7 +23,7 @@ public record ChunkedSnapshot(EntryId entryId, String digest, long bytes, int ch
 
     public ChunkedSnapshot {
         if (!digest.matches("[0-9a-f]{64}")) {
-            throw new IllegalArgumentException("no SHA-256: '" + digest + "'");
+            throw new IllegalArgumentException("invalid SHA-256: '" + digest + "'");
         }
         if (chunkBytes < 1 || chunkBytes > CHUNK_BYTES_MAX) {
             throw new IllegalArgumentException("no chunk has " + chunkBytes + " bytes");
@@ -52,7 +52,7 @@ public record ChunkedSnapshot(EntryId entryId, String digest, long bytes, int ch
     public static ChunkedSnapshot of(EntryId entryId, String contentKey) {
         Matcher key = KEY.matcher(contentKey);
         if (!key.matches()) {
-            throw new IllegalArgumentException("no content key: '" + contentKey + "'");
+            throw new IllegalArgumentException("invalid content key: '" + contentKey + "'");
         }
         return new ChunkedSnapshot(
                 entryId,

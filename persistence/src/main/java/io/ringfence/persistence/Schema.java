@@ -140,7 +140,7 @@ public final class Schema {
                 String table = row.getString(1);
                 if (!COLUMNS.containsKey(table)) continue;
                 throw new StartupException(
-                        "the table %s in %s is lost in a crash: run ALTER TABLE %s SET LOGGED"
+                        "the table %s in %s is unlogged and would be lost in a crash: run ALTER TABLE %s SET LOGGED"
                                 .formatted(table, database, table));
             }
         }
@@ -170,8 +170,8 @@ public final class Schema {
                         + database
                         + " lack "
                         + String.join(", ", missing)
-                        + ": they are not of akka-persistence-jdbc 5; give Ringfence a database, or"
-                        + " a schema, of its own");
+                        + ": they do not match akka-persistence-jdbc 5; give Ringfence a database,"
+                        + " or a schema, of its own");
     }
 
     private static Map<String, List<String>> columns(Statement statement) throws SQLException {

@@ -62,7 +62,7 @@ class KindsTest {
         for (Message local : Samples.locals()) {
             assertThatThrownBy(() -> MessageCodec.encode(local))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("never leaves its node");
+                    .hasMessageContaining("a local message cannot be serialized");
         }
     }
 

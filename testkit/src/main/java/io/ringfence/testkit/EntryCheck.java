@@ -31,10 +31,10 @@ final class EntryCheck<S, C, R> {
         Result again = fresh(before).apply(entry);
         require(first, again, before, new Suspicion(Property.REPEATABLE, entry, "again"));
         Result unwritten = fresh(before).apply(entry, () -> command);
-        String how = "had it never been bytes";
+        String how = "without the codec";
         require(first, unwritten, before, new Suspicion(Property.COMMANDS_SURVIVE, entry, how));
         Result applied = copy.apply(entry);
-        how = "by a machine in use";
+        how = "on a reused state machine instance";
         require(first, applied, before, new Suspicion(Property.STATE_IS_ALL, entry, how));
         RoundTrip.ofStates(machine.snapshots(), machine.version()).require(entry, copy.state());
         boolean same = copy.restored().digest().equals(copy.digest());

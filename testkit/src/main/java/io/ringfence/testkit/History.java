@@ -155,15 +155,15 @@ final class History<S, C, R> {
 
     private String sentence(Line line, Stretch.Came before, Stretch.Came now) {
         if (line.entry == 0) {
-            return "the empty state is another one than in the release before. Leave it as it was."
-                    + " In old snapshots a new component is null, 0 or false: if it should be"
+            return "the empty state differs from that of the previous release. Keep it unchanged."
+                    + " In old snapshots a new field is null, 0 or false: if it should be"
                     + " something else, let the constructor replace that.";
         }
         boolean sameState = now.state().equals(before.state());
         return name(line)
-                + " comes to another "
+                + " results in a different "
                 + (sameState && file.kind() != HistoryKind.EVENTS ? "reply" : "state")
-                + " than in the release before"
+                + " than in the previous release"
                 + file.kind().remedy(file.version());
     }
 

@@ -51,9 +51,9 @@ record HistoryFolder(Path path, boolean mayWrite) {
         if (last <= newest) return versions;
         throw new AssertionError(
                 file(machine, last)
-                        + " is there, but version() says "
+                        + " exists, but version() returns "
                         + newest
-                        + ": a version that was released never falls");
+                        + ": a released version must never decrease");
     }
 
     private List<Integer> versions(Class<?> machine) {

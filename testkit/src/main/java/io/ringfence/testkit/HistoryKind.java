@@ -12,7 +12,7 @@ enum HistoryKind {
 
     private static final String UNRELEASED =
             "If no release has that yet, delete this part of the file, up to the next empty line:"
-                    + " the next run writes it anew";
+                    + " the next run writes it again";
     private static final String OUTLIVED =
             "If no replica has such commands any more, delete the file and the old rule";
 

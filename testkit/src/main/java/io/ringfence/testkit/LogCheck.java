@@ -24,7 +24,7 @@ final class LogCheck<S, C, R> {
         Ticks.awaitNext();
         replay(subject.copy(), Property.CLOCKLESS, "some time later");
         copy.become(copy.machine().empty());
-        replay(copy, Property.STATE_IS_ALL, "by a machine in use");
+        replay(copy, Property.STATE_IS_ALL, "on a reused state machine instance");
         restoreEverywhere();
         return results;
     }

@@ -18,17 +18,18 @@ enum Property {
             "a state gives the same snapshot each time",
             "are records made in the order of a HashMap, or of something random?"),
     STATE_IS_KEPT(
-            "apply leaves the state that it was given as it was",
-            "give a new state back, and change none: immutable collections help"),
+            "apply does not mutate the state that it was given",
+            "return a new state instead: immutable collections help"),
     EXCEPTIONS_CHANGE_NOTHING(
             "an exception leaves the state as it was",
-            "was the state changed before the command was refused?"),
-    QUERIES_CHANGE_NOTHING("a query leaves the state as it was", "a change is a command"),
+            "was the state changed before the command was rejected?"),
+    QUERIES_CHANGE_NOTHING(
+            "a query leaves the state as it was", "use a command to change the state"),
     REPEATABLE(
-            "the same command on the same state comes to the same",
+            "the same command on the same state gives the same result",
             "does it draw a random number, or depend on the order of a HashMap or HashSet?"),
     CLOCKLESS(
-            "the same commands come to the same later",
+            "the same commands give the same results later",
             "does it read a clock? The time is context.timeMillis()"),
     STATE_IS_ALL(
             "a machine keeps nothing outside of its state",
@@ -38,19 +39,19 @@ enum Property {
             "write and read every field, and restore the order and comparator of each collection."
                     + " If a snapshot cannot hold this value, reject the command that stores it"),
     RESTORED_GOES_ON(
-            "a restored state goes on as the original does",
+            "a restored state behaves like the original",
             "does the snapshot leave out a field or a comparator? Does apply iterate over a"
                 + " HashMap, HashSet or HashTreePMap? A restore changes their order: use a sorted"
                 + " one"),
     REPLICAS_AGREE(
-            "all replicas of a group come to the same",
+            "all replicas of a group get the same results",
             "does something outlive a restart, or come from elsewhere than from the log?"),
-    JVMS_AGREE("every JVM comes to the same", ""),
+    JVMS_AGREE("every JVM gets the same results", ""),
 
     // For event-sourced state machines.
 
     DECIDING_CHANGES_NOTHING(
-            "decide leaves the state that it was given as it was",
+            "decide does not mutate the state that it was given",
             "return events, and let apply make the new state"),
     TIMERS_FIRE(
             "every timer fires",
@@ -58,11 +59,11 @@ enum Property {
                     + " timer"),
     EVENTS_SURVIVE("an event survives its codec", Property.LOSSLESS),
     EVENTS_REPEATABLE(
-            "the same event on the same state comes to the same",
+            "the same event on the same state gives the same result",
             "does apply read a clock, draw a random number, or depend on the order of a HashMap or"
-                    + " HashSet? What decide draws can be in the event"),
+                    + " HashSet? Draw random values in decide, and put them in the event"),
     EVENTS_CLOCKLESS(
-            "the same events come to the same later",
+            "the same events give the same results later",
             "does apply read a clock? decide may, and puts the time into the event");
 
     private static final String LOSSLESS =

@@ -45,9 +45,10 @@ class EventHistoryTest {
         assertThatThrownBy(this::test)
                 .isInstanceOf(AssertionError.class)
                 .hasMessageStartingWith(
-                        "event 2 comes to another state than in the release before: a released"
-                                + " event keeps its meaning; give the new one a name of its own.\n"
-                                + "  "
+                        "event 2 results in a different state than in the previous release: a"
+                            + " released event keeps its meaning; give the new one a name of its"
+                            + " own.\n"
+                            + "  "
                                 + events
                                 + ":3: "
                                 + soldOut);
@@ -86,7 +87,7 @@ class EventHistoryTest {
         assertThatThrownBy(this::test)
                 .isInstanceOf(AssertionError.class)
                 .hasMessageStartingWith(
-                        "entry 2 comes to another reply than in the release before: replicas decide"
-                                + " again on commands from before there were events");
+                        "entry 2 results in a different reply than in the previous release:"
+                            + " replicas decide again on commands from before there were events");
     }
 }

@@ -142,14 +142,14 @@ class HistoryTest {
                 .isInstanceOf(AssertionError.class)
                 .hasMessage(
                         """
-                        entry 2 comes to another state than in the release before. Raise version(),\
+                        entry 2 results in a different state than in the previous release. Raise version(),\
                          and keep the old rule for version 1.
                           %s:3: {"millis":20,"command":{"quantity":5,"sku":"tea"},"reply":8,\
                         "state":[{"left":{"tea":8}}]}
                           before: {"reply":8,"state":[{"left":{"tea":8},"notes":[]}]}
                           now: {"failed":"too much","state":[{"left":{"tea":3},"notes":[]}]}
                           If no release has that yet, delete this part of the file, up to the next\
-                         empty line: the next run writes it anew\
+                         empty line: the next run writes it again\
                         """
                                 .formatted(file(1)));
     }
@@ -164,7 +164,7 @@ class HistoryTest {
                                         .seeds(0)
                                         .history(folder)
                                         .run())
-                .hasMessageStartingWith("entry 2 comes to another state");
+                .hasMessageStartingWith("entry 2 results in a different state");
     }
 
     @Test
@@ -172,8 +172,8 @@ class HistoryTest {
         recordTwoOrders();
         assertFound(
                 Change.REPLIES_WITH_THE_ORDER,
-                "entry 2 comes to another reply than in the release before. Raise version(), and"
-                        + " keep the old rule for version 1.");
+                "entry 2 results in a different reply than in the previous release. Raise"
+                    + " version(), and keep the old rule for version 1.");
     }
 
     @Test
@@ -181,9 +181,9 @@ class HistoryTest {
         recordTwoOrders();
         assertFound(
                 Change.BEGINS_WITH_SOMETHING,
-                "the empty state is another one than in the release before. Leave it as it was. In"
-                        + " old snapshots a new component is null, 0 or false: if it should be"
-                        + " something else, let the constructor replace that.");
+                "the empty state differs from that of the previous release. Keep it unchanged. In"
+                    + " old snapshots a new field is null, 0 or false: if it should be something"
+                    + " else, let the constructor replace that.");
     }
 
     @Test
@@ -194,8 +194,8 @@ class HistoryTest {
         assertThat(file(2)).content().contains("\"failed\":\"too much\"}");
         assertFound(
                 Change.SMALL_ORDERS_ONLY_FOR_ALL_VERSIONS,
-                "entry 2 comes to another state than in the release before. Keep the old rule for"
-                        + " version 1.");
+                "entry 2 results in a different state than in the previous release. Keep the old"
+                    + " rule for version 1.");
     }
 
     @Test
@@ -204,8 +204,8 @@ class HistoryTest {
         assertThatThrownBy(() -> test(Change.NOTHING))
                 .hasMessage(
                         file(2)
-                                + " is there, but version() says 1: a version that was released"
-                                + " never falls");
+                                + " exists, but version() returns 1: a released version must never"
+                                + " decrease");
     }
 
     @Test

@@ -43,7 +43,7 @@ class ReleasedHistoryTest {
     void aNewHistoryRecordsTheOrderOfAMap() {
         check(false, false, 0);
         assertThatThrownBy(() -> check(false, true, 0))
-                .hasMessageContaining("comes to another state than in the release before");
+                .hasMessageContaining("results in a different state than in the previous release");
     }
 
     @Test

@@ -132,7 +132,8 @@ final class KeptLease<R> {
 
     private synchronized Optional<Holding> begin() {
         if (!isInTime()) {
-            throw new LeaseTimeoutException(name + " was granted too long ago to act on it");
+            throw new LeaseTimeoutException(
+                    name + " was granted, but the response came too late to use the lease");
         }
         holding = Optional.of(new Holding());
         return holding;
@@ -156,7 +157,8 @@ final class KeptLease<R> {
         }
         claim(Claim.NONE);
         if (reply instanceof Held) return false;
-        throw new LeaseException(name + " is not held, for the group has no room: " + reply);
+        throw new LeaseException(
+                name + " was not acquired, because the group has reached a limit: " + reply);
     }
 
     /** The token is withdrawn at once, before the group responds. */
@@ -194,7 +196,7 @@ final class KeptLease<R> {
         }
         if (outcome instanceof Outcome.Rejected<R>) return false;
         throw new LeaseTimeoutException(
-                "whether " + name + " is given back is unknown: " + why(outcome));
+                "whether " + name + " was released is unknown: " + why(outcome));
     }
 
     private synchronized void claim(Claim now) {

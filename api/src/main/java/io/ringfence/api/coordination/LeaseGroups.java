@@ -58,7 +58,7 @@ final class LeaseGroups implements Extension {
                     throw new IllegalArgumentException(
                             "machine is '"
                                     + machine
-                                    + "': it has to be suite, what ./ringfence hosts, or"
+                                    + "': it must be suite (which ./ringfence hosts) or"
                                     + " writer-lease");
         };
     }

@@ -175,6 +175,7 @@ final class CommandTree {
             }
             Constructor<?> constructor = type.getDeclaredConstructors()[0];
             Object[] wanted = Stream.of(constructor.getParameterTypes()).map(this::find).toArray();
+            constructor.setAccessible(true);
             K command = type.cast(constructor.newInstance(wanted));
             if (command instanceof ClientCommand client) client.console = find(Console.class);
             return command;

@@ -72,7 +72,7 @@ public record Console(PrintStream out, PrintStream err) {
             try {
                 return (int) poll.invokeExact(FileDescriptor.out, 0, 0L);
             } catch (Throwable e) {
-                throw new IllegalStateException("the standard output cannot be looked at", e);
+                throw new IllegalStateException("standard output cannot be polled", e);
             }
         }
 

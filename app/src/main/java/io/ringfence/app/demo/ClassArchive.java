@@ -109,7 +109,7 @@ public final class ClassArchive {
             for (DemoNode node : nodes) {
                 if (late || !node.alive()) {
                     throw new DemoException(
-                            "a node does not serve, and said last: " + node.lastLine());
+                            "a node is not serving; its last log line: " + node.lastLine());
                 }
             }
             Thread.sleep(LOOK.toMillis());

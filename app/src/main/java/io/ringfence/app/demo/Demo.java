@@ -117,7 +117,7 @@ public final class Demo {
         if (node.alive() || stopAsked.getCount() == 0) return;
         throw new DemoException(
                 node.replica()
-                        + " ended, and said last: "
+                        + " exited; its last log line: "
                         + node.lastLine()
                         + " ("
                         + node.log()

@@ -104,7 +104,7 @@ class ProtectedClientTest {
                                     + " Authorization: Bearer TOKEN (see --http-token-file)\n");
         }
         assertThat(run("get", "k", "--tls-ca", ca, "--http-token", "another")).isEqualTo(1);
-        assertThat(said()).contains("access denied: the bearer token is not the one");
+        assertThat(said()).contains("access denied: the bearer token is not one");
     }
 
     @Test

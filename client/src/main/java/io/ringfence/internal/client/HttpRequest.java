@@ -25,7 +25,8 @@ public record HttpRequest(String method, String path, List<String> headers, byte
     private static void requireVisible(String text, char lowest) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) >= lowest && text.charAt(i) <= '~') continue;
-            throw new IllegalArgumentException("no part of a request: " + text);
+            throw new IllegalArgumentException(
+                    "invalid character in a request path or header: " + text);
         }
     }
 

@@ -58,7 +58,7 @@ class ReadsIT {
                 List.of("&index=1000000000", "&epoch=999999&index=" + written.index())) {
             Answer<Value> answer = follower.get("c6", "at-least" + wanted);
             assertThat(answer.isRejected(400)).as(answer.toString()).isTrue();
-            assertThat(answer.rejected().detail()).contains("of another history");
+            assertThat(answer.rejected().detail()).contains("from another history");
         }
     }
 

@@ -163,7 +163,7 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         last = move.group();
         getContext()
                 .getLog()
-                .debug("the leader of group {} is to move to {}", move.group(), move.to());
+                .debug("transferring leadership of group {} to {}", move.group(), move.to());
         groups.get(move.group())
                 .leadership()
                 .tell(

@@ -22,7 +22,7 @@ final class NoSuccessor {
         List<ReplicaId> away =
                 others.stream().filter(id -> !groupNodes.reachable().contains(id)).toList();
         if (away.size() == others.size()) {
-            return "no other replica can lead: the nodes of " + away + " are away";
+            return "no other replica can lead: the nodes of " + away + " are unreachable";
         }
         List<String> each = new ArrayList<>();
         for (ReplicaId other : others) each.add(hindrance(other, state, groupNodes));

@@ -49,7 +49,7 @@ final class Transfers {
     void forward(Transfer m) {
         GroupNodes groupNodes = GroupNodes.of(system, shared);
         if (!groupNodes.reachable().contains(m.to())) {
-            refuse(m, "the node of " + m.to() + " is away");
+            refuse(m, "the node of " + m.to() + " is unreachable");
         } else if (groupNodes.leaving().contains(m.to())) {
             refuse(m, "the node of " + m.to() + " is leaving the cluster: choose another voter");
         } else if (!groupNodes.successors().contains(m.to())) {

@@ -62,7 +62,7 @@ public final class MembersFormat {
                             : Optional.empty();
             return new ChangeMembers(request, change(record), ifAt);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no change of members: " + e.getMessage(), e);
+            throw new IllegalArgumentException("invalid membership change: " + e.getMessage(), e);
         }
     }
 
@@ -76,7 +76,7 @@ public final class MembersFormat {
                 ProtoValues.present(replace.hasVoter() && replace.hasWith());
                 yield MemberChange.replace(replace.getVoter(), replace.getWith());
             }
-            default -> throw new IllegalArgumentException("a change of no known kind");
+            default -> throw new IllegalArgumentException("unknown kind of membership change");
         };
     }
 

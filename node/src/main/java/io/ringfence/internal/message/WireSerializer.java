@@ -226,14 +226,15 @@ public final class WireSerializer extends SerializerWithStringManifest {
 
     private static Answered answered(Message message) {
         if (message instanceof Response answer) return new Answered(answer);
-        throw new IllegalArgumentException("no answer: " + message.getClass().getSimpleName());
+        throw new IllegalArgumentException("not a response: " + message.getClass().getSimpleName());
     }
 
     private static ReplicaMessage.DeliverChunk hand(Message message) {
         if (message instanceof SnapshotChunkMessage snapshotChunkMessage) {
             return new ReplicaMessage.DeliverChunk(snapshotChunkMessage);
         }
-        throw new IllegalArgumentException("no piece: " + message.getClass().getSimpleName());
+        throw new IllegalArgumentException(
+                "not a snapshot chunk message: " + message.getClass().getSimpleName());
     }
 
     private WireProto.Deliver record(ReplicaMessage.Deliver m) {

@@ -47,7 +47,7 @@ final class WireValues {
             case NOT_SERVING -> new ServingState.NotServing(record.getNotServing());
             case EPOCH -> new ServingState.Serving(Term.of(record.getEpoch()));
             case POISONED -> new ServingState.Poisoned(record.getPoisoned());
-            default -> throw new IllegalArgumentException("a serving state of no known kind");
+            default -> throw new IllegalArgumentException("unknown kind of serving state");
         };
     }
 

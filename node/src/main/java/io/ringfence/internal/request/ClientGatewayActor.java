@@ -96,6 +96,6 @@ public final class ClientGatewayActor {
         if (asked instanceof ClientWire.WatchRequest m) {
             return new ClientRequest(ClientRequest.Kind.WATCH, m.watch(), within, outcome);
         }
-        throw new AssertionError("nothing is asked by " + asked);
+        throw new AssertionError("unknown request " + asked);
     }
 }

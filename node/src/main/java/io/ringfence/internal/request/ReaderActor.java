@@ -264,8 +264,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
     private static Outcome<Payload> late(ClientRequest request) {
         String waited = "the replica of this node did not answer within ";
         if (!request.consistency().index().equals(Index.ZERO)) {
-            waited =
-                    "entry " + request.consistency().index() + " did not come to this node within ";
+            waited = "entry " + request.consistency().index() + " did not reach this node within ";
         }
         return notServing(waited + request.within().toMillis() + " ms");
     }

@@ -245,7 +245,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
                             id, request.payload(), request.consistency().isByLease(), self);
             case CLOSE_SESSION -> new LeaderMessage.Query(id, request.payload(), false, true, self);
             case CONFIRM -> new LeaderMessage.Confirm(id, self);
-            case WATCH -> throw new AssertionError("no leader is asked for what is new here");
+            case WATCH -> throw new AssertionError("watches are served locally, not by the leader");
         };
     }
 

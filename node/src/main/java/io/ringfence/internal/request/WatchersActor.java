@@ -146,7 +146,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         WatchFormat.Watch watch = WatchFormat.watch(payload);
         if (watch instanceof WatchFormat.OfChanges w) return machine.news(w);
         if (watch instanceof WatchFormat.OfServing w) return serving.since(w);
-        throw new AssertionError("nothing is told of " + watch);
+        throw new AssertionError("unknown watch " + watch);
     }
 
     private Behavior<WatchersMessage> reject(ClientRequest request, Rejection rejection) {

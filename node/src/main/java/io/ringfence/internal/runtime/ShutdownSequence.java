@@ -128,7 +128,7 @@ public final class ShutdownSequence {
     /** Sleeps, and throws as soon as a shutdown is requested. */
     public void pause(Duration period) throws InterruptedException {
         if (asked.await(period.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new InterruptedException("the process is to stop");
+            throw new InterruptedException("shutdown was requested");
         }
     }
 

@@ -113,6 +113,6 @@ class RingfenceLeaseTest {
         ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
         assertThatThrownBy(() -> new RingfenceLease(settings, classic))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("it has to be suite");
+                .hasMessageContaining("it must be suite");
     }
 }

@@ -60,7 +60,7 @@ class NoSuccessorTest {
     @Test
     void unreachableNodesAreNamed() {
         assertThat(reason(Roster.of("g", "r1", "r2", "r3"), hosting("r1", 1, 1)))
-                .isEqualTo("no other replica can lead: the nodes of [r2, r3] are away");
+                .isEqualTo("no other replica can lead: the nodes of [r2, r3] are unreachable");
     }
 
     @Test

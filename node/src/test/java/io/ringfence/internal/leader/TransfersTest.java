@@ -171,7 +171,7 @@ class TransfersTest {
         transfers.forward(transfer(R1, asker));
         manager.expectMessage(transfer(R1, asker));
         transfers.forward(transfer(ReplicaId.of("r3"), asker));
-        assertThat(refusal(asker)).isEqualTo("the node of r3 is away");
+        assertThat(refusal(asker)).isEqualTo("the node of r3 is unreachable");
     }
 
     @Test

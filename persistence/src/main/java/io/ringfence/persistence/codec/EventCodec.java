@@ -179,7 +179,7 @@ public final class EventCodec {
     private static Event joined(Proto.Joined p) {
         return new Event.Joined(
                 founding(p.hasFounding(), p.getFounding()),
-                entryId(p.hasSince(), p.getSince(), "entry up to which nobody voted"));
+                entryId(p.hasSince(), p.getSince(), "join entry"));
     }
 
     private static Event snapshotTaken(Proto.SnapshotTaken p) {

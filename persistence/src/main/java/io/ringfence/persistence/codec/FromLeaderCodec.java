@@ -103,7 +103,7 @@ final class FromLeaderCodec {
                 by,
                 incarnation(p.hasIncarnation(), p.getIncarnation(), "incarnation"),
                 entryId(p.hasLast(), p.getLast(), "last entry"),
-                entryId(p.hasAfter(), p.getAfter(), "entry to go on after"),
+                entryId(p.hasAfter(), p.getAfter(), "preceding entry"),
                 number(p.hasEntriesMax(), p.getEntriesMax(), "limit of entries"),
                 number(p.hasBytesMax(), p.getBytesMax(), "limit of bytes"));
     }
@@ -141,7 +141,10 @@ final class FromLeaderCodec {
                 by,
                 stream(p.hasStream(), p.getStream()),
                 founding(p.hasFounding(), p.getFounding()),
-                optional(p.hasCures(), p.getCures(), life -> incarnation(true, life, "patient")),
+                optional(
+                        p.hasCures(),
+                        p.getCures(),
+                        life -> incarnation(true, life, "incarnation to rebuild")),
                 optional(p.hasJoins(), p.getJoins(), id -> entryId(true, id, "last entry")));
     }
 

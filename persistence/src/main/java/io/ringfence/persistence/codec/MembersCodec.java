@@ -32,7 +32,7 @@ public final class MembersCodec {
         try {
             return members(true, Proto.Members.parseFrom(bytes));
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no members: " + e.getMessage(), e);
+            throw new IllegalArgumentException("invalid members: " + e.getMessage(), e);
         }
     }
 
@@ -71,7 +71,8 @@ public final class MembersCodec {
         for (Proto.Founding.Voter each : all) {
             ReplicaId replica = replica(each.hasReplica(), each.getReplica(), "voter");
             Incarnation as =
-                    incarnation(each.hasIncarnation(), each.getIncarnation(), "voter's life");
+                    incarnation(
+                            each.hasIncarnation(), each.getIncarnation(), "voter's incarnation");
             if (voters.put(replica, as) != null) {
                 throw new IllegalArgumentException(replica + " is named twice");
             }

@@ -94,7 +94,7 @@ public final class MessageCodec {
         if (message instanceof SnapshotChunkMessage m) {
             return record.setPiece(PieceCodec.record(m)).build();
         }
-        throw new IllegalArgumentException("it never leaves its node: " + message);
+        throw new IllegalArgumentException("a local message cannot be serialized: " + message);
     }
 
     private static Message message(MessageRecord record) {

@@ -33,7 +33,7 @@ final class RecordDecoder {
     static <T> String manifest(Map<Class<? extends T>, String> manifests, T value) {
         String manifest = manifests.get(value.getClass());
         if (manifest != null) return manifest;
-        throw new IllegalArgumentException("it never leaves its node: " + value);
+        throw new IllegalArgumentException("a local message cannot be serialized: " + value);
     }
 
     /** Rejects a record whose kind or version differs from its manifest. */

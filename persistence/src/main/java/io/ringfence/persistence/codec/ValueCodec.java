@@ -102,7 +102,8 @@ public final class ValueCodec {
         SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>();
         for (Proto.Founding.Voter v : founding.getVotersList()) {
             ReplicaId replica = replica(v.hasReplica(), v.getReplica(), "voter");
-            Incarnation as = incarnation(v.hasIncarnation(), v.getIncarnation(), "voter's life");
+            Incarnation as =
+                    incarnation(v.hasIncarnation(), v.getIncarnation(), "voter's incarnation");
             if (voters.put(replica, as) != null) {
                 throw new IllegalArgumentException("the founding names " + replica + " twice");
             }
@@ -156,9 +157,9 @@ public final class ValueCodec {
     /** Returns 0 if the field is absent. */
     static int rules(boolean present, Proto.RulesVersion rules) {
         if (!present) return 0;
-        int version = number(rules.hasVersion(), rules.getVersion(), "version of the rules");
+        int version = number(rules.hasVersion(), rules.getVersion(), "state machine version");
         if (version > 0) return version;
-        throw new IllegalArgumentException("the version of the rules is out of range: " + version);
+        throw new IllegalArgumentException("the state machine version is out of range: " + version);
     }
 
     /** A data format, at least 1. */

@@ -110,7 +110,7 @@ public final class JournalInspection implements AutoCloseable {
             }
         } catch (SQLException e) {
             afterwards.run();
-            throw failure("look into " + database, e);
+            throw failure("inspect " + database, e);
         } catch (RuntimeException e) {
             afterwards.run();
             throw e;
@@ -141,7 +141,7 @@ public final class JournalInspection implements AutoCloseable {
             while (row.next()) ids.add(row.getString(1));
             return ids;
         } catch (SQLException e) {
-            throw failure("list whose rows there are", e);
+            throw failure("list the persistence ids", e);
         }
     }
 
@@ -295,7 +295,7 @@ public final class JournalInspection implements AutoCloseable {
                 if (value instanceof Event event) {
                     return new JournalFinding.ReadableRow(found, event);
                 }
-                return new JournalFinding.Unreadable(found, "it is no event");
+                return new JournalFinding.Unreadable(found, "it is not an event");
             } catch (CorruptRecord e) {
                 return new JournalFinding.Unreadable(found, e.getMessage());
             }

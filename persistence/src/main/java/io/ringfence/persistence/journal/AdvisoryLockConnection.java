@@ -163,7 +163,8 @@ public final class AdvisoryLockConnection implements AutoCloseable {
     public void confirm() throws SQLException {
         try (ResultSet row = answer.executeQuery()) {
             row.next();
-            if (row.getInt(1) != pid) throw new SQLException("another session answers");
+            if (row.getInt(1) != pid)
+                throw new SQLException("the connection has switched to another session");
             if (row.getString(2).equals("off")) throw new SQLException(NO_FSYNC);
         }
     }

@@ -18,7 +18,7 @@ public record FileOwner(int user, int group) {
                     (Integer) Files.getAttribute(file, USER),
                     (Integer) Files.getAttribute(file, GROUP));
         } catch (IOException e) {
-            throw new StartupException(file + " cannot be looked at: " + e, e);
+            throw new StartupException(file + " has no readable owner: " + e, e);
         }
     }
 

@@ -78,7 +78,7 @@ public final class ChunkConnections implements AutoCloseable {
         try {
             threads.execute(() -> complete(done, what, work));
         } catch (RejectedExecutionException e) {
-            String why = threads.isShutdown() ? "the store is closed" : "too much is waiting";
+            String why = threads.isShutdown() ? "the store is closed" : "the queue is full";
             done.completeExceptionally(new ChunkFailure.Unavailable(what + ": " + why, e));
         }
         return done;

@@ -319,7 +319,8 @@ public final class DatabaseChunkStore implements ChunkStore {
         @Override
         public CompletionStage<Void> seal(ChunkedSnapshot snapshot) {
             if (!snapshot.entryId().equals(key.entryId())) {
-                throw new IllegalArgumentException(snapshot + " is none of " + key.entryId());
+                throw new IllegalArgumentException(
+                        snapshot + " is not a snapshot at " + key.entryId());
             }
             return Futures.plain(
                     name(snapshot, 0)

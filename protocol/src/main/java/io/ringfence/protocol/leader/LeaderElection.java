@@ -129,7 +129,7 @@ final class LeaderElection {
             if (often) step.act(new LeaderAction.HandOver(replica + " does not answer"));
         } else if (choice.here().isEmpty()) {
             // Other replicas have a less up-to-date log, whose voters do respond.
-            String reason = replica + " has a log whose new voters do not answer";
+            String reason = replica + " has a log whose new voters do not respond";
             step.act(new LeaderAction.HandOver(reason));
         }
     }

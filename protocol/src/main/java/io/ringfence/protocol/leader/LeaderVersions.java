@@ -89,7 +89,7 @@ final class LeaderVersions {
         if (program.version() >= version) return unknownFormat(step.replication().log(), p);
         return Optional.of(
                 p.replica()
-                        + " knows the rules of the state machine up to version "
+                        + " supports the state machine up to version "
                         + program.version()
                         + ", and the group uses version "
                         + version
@@ -118,8 +118,8 @@ final class LeaderVersions {
             Progress p = step.replication().progress().get(member);
             if (p == null || p.program().version() == 0) silent.add(member.name());
         }
-        return "a state machine whose log has events needs all members on a release that knows"
-                + " them, and to have heard of each; missing: "
+        return "an event-sourced state machine needs all members on a release that supports"
+                + " it, and a response from each; missing: "
                 + String.join(", ", silent);
     }
 

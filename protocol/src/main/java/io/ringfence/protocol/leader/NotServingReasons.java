@@ -38,8 +38,7 @@ final class NotServingReasons {
         String refused = e.refusals().isEmpty() ? "" : "; " + refusals(e);
         if (s.phase() == LeaderPhase.PROBING) {
             if (all == 0) {
-                return "waits until it is added to a group: no member of a group responds"
-                        + refused;
+                return "waiting to be added to a group: no group member responds" + refused;
             }
             if (!quorum.isMetBy(e.probed().keySet())) {
                 return "no quorum: "

@@ -12,7 +12,7 @@ import io.ringfence.protocol.Index;
 public record Gap(Index after, Index next) {
     public Gap {
         if (!after.isBefore(next)) {
-            throw new IllegalArgumentException("no gap is between " + after + " and " + next);
+            throw new IllegalArgumentException("invalid gap between " + after + " and " + next);
         }
     }
 

@@ -45,7 +45,7 @@ public record LogPosition(
                         || version != 0;
         boolean counted = totalBytes >= 0 && totalBytes < Long.MAX_VALUE && version >= 0;
         if (stampMillis < 0 || !counted || (said && id.equals(EntryId.ZERO))) {
-            throw new IllegalArgumentException("no position in a log: " + id);
+            throw new IllegalArgumentException("invalid log position: " + id);
         }
         if (format < 0 || (format > 0 && version == 0)) {
             throw new IllegalArgumentException("invalid data format at " + id + ": " + format);

@@ -193,7 +193,7 @@ public sealed interface Message
             implements FromLeader {
         public HoldVote {
             if (millis < 0 || millis > Follower.Times.LEASE_MILLIS_MAX) {
-                throw new IllegalArgumentException("no lease is " + millis + " ms long");
+                throw new IllegalArgumentException("invalid lease duration: " + millis + " ms");
             }
         }
 

@@ -98,7 +98,7 @@ final class ReplicaHandshake {
     private static String otherGroup(ReplicaState s, Founding theirs) {
         String names = "two groups of one name: " + s.replica();
         if (s.isApart()) {
-            return names + " is of one to be recovered, the leader of " + theirs.group();
+            return names + " is a recovery source, and the leader belongs to " + theirs.group();
         }
         return names
                 + " is of "

@@ -79,7 +79,7 @@ public final class ReplicaInvariants {
         }
         if (event instanceof Event.SetApart e) {
             boolean fresh = e.term().isAfter(before.term());
-            check(fresh, "who is set apart begins in a new term", before.term(), e.term());
+            check(fresh, "a recovery source starts in a new term", before.term(), e.term());
         }
         boolean grows =
                 event instanceof Event.EntriesAppended || event instanceof Event.SnapshotInstalled;

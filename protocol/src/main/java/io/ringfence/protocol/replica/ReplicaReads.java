@@ -94,7 +94,7 @@ public final class ReplicaReads {
     }
 
     private static Verdict ofAnotherHistory(String entry, String why) {
-        String sentence = "entry " + entry + " is of another history than this group's: " + why;
+        String sentence = "entry " + entry + " is from another history than this group's: " + why;
         return new Verdict.Refuse(new Rejection.BadRequest(sentence));
     }
 }

@@ -154,7 +154,7 @@ final class ReplicaSnapshots {
                 .filter(refused -> !rules.isAsRecorded(refused, made))
                 .map(
                         refused ->
-                                "what was made again at "
+                                "the state recomputed at "
                                         + made.at()
                                         + " is not what the refused snapshot "
                                         + refused.id()

@@ -102,7 +102,7 @@ class FoundingAnewTest {
                                 free.apply(
                                         new Event.SetApart(
                                                 FOUNDING.group(), secondLife(R2), Term.of(5))))
-                .hasMessageContaining("who is set apart begins in a new term");
+                .hasMessageContaining("a recovery source starts in a new term");
     }
 
     @Test
@@ -180,7 +180,7 @@ class FoundingAnewTest {
                                 new Message.OpenStream(
                                         Term.of(TERM + 9), L1, new StreamId(1), FOUNDING));
         assertThat(r2.answer(Response.Refused.class).reason())
-                .contains("r2 is of one to be recovered", "g:g1");
+                .contains("r2 is a recovery source", "g:g1");
         assertThat(r2.state().log()).isEqualTo(CHOSEN.log());
     }
 
@@ -223,7 +223,7 @@ class FoundingAnewTest {
     void aBootstrapHasALaterTermThanItsOrigin() {
         assertThatThrownBy(() -> found(5, "5/3"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("later term than its origin");
+                .hasMessageContaining("later than the epoch of its origin");
     }
 
     /** A minute after the epoch, in microseconds. */

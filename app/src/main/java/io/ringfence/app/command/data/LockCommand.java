@@ -196,7 +196,7 @@ public final class LockCommand extends ClientCommand {
         String ends =
                 left.isEmpty()
                         ? "the command ended"
-                        : "these processes do not end, " + RunningCommand.describe(left);
+                        : "these processes do not exit, " + RunningCommand.describe(left);
         if (running.isLost()) {
             String reason = lease.failure().orElse("it was not renewed in time");
             throw ended("was lost, and " + ends + ": " + reason);

@@ -305,7 +305,7 @@ public final class RecoveryCommands {
                 BackupHeader header = BackupHeader.read(in);
                 if (!header.group().equals(chosen.group())) {
                     throw new StartupException(
-                            "it is of the group %s, and not of %s: name the group with --group"
+                            "it is a backup of the group %s, not of %s: name the group with --group"
                                     .formatted(header.group(), chosen.group()));
                 }
                 restore(chosen, named, header, in);

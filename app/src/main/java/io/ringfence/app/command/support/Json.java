@@ -29,7 +29,7 @@ public final class Json {
         try {
             return MAPPER.readTree(answer.body());
         } catch (IOException e) {
-            throw new CommandFailure(Exit.REJECTED, "the answer is not JSON: " + e.getMessage());
+            throw new CommandFailure(Exit.REJECTED, "the response is not JSON: " + e.getMessage());
         }
     }
 

@@ -45,7 +45,7 @@ class LeaseCommandsTest extends ServedCommands {
         assertThat(terminal.out()).isEqualTo("a/b c, token " + token + ", released\n");
         assertThat(run("lease", "check", "a/b c", "--token", token)).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err())
-                .isEqualTo("ringfence: this token does not hold any more: nobody holds a/b c\n");
+                .isEqualTo("ringfence: this token is no longer valid: nobody holds a/b c\n");
     }
 
     @Test
@@ -98,8 +98,7 @@ class LeaseCommandsTest extends ServedCommands {
         assertThat(run("get", "member/1")).isEqualTo(Exit.REJECTED);
         assertThat(run("put", "member/1", "late", "--lease", "owner", "--token", token))
                 .isEqualTo(Exit.REJECTED);
-        assertThat(terminal.err())
-                .contains("this token does not hold any more: nobody holds owner");
+        assertThat(terminal.err()).contains("this token is no longer valid: nobody holds owner");
         assertThat(run("put", "member/1", "x", "--lease", "owner")).isEqualTo(Exit.USAGE);
         assertThat(terminal.err()).contains("--token");
     }

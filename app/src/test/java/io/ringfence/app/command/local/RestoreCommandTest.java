@@ -52,6 +52,7 @@ class RestoreCommandTest {
         LogPosition at = new LogPosition(EntryId.of(1, 2), 1, 1, List.of());
         Snapshot snapshot = new Snapshot(at, digest, digest, digest, 1, 1);
         byte[] backup = new BackupHeader("orders", founding, snapshot).encode();
-        assertRefused(backup, "it is of the group orders, and not of registry: name the group");
+        assertRefused(
+                backup, "it is a backup of the group orders, not of registry: name the group");
     }
 }

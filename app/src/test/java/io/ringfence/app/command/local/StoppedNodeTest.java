@@ -206,7 +206,7 @@ class StoppedNodeTest {
     void anApplicationsGroupIsRestored() throws Exception {
         Path directory = temporary.resolve("new");
         assertThat(terminal.run(Map.of(), restore("registry", directory))).isEqualTo(1);
-        assertThat(terminal.err()).contains("it is of the group counter");
+        assertThat(terminal.err()).contains("it is a backup of the group counter");
         assertThat(terminal.run(Map.of(), restore("counter", directory)))
                 .as(terminal.err())
                 .isZero();

@@ -132,7 +132,8 @@ final class KeyRequests {
             Optional<InSession> session = SessionHeaders.of(head);
             Optional<Predicate<Index>> anyOf = Requests.anyOf(head);
             if (anyOf.isPresent() && session.isPresent()) {
-                throw Refusal.badRequest("a write of a session takes one version in If-Match");
+                throw Refusal.badRequest(
+                        "a write in a session allows only one version in If-Match");
             }
             Condition condition = anyOf.isPresent() ? Condition.NONE : Requests.condition(head);
             return new Match(condition, anyOf, session);

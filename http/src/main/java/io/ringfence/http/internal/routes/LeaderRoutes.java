@@ -30,7 +30,7 @@ import java.util.function.Predicate;
  */
 final class LeaderRoutes {
     private static final Body.Limit BODY = Body.Limit.of("a request to move the leader", 4096);
-    private static final String SEE = "; GET /v1/cluster tells who leads";
+    private static final String SEE = "; GET /v1/cluster shows the leader";
 
     private final HttpSettings settings;
     private final OperatedGroup<?, ?> group;
@@ -85,7 +85,9 @@ final class LeaderRoutes {
         if (!(outcome instanceof Outcome.Done<EntryId> done)) return problem(outcome);
         long ended = done.at().epoch().value();
         return awaited(
-                s -> epochOf(s) > ended, limit, "epoch " + ended + " ends, and none began in time");
+                s -> epochOf(s) > ended,
+                limit,
+                "epoch " + ended + " is ending, and no new epoch started in time");
     }
 
     private CompletionStage<Response> transfer(Request request) {

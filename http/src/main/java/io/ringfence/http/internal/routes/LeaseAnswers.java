@@ -31,7 +31,7 @@ final class LeaseAnswers {
         if (reply instanceof Full r) {
             return Problem.rejected(409, "all of " + r.leasesMax() + " leases are held").response();
         }
-        throw new AssertionError("about a lease was answered " + reply);
+        throw new AssertionError("unexpected reply to a lease command: " + reply);
     }
 
     private static EntryId token(LeaseCommand command) {
@@ -62,7 +62,7 @@ final class LeaseAnswers {
 
     private static LeaseListing listing(Done<SuiteReply> done) {
         if (done.result() instanceof LeaseListing listing) return listing;
-        throw new AssertionError("which leases are held was answered " + done.result());
+        throw new AssertionError("unexpected reply to a lease listing: " + done.result());
     }
 
     private static Map<String, Object> item(LeaseListing.Item item) {
@@ -98,7 +98,7 @@ final class LeaseAnswers {
         String detail =
                 r.isExpired(token)
                         ? "the lease " + name + " has expired: acquire it again"
-                        : "this token does not hold any more: "
+                        : "this token is no longer valid: "
                                 + r.current()
                                         .map(last -> "the last token of " + name + " is " + last)
                                         .orElse("nobody holds " + name);

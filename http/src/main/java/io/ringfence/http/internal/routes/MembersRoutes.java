@@ -26,7 +26,7 @@ import java.util.function.Function;
 
 /** {@code /v1/members}: lists and changes the members of the group. */
 final class MembersRoutes {
-    private static final Body.Limit BODY = Body.Limit.of("a change of members", 64 * 1024);
+    private static final Body.Limit BODY = Body.Limit.of("a membership change", 64 * 1024);
 
     private final HttpSettings settings;
     private final HttpSettings changing;

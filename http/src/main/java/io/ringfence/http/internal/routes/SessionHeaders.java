@@ -29,7 +29,7 @@ final class SessionHeaders {
             return Optional.empty();
         }
         if (session.isEmpty() || sequence.isEmpty()) {
-            throw Refusal.badRequest(SESSION + " and " + SEQUENCE + " belong together");
+            throw Refusal.badRequest(SESSION + " and " + SEQUENCE + " must be given together");
         }
         long below = acknowledged.map(text -> number(ACKNOWLEDGED, text)).orElse(1L);
         try {

@@ -109,7 +109,7 @@ final class TransactionJson {
     private static String text(JsonNode json, String name) {
         JsonNode text = json.path(name);
         if (text.isTextual()) return text.textValue();
-        throw Refusal.badRequest(name + " is no text in " + json);
+        throw Refusal.badRequest(name + " is not a string in " + json);
     }
 
     private static void checkFields(JsonNode json, Set<String> known) {
@@ -120,7 +120,12 @@ final class TransactionJson {
                             if (known.contains(name)) return;
                             String fields = String.join(", ", new TreeSet<>(known));
                             throw Refusal.badRequest(
-                                    "'" + name + "' cannot be there, only " + fields + ": " + json);
+                                    "'"
+                                            + name
+                                            + "' is not an allowed field; allowed are "
+                                            + fields
+                                            + ": "
+                                            + json);
                         });
     }
 

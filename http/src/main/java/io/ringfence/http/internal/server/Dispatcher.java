@@ -69,7 +69,7 @@ public record Dispatcher(Guard guard, BrowserGuard browsers) {
         if (route == null) {
             String known = methods.keySet().stream().sorted().collect(Collectors.joining(", "));
             String sentence =
-                    "the method " + request.method() + " is not among those there: " + known;
+                    "the method " + request.method() + " is not allowed here; use " + known;
             return done(Problem.rejected(405, sentence).response().with("Allow", known));
         }
         if (!route.access().rights().contains(Right.OPERATE)) return run(route, request, found);

@@ -36,7 +36,7 @@ public record Guard(Optional<CurrentTokens> tokens) {
                         .orElseThrow(
                                 () ->
                                         unauthorized(
-                                                "the bearer token is not the one that this node"
+                                                "the bearer token is not one that this node"
                                                         + " was given"));
         return new Caller(account, group, Optional.of(new Caller.Credential(shown, current)));
     }
