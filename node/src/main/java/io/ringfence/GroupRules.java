@@ -71,7 +71,8 @@ public record GroupRules(
         String formats =
                 "data format %d is active; data format %d is waiting for %s"
                         .formatted(format, nextFormat, all(missingFormat));
-        return Optional.of(versionSummary().map(said -> said + "; " + formats).orElse(formats));
+        return Optional.of(
+                versionSummary().map(summary -> summary + "; " + formats).orElse(formats));
     }
 
     private Optional<String> versionSummary() {

@@ -40,33 +40,33 @@ import java.util.function.Function;
  * @param <R> replies
  */
 public final class HostedGroup<C, R> {
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_GRACE = Duration.ofSeconds(1);
 
-    private static final Duration STATUS_LIMIT = Duration.ofSeconds(5);
-    private static final ServingState.NotServing AWAY =
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+    private static final ServingState.NotServing NOT_A_MEMBER =
             new ServingState.NotServing("this node is not a cluster member");
     private static final ServingState.NotServing CLOSED =
             new ServingState.NotServing("the host is closed");
 
     private final Group<?, C, R> group;
-    private final BooleanSupplier closes;
+    private final BooleanSupplier isClosing;
     private final Callbacks callbacks;
-    private final List<Consumer<ServingState>> followers = new CopyOnWriteArrayList<>();
+    private final List<Consumer<ServingState>> listeners = new CopyOnWriteArrayList<>();
     private final Registrations<C, R> registrations = new Registrations<>();
     private final Set<String> outboxes = ConcurrentHashMap.newKeySet();
     private Optional<GroupSession<C, R>> session = Optional.empty();
-    private GroupHandle<C, R> sessionOf;
+    private GroupHandle<C, R> sessionHandle;
     private volatile CompletableFuture<GroupHandle<C, R>> handle = new CompletableFuture<>();
 
     private final CompletableFuture<Optional<GroupHandle<C, R>>> ended = new CompletableFuture<>();
-    private volatile ServingState absence = AWAY;
+    private volatile ServingState unavailableState = NOT_A_MEMBER;
     private volatile Optional<CoordinatedShutdown> lastSystem = Optional.empty();
     private volatile Optional<GroupHandle<C, R>> lastHandle = Optional.empty();
 
     /** {@code closes} is true once the host is closing, so that no actor system follows. */
-    HostedGroup(Group<?, C, R> group, BooleanSupplier closes) {
+    HostedGroup(Group<?, C, R> group, BooleanSupplier isClosing) {
         this.group = group;
-        this.closes = closes;
+        this.isClosing = isClosing;
         this.callbacks = new Callbacks(group.name());
     }
 
@@ -84,19 +84,21 @@ public final class HostedGroup<C, R> {
     }
 
     /** Starts the group on a new actor system. */
-    void begin(ActorSystem<?> next) {
+    void start(ActorSystem<?> next) {
         CompletableFuture<GroupHandle<C, R>> awaited = handle;
-        CoordinatedShutdown ending = CoordinatedShutdown.get(next);
-        lastSystem = Optional.of(ending);
-        absence = AWAY;
+        CoordinatedShutdown shutdown = CoordinatedShutdown.get(next);
+        lastSystem = Optional.of(shutdown);
+        unavailableState = NOT_A_MEMBER;
         GroupHandle<C, R> here = Ringfence.get(next).init(group);
         lastHandle = Optional.of(here);
         registrations.moveTo(here);
         here.subscribeServing(
                 next.systemActorOf(
-                        following(), "ringfence-host-serving-" + group.name(), Props.empty()));
+                        servingListener(),
+                        "ringfence-host-serving-" + group.name(),
+                        Props.empty()));
         CompletableFuture<Done> offered = new CompletableFuture<>();
-        ending.addTask(
+        shutdown.addTask(
                 CoordinatedShutdown.PhaseBeforeServiceUnbind(),
                 "ringfence-host-waits-" + group.name(),
                 () -> {
@@ -105,19 +107,19 @@ public final class HostedGroup<C, R> {
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
         // If shutdown has started, the task may never run: requests wait for the next handle.
-        if (ending.getShutdownReason().isPresent()) return;
+        if (shutdown.getShutdownReason().isPresent()) return;
         offered.complete(Done.getInstance());
         awaited.complete(here);
     }
 
     /** Records why the host has no actor system. */
     void unavailable(ServingState why) {
-        absence = why;
+        unavailableState = why;
     }
 
     /** Called when the host has stopped, so that no other actor system follows. */
     void end() {
-        if (absence instanceof ServingState.NotServing) absence = CLOSED;
+        if (unavailableState instanceof ServingState.NotServing) unavailableState = CLOSED;
         ended.complete(Optional.empty());
     }
 
@@ -130,10 +132,10 @@ public final class HostedGroup<C, R> {
     }
 
     /** The serving state while there is no handle. */
-    private ServingState away() {
+    private ServingState stateWithoutHandle() {
         Object reason = lastSystem.flatMap(CoordinatedShutdown::getShutdownReason).orElse(null);
         if (reason instanceof Removed removed) return new ServingState.NotServing(removed.cause());
-        if (!(reason instanceof Poisoned last)) return absence;
+        if (!(reason instanceof Poisoned last)) return unavailableState;
         // The actor system stops with its last group, and this one may have failed before.
         return lastHandle
                 .map(GroupHandle::serving)
@@ -142,23 +144,23 @@ public final class HostedGroup<C, R> {
     }
 
     private String unavailableReason() {
-        ServingState state = away();
+        ServingState state = stateWithoutHandle();
         return state instanceof ServingState.Poisoned failed
                 ? failed.cause()
                 : ((ServingState.NotServing) state).reason();
     }
 
-    private Behavior<ServingState> following() {
+    private Behavior<ServingState> servingListener() {
         return Behaviors.receive(ServingState.class)
                 .onAnyMessage(
                         serving -> {
-                            followers.forEach(follower -> follower.accept(serving));
+                            listeners.forEach(follower -> follower.accept(serving));
                             return Behaviors.same();
                         })
                 .onSignal(
                         PostStop.class,
                         stopped -> {
-                            followers.forEach(follower -> follower.accept(away()));
+                            listeners.forEach(follower -> follower.accept(stateWithoutHandle()));
                             return Behaviors.same();
                         })
                 .build();
@@ -171,7 +173,7 @@ public final class HostedGroup<C, R> {
      * @param follower must not block
      */
     public void followServing(Consumer<ServingState> follower) {
-        followers.add(follower);
+        listeners.add(follower);
     }
 
     /**
@@ -211,7 +213,7 @@ public final class HostedGroup<C, R> {
     /** What this node knows of the leader now. */
     public ServingState serving() {
         GroupHandle<C, R> here = handle.getNow(null);
-        return here == null ? away() : here.serving();
+        return here == null ? stateWithoutHandle() : here.serving();
     }
 
     /**
@@ -230,7 +232,7 @@ public final class HostedGroup<C, R> {
                 here.status()
                         .thenApply(status -> Readiness.of(here.serving(), status))
                         .toCompletableFuture()
-                        .orTimeout(STATUS_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+                        .orTimeout(STATUS_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                         .exceptionally(
                                 failure ->
                                         Readiness.not(
@@ -267,9 +269,9 @@ public final class HostedGroup<C, R> {
     /** The session on that actor system. Opens another one if the current one has expired. */
     private synchronized GroupSession<C, R> session(
             GroupHandle<C, R> here, Optional<GroupSession<C, R>> expired) {
-        boolean usable = session.isPresent() && sessionOf == here;
+        boolean usable = session.isPresent() && sessionHandle == here;
         if (!usable || session.equals(expired)) session = Optional.of(here.session());
-        sessionOf = here;
+        sessionHandle = here;
         return session.get();
     }
 
@@ -297,15 +299,15 @@ public final class HostedGroup<C, R> {
     /** Retries on the next actor system if the current one rejects the request and is replaced. */
     private CompletionStage<Outcome<R>> request(
             Duration within,
-            BiFunction<GroupHandle<C, R>, Duration, CompletionStage<Outcome<R>>> ask) {
+            BiFunction<GroupHandle<C, R>, Duration, CompletionStage<Outcome<R>>> send) {
         long end = System.nanoTime() + within.toNanos();
         CompletableFuture<GroupHandle<C, R>> used = handle;
-        return requestAt(used, end, ask)
+        return requestAt(used, end, send)
                 .thenCompose(
                         outcome -> {
                             long leftNanos = end - System.nanoTime();
                             return isNotServing(outcome) && leftNanos > 0 && isReplaced(used)
-                                    ? request(Duration.ofNanos(leftNanos), ask)
+                                    ? request(Duration.ofNanos(leftNanos), send)
                                     : CompletableFuture.completedFuture(withCause(outcome));
                         });
     }
@@ -329,14 +331,14 @@ public final class HostedGroup<C, R> {
 
     @SuppressWarnings("ReferenceEquality") // identity is intended
     private boolean isReplaced(CompletableFuture<GroupHandle<C, R>> used) {
-        return used != handle && !closes.getAsBoolean();
+        return used != handle && !isClosing.getAsBoolean();
     }
 
     private CompletionStage<Outcome<R>> requestAt(
             CompletableFuture<GroupHandle<C, R>> used,
             long end,
-            BiFunction<GroupHandle<C, R>, Duration, CompletionStage<Outcome<R>>> ask) {
-        Outcome<R> silent = new Outcome.Unknown<>("this node left its cluster meanwhile");
+            BiFunction<GroupHandle<C, R>, Duration, CompletionStage<Outcome<R>>> send) {
+        Outcome<R> noResponse = new Outcome.Unknown<>("this node left its cluster meanwhile");
         return callbacks
                 .deliver(
                         unlessEnded(used)
@@ -348,10 +350,10 @@ public final class HostedGroup<C, R> {
                         here -> {
                             if (here.isEmpty()) return rejectedAsUnavailable();
                             Duration left = Duration.ofNanos(Math.max(1, end - System.nanoTime()));
-                            long limit = left.plus(ANSWER_LIMIT).toNanos();
+                            long limit = left.plus(RESPONSE_GRACE).toNanos();
                             return callbacks.completeOnTimeout(
-                                    ask.apply(here.get(), left).toCompletableFuture().copy(),
-                                    silent,
+                                    send.apply(here.get(), left).toCompletableFuture().copy(),
+                                    noResponse,
                                     limit);
                         });
     }

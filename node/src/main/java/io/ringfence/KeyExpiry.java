@@ -24,19 +24,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * }</pre>
  */
 public final class KeyExpiry {
-    private static final Duration LOOK = Duration.ofMillis(250);
-    private static final Duration WITHIN = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+    private static final Duration SUBMIT_TIMEOUT = Duration.ofSeconds(1);
 
     private final StateMachine<Suite.State, SuiteCommand, SuiteReply> machine =
-            Suite.seenAt(this::see);
-    private final AtomicBoolean looks = new AtomicBoolean();
-    private volatile Optional<Suite.State> seen = Optional.empty();
+            Suite.seenAt(this::onState);
+    private final AtomicBoolean checkScheduled = new AtomicBoolean();
+    private volatile Optional<Suite.State> lastState = Optional.empty();
     private volatile long dueMillis = Long.MAX_VALUE;
-    private volatile Seen last = new Seen(0, 0);
-    private volatile Optional<Runnable> soon = Optional.empty();
+    private volatile ClockReading last = new ClockReading(0, 0);
+    private volatile Optional<Runnable> scheduleCheck = Optional.empty();
 
     /** A reading of the replicated clock, and when it was read. */
-    private record Seen(long timeMillis, long atNanos) {
+    private record ClockReading(long timeMillis, long atNanos) {
         long nowMillis() {
             return timeMillis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - atNanos);
         }
@@ -49,22 +49,23 @@ public final class KeyExpiry {
 
     /** The last state of this node's replica; empty before it has any. */
     public Optional<Suite.State> state() {
-        return seen;
+        return lastState;
     }
 
-    private void see(Suite.State state, long timeMillis) {
-        seen = Optional.of(state);
+    private void onState(Suite.State state, long timeMillis) {
+        lastState = Optional.of(state);
         dueMillis = state.ephemeral().lookAtMillis();
         boolean known = timeMillis > 0;
-        if (known && dueMillis != Long.MAX_VALUE) last = new Seen(timeMillis, System.nanoTime());
+        if (known && dueMillis != Long.MAX_VALUE)
+            { last = new ClockReading(timeMillis, System.nanoTime()); }
         checkSoon();
     }
 
     /** Schedules a check if there are leased keys, and no check is scheduled yet. */
     private void checkSoon() {
-        Optional<Runnable> look = soon;
-        if (look.isEmpty() || dueMillis == Long.MAX_VALUE) return;
-        if (looks.compareAndSet(false, true)) look.get().run();
+        Optional<Runnable> check = scheduleCheck;
+        if (check.isEmpty() || dueMillis == Long.MAX_VALUE) return;
+        if (checkScheduled.compareAndSet(false, true)) check.get().run();
     }
 
     /**
@@ -75,19 +76,20 @@ public final class KeyExpiry {
      */
     public void keep(ActorSystem<?> system, GroupHandle<SuiteCommand, SuiteReply> group) {
         long offsetMillis = Settings.of(system.settings().config()).clockOffset().toMillis();
-        Runnable look =
+        Runnable check =
                 () -> {
-                    looks.set(false);
+                    checkScheduled.set(false);
                     // The replicated clock may be ahead of this node's. It continues from there.
                     long wallMillis = System.currentTimeMillis() + offsetMillis;
                     if (Math.max(wallMillis, last.nowMillis()) >= dueMillis) expire(group);
                     checkSoon();
                 };
-        soon =
+        scheduleCheck =
                 Optional.of(
                         () ->
                                 system.scheduler()
-                                        .scheduleOnce(LOOK, look, system.executionContext()));
+                                        .scheduleOnce(
+                                                CHECK_INTERVAL, check, system.executionContext()));
         checkSoon();
     }
 
@@ -97,7 +99,7 @@ public final class KeyExpiry {
                 .thenAccept(
                         status -> {
                             if (status.replicaRole() == ReplicaRole.LEADER) {
-                                group.submit(new NextExpiry(), WITHIN);
+                                group.submit(new NextExpiry(), SUBMIT_TIMEOUT);
                             }
                         });
     }

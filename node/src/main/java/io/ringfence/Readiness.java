@@ -15,7 +15,7 @@ public record Readiness(boolean ready, String reason) {
         if (state instanceof ServingState.NotServing s) return not(s.reason());
         if (state instanceof ServingState.Poisoned s) return not(s.cause());
         ServingState.Serving serving = (ServingState.Serving) state;
-        return missing(status, serving)
+        return notReadyReason(status, serving)
                 .map(Readiness::not)
                 .orElseGet(() -> new Readiness(true, "serving in epoch " + serving.epoch()));
     }
@@ -25,7 +25,8 @@ public record Readiness(boolean ready, String reason) {
     }
 
     /** Why the replica is not ready; empty if it is. */
-    private static Optional<String> missing(ReplicaStatus status, ServingState.Serving serving) {
+    private static Optional<String> notReadyReason(
+            ReplicaStatus status, ServingState.Serving serving) {
         ReplicaRole role = status.replicaRole();
         if (role == ReplicaRole.REMOVED) {
             return Optional.of("the replica here was removed from the group");

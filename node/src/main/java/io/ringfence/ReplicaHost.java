@@ -58,11 +58,12 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaHost<C, R> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
 
-    private static final String SHOWN = "ringfence.status.directory";
+    private static final String STATUS_DIRECTORY = "ringfence.status.directory";
     private static final String SEEDS = "akka.cluster.seed-nodes";
 
     /** Artery's shutdown hook would close all connections at once, before {@link #close}. */
-    private static final Config OURS = ConfigFactory.parseString("akka.jvm-shutdown-hooks = off");
+    private static final Config NO_AKKA_HOOKS =
+            ConfigFactory.parseString("akka.jvm-shutdown-hooks = off");
 
     private static final Config ALONE = ConfigFactory.parseString("ringfence.actor-system = alone");
 
@@ -80,11 +81,12 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
 
     private ReplicaHost(ReplicaSetup<C, R> setup, Config settings, DataDirectory directory) {
         boolean hook = settings.getBoolean("ringfence.shutdown-hook");
-        this.shutdown = hook ? ShutdownSequence.onSignal(runner) : ShutdownSequence.onCall(runner);
-        this.main = new HostedGroup<>(setup.group(), shutdown::asked);
+        this.shutdown =
+                hook ? ShutdownSequence.withHook(runner) : ShutdownSequence.withoutHook(runner);
+        this.main = new HostedGroup<>(setup.group(), shutdown::requested);
         this.metrics = setup.metrics();
         all.add(main);
-        setup.further().forEach(group -> all.add(new HostedGroup<>(group, shutdown::asked)));
+        setup.further().forEach(group -> all.add(new HostedGroup<>(group, shutdown::requested)));
         setup.outboxes().forEach(delivery -> all.forEach(delivery::addTo));
         this.systems = setup.systems();
         this.settings = settings;
@@ -188,20 +190,22 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     /** Loads the settings, with the data directory, whose disk usage the status pages show. */
     static Config settings(ReplicaSetup<?, ?> setup) {
         Config loaded = loaded(setup);
-        return loaded.getString(SHOWN).isEmpty()
+        return loaded.getString(STATUS_DIRECTORY).isEmpty()
                 ? loaded.withValue(
-                        SHOWN, ConfigValueFactory.fromAnyRef(setup.directory().toString()))
+                        STATUS_DIRECTORY,
+                        ConfigValueFactory.fromAnyRef(setup.directory().toString()))
                 : loaded;
     }
 
     private static Config loaded(ReplicaSetup<?, ?> setup) {
         if (setup.systems().isEmpty()) {
-            return RingfenceConfig.load(OURS.withFallback(ALONE).withFallback(setup.overrides()));
+            return RingfenceConfig.load(
+                    NO_AKKA_HOOKS.withFallback(ALONE).withFallback(setup.overrides()));
         }
         Config settings = RingfenceConfig.load(setup.overrides());
         return GuestConfig.isGuest(settings)
                 ? settings
-                : RingfenceConfig.load(OURS.withFallback(setup.overrides()));
+                : RingfenceConfig.load(NO_AKKA_HOOKS.withFallback(setup.overrides()));
     }
 
     /** Calls {@link HostedGroup#submit} on the first group. */
@@ -309,10 +313,10 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         }
 
         @Override
-        public void begin(ActorSystem<?> next) {
+        public void startGroups(ActorSystem<?> next) {
             system = next;
             metrics.ifPresent(Ringfence.get(next)::metrics);
-            all.forEach(each -> each.begin(next));
+            all.forEach(each -> each.start(next));
         }
     }
 

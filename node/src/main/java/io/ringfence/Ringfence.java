@@ -97,9 +97,9 @@ public final class Ringfence implements Extension {
         if (reason.equals(CoordinatedShutdown.clusterJoinUnsuccessfulReason())) {
             return Afterwards.REJOIN;
         }
-        boolean stranger =
+        boolean incompatible =
                 reason.equals(CoordinatedShutdown.incompatibleConfigurationDetectedReason());
-        return stranger || reason instanceof Poisoned ? Afterwards.FAIL : Afterwards.END;
+        return incompatible || reason instanceof Poisoned ? Afterwards.FAIL : Afterwards.END;
     }
 
     private static final class Id extends ExtensionId<Ringfence> {

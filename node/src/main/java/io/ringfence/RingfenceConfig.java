@@ -102,10 +102,10 @@ public final class RingfenceConfig {
      * @throws IllegalArgumentException with the reason and the remedy for each such setting
      */
     public static void check(Config config) {
-        List<String> dangers = ConfigValidator.in(config);
-        if (dangers.isEmpty()) return;
+        List<String> problems = ConfigValidator.in(config);
+        if (problems.isEmpty()) return;
         throw new IllegalArgumentException(
-                "these settings are invalid: " + String.join("; ", dangers));
+                "these settings are invalid: " + String.join("; ", problems));
     }
 
     private static Config profiled(Config user, Config reference) {

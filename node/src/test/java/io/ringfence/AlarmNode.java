@@ -1,6 +1,6 @@
 package io.ringfence;
 
-import static io.ringfence.TestNode.PATIENCE;
+import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
@@ -81,11 +81,11 @@ final class AlarmNode implements AutoCloseable {
 
     /** Returns the first entry of its epoch. */
     EntryId lead() {
-        return done(group.transfer(replica, PATIENCE));
+        return done(group.transfer(replica, TIMEOUT));
     }
 
     Outcome<Alarms.Counts> submit(Alarms.Command command) {
-        return group.submit(command, PATIENCE).toCompletableFuture().join();
+        return group.submit(command, TIMEOUT).toCompletableFuture().join();
     }
 
     void write(Alarms.Command command) {
@@ -93,7 +93,7 @@ final class AlarmNode implements AutoCloseable {
     }
 
     Alarms.Counts counts() {
-        return done(group.query(new Alarms.Read(), PATIENCE));
+        return done(group.query(new Alarms.Read(), TIMEOUT));
     }
 
     Registration deliver(Outbox<String, Alarms.Command> outbox) {
@@ -106,7 +106,7 @@ final class AlarmNode implements AutoCloseable {
 
     /** As the leader sees it. */
     OutboxStatus outbox(String name) {
-        List<OutboxStatus> all = done(group.outboxes(PATIENCE));
+        List<OutboxStatus> all = done(group.outboxes(TIMEOUT));
         assertThat(all).extracting(OutboxStatus::name).contains(name);
         return all.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
     }
@@ -118,7 +118,7 @@ final class AlarmNode implements AutoCloseable {
     void await(Runnable assertion) {
         TestProbe.create(system)
                 .awaitAssert(
-                        PATIENCE.multipliedBy(2),
+                        TIMEOUT.multipliedBy(2),
                         Duration.ofMillis(20),
                         () -> {
                             assertion.run();

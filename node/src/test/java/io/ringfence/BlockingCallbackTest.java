@@ -1,6 +1,6 @@
 package io.ringfence;
 
-import static io.ringfence.TestNode.PATIENCE;
+import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -77,7 +77,7 @@ class BlockingCallbackTest {
         node = TestNode.start("r1", Disk.empty(), counter, settings, "r1");
         slow = Ringfence.get(node.system()).init(Group.of("slow", new Slow()).withVoters("r1"));
         node.join(node).done("1");
-        assertDone(slow.submit("nothing", PATIENCE));
+        assertDone(slow.submit("nothing", TIMEOUT));
     }
 
     @BeforeEach
@@ -122,7 +122,7 @@ class BlockingCallbackTest {
     }
 
     private static void assertDone(CompletionStage<? extends Outcome<?>> outcome) {
-        assertThat(outcome).succeedsWithin(PATIENCE).isInstanceOf(Outcome.Done.class);
+        assertThat(outcome).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Done.class);
     }
 
     private static GroupClient<String, Long> service() {
@@ -132,16 +132,16 @@ class BlockingCallbackTest {
     static Stream<Named<Supplier<CompletionStage<?>>>> stages() {
         Duration brief = Duration.ofMillis(50);
         Map<String, Supplier<CompletionStage<?>>> stages = new LinkedHashMap<>();
-        stages.put("submit", () -> node.group().submit("1", PATIENCE));
-        stages.put("query", () -> node.group().query("get", PATIENCE));
-        stages.put("session", () -> node.group().session().submit("1", PATIENCE));
+        stages.put("submit", () -> node.group().submit("1", TIMEOUT));
+        stages.put("query", () -> node.group().query("get", TIMEOUT));
+        stages.put("session", () -> node.group().session().submit("1", TIMEOUT));
         stages.put("session timeout", () -> node.group().session().submit("0", Duration.ZERO));
-        stages.put("watch", () -> node.group().changes("get", Index.of(1), PATIENCE));
+        stages.put("watch", () -> node.group().changes("get", Index.of(1), TIMEOUT));
         stages.put("status", () -> node.group().status());
         stages.put("cluster", () -> node.group().cluster());
-        stages.put("transfer", () -> node.group().transfer("r1", PATIENCE));
+        stages.put("transfer", () -> node.group().transfer("r1", TIMEOUT));
         stages.put("backup", () -> node.group().backup(Index.of(1_000_000), brief));
-        stages.put("service", () -> service().submit("1", PATIENCE));
+        stages.put("service", () -> service().submit("1", TIMEOUT));
         return stages.entrySet().stream().map(e -> Named.of(e.getKey(), e.getValue()));
     }
 
@@ -156,7 +156,7 @@ class BlockingCallbackTest {
                                 entered.complete(Thread.currentThread());
                                 if (!Thread.currentThread().equals(test)) wait.run();
                             });
-            assertThat(entered).succeedsWithin(PATIENCE);
+            assertThat(entered).succeedsWithin(TIMEOUT);
             // A stage that is complete already runs its callback on the caller's thread.
             if (!entered.join().equals(test)) return entered.join();
         }
@@ -175,10 +175,10 @@ class BlockingCallbackTest {
     }
 
     private static void assertOthersAreServed() {
-        assertDone(slow.submit("nothing", PATIENCE));
-        assertDone(node.group().submit("1", PATIENCE));
-        assertDone(service().query("get", PATIENCE));
-        assertThat(node.group().status()).succeedsWithin(PATIENCE);
+        assertDone(slow.submit("nothing", TIMEOUT));
+        assertDone(node.group().submit("1", TIMEOUT));
+        assertDone(service().query("get", TIMEOUT));
+        assertThat(node.group().status()).succeedsWithin(TIMEOUT);
     }
 
     /** The dispatcher replaces a thread that joins, but none that waits for a semaphore. */
@@ -187,7 +187,7 @@ class BlockingCallbackTest {
         aCallbackCanWaitForAnotherOutcome();
         Semaphore gate = new Semaphore(0);
         try {
-            block(() -> node.group().submit("1", PATIENCE), gate::acquireUninterruptibly);
+            block(() -> node.group().submit("1", TIMEOUT), gate::acquireUninterruptibly);
             assertOthersAreServed();
         } finally {
             gate.release();
@@ -197,7 +197,7 @@ class BlockingCallbackTest {
     @Test
     void aCallbackCanWaitForAnotherOutcome() {
         CompletableFuture<Outcome<Long>> second = new CompletableFuture<>();
-        block(() -> node.group().submit("1", PATIENCE), () -> second.complete(node.submit("1")));
+        block(() -> node.group().submit("1", TIMEOUT), () -> second.complete(node.submit("1")));
         assertDone(second);
     }
 
@@ -205,7 +205,7 @@ class BlockingCallbackTest {
     void theLogHasTheStackOfABlockedCallback() {
         CompletableFuture<Void> gate = new CompletableFuture<>();
         try {
-            Thread blocked = block(() -> slow.submit("nothing", PATIENCE), gate::join);
+            Thread blocked = block(() -> slow.submit("nothing", TIMEOUT), gate::join);
             awaitLine("group slow: a callback on an outcome", blocked.getName(), "lambda$block");
         } finally {
             gate.complete(null);
@@ -215,8 +215,7 @@ class BlockingCallbackTest {
     @ParameterizedTest
     @ValueSource(strings = {"decide", "query"})
     void theLogHasTheStackOfASlowEventSourcedMachine(String call) {
-        var outcome =
-                call.equals("query") ? slow.query(call, PATIENCE) : slow.submit(call, PATIENCE);
+        var outcome = call.equals("query") ? slow.query(call, TIMEOUT) : slow.submit(call, TIMEOUT);
         try {
             awaitLine("group slow: " + call + " has not returned", "Slow." + call);
         } finally {
@@ -227,7 +226,7 @@ class BlockingCallbackTest {
 
     @Test
     void theLogHasTheStackOfASlowApply() {
-        var outcome = node.group().submit("-1000", PATIENCE);
+        var outcome = node.group().submit("-1000", TIMEOUT);
         try {
             awaitLine("group counter: apply has not returned", "Counter.apply");
         } finally {

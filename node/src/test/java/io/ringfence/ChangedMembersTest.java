@@ -101,7 +101,7 @@ class ChangedMembersTest {
             third.join(first);
             assertThat(first.done("1")).isEqualTo(1);
             first.lead();
-            first.awaitLevel();
+            first.awaitCaughtUp();
             second.crash();
             assertThat(first.changed(MemberChange.remove("r2"))).containsExactly("r1", "r3");
             try (TestNode again = TestNode.start("r2", disk, new Counter(false), VOTERS)) {
@@ -203,7 +203,7 @@ class ChangedMembersTest {
 
     private static Outcome.Done<Members> members(TestNode node) {
         Outcome<Members> outcome =
-                node.group().members(TestNode.PATIENCE).toCompletableFuture().join();
+                node.group().members(TestNode.TIMEOUT).toCompletableFuture().join();
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
         return (Outcome.Done<Members>) outcome;
     }
@@ -212,7 +212,7 @@ class ChangedMembersTest {
         node.system()
                 .getWhenTerminated()
                 .toCompletableFuture()
-                .orTimeout(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
         assertThat(CoordinatedShutdown.get(node.system()).getShutdownReason().orElseThrow())
                 .isInstanceOf(Removed.class);

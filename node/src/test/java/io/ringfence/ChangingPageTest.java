@@ -133,7 +133,7 @@ class ChangingPageTest {
                 group,
                 node.groups()
                         .get(group)
-                        .submit(decoded(node, group, command), TestNode.PATIENCE)
+                        .submit(decoded(node, group, command), TestNode.TIMEOUT)
                         .toCompletableFuture()
                         .join());
     }

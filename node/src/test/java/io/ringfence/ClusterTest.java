@@ -51,7 +51,7 @@ class ClusterTest {
     private void awaitEqual(TestNode of) {
         TestProbe<ServingState> patience = of.serving();
         patience.awaitAssert(
-                TestNode.PATIENCE,
+                TestNode.TIMEOUT,
                 () -> {
                     List<ReplicaStatus> all = of.cluster();
                     assertThat(all).extracting(ReplicaStatus::reachable).containsOnly(true);
@@ -93,7 +93,7 @@ class ClusterTest {
                     for (int i = 0; i < 100; i++) {
                         TestNode node = nodes.get(1 + i % 2);
                         outcomes.add(
-                                node.group().submit("1", TestNode.PATIENCE).toCompletableFuture());
+                                node.group().submit("1", TestNode.TIMEOUT).toCompletableFuture());
                     }
                 };
         more.run();
@@ -155,7 +155,7 @@ class ClusterTest {
     @Test
     @DisplayName("L6 a failed node leaves, and another leads")
     void anotherLeadsWhenTheLeaderIsPoisoned() throws Exception {
-        disks.get(0).breakForGood();
+        disks.get(0).failPermanently();
         // The others store the entry, but the leader may not receive their acknowledgements.
         assertThat(nodes.get(1).submit("0")).isNotInstanceOf(Outcome.Rejected.class);
         awaitEnd(nodes.get(0));
@@ -169,6 +169,6 @@ class ClusterTest {
         node.system()
                 .getWhenTerminated()
                 .toCompletableFuture()
-                .get(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * complete, and then closes what the application started.
  */
 public final class ContainerProgram {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** How long the request in flight works before it needs the group. */
     private static final long WORK_SECONDS = 3;
@@ -43,7 +43,7 @@ public final class ContainerProgram {
                 .copy()
                 .completeOnTimeout(Done.getInstance(), WORK_SECONDS, TimeUnit.SECONDS)
                 .join();
-        System.out.println(counter.submit(new Add(1), PATIENCE).toCompletableFuture().join());
+        System.out.println(counter.submit(new Add(1), TIMEOUT).toCompletableFuture().join());
         counter.close();
         System.out.println("closed");
     }

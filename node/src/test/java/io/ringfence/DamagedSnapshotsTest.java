@@ -101,7 +101,7 @@ class DamagedSnapshotsTest {
                     assertThat(written(Event.SnapshotTaken.class)).isNotEmpty();
                     assertThat(snapshots(disk)).hasSize(2);
                     for (ChunkedSnapshot each : snapshots(disk)) {
-                        assertThat(MemoryChunks.isWhole(disks.get(disk).name(), each)).isTrue();
+                        assertThat(MemoryChunks.isIntact(disks.get(disk).name(), each)).isTrue();
                     }
                 });
     }
@@ -115,7 +115,7 @@ class DamagedSnapshotsTest {
         addUpTo(24);
         awaitTwoSnapshots(2);
         restartDamaged(2, 1, MemoryChunks::damage, VOTERS);
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
         assertWholeAgain(2);
         assertThat(snapshots(2).get(0).entryId().index().value()).isEqualTo(20);
         assertThat(written(Event.SnapshotRefused.class)).hasSize(1);
@@ -132,7 +132,7 @@ class DamagedSnapshotsTest {
         restartDamaged(2, 2, MemoryChunks::lose, VOTERS);
         await(() -> assertThat(written(Event.Rebuilt.class)).hasSize(1));
         assertThat(written(Event.Quarantined.class)).hasSize(1);
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
         assertThat(nodes.get(2).local()).isEqualTo(24);
     }
 

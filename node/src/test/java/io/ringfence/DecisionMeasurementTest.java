@@ -32,7 +32,7 @@ import org.pcollections.PMap;
  */
 @EnabledIfSystemProperty(named = "decisions.pairs", matches = "\\d+")
 class DecisionMeasurementTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int PAIRS = Integer.getInteger("decisions.pairs", 10);
     private static final int KEYS = 100_000;
     private static final double MIB = 1 << 20;
@@ -96,7 +96,7 @@ class DecisionMeasurementTest {
 
     private static CompletionStage<Outcome<Long>> put(GroupHandle<Put, Long> node, long number) {
         String key = "key-" + number;
-        return node.submit(new Put(key, "a value of some length, as people have them"), PATIENCE);
+        return node.submit(new Put(key, "a value of some length, as people have them"), TIMEOUT);
     }
 
     @Test

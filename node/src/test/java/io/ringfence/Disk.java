@@ -108,7 +108,7 @@ public final class Disk {
     }
 
     /** Drops the blocked writes, as a power failure does. */
-    public synchronized void forget() {
+    public synchronized void dropBlockedWrites() {
         healed = new CompletableFuture<>();
         heal();
     }
@@ -161,7 +161,7 @@ public final class Disk {
     }
 
     /** Fails the next write. The replica then finds its journal damaged, and fails permanently. */
-    public synchronized void breakForGood() {
+    public synchronized void failPermanently() {
         damage(
                 0,
                 bytes -> {

@@ -92,8 +92,8 @@ class DivergenceTest {
         assertThat(reported.role()).isEqualTo("quarantined");
         assertThat(reported.quarantine()).hasValueSatisfying(r -> assertThat(r).contains("at 20"));
 
-        pieces.goOn();
-        nodes.get(0).awaitLevel();
+        pieces.resume();
+        nodes.get(0).awaitCaughtUp();
         assertThat(nodes).extracting(TestNode::local).containsOnly((long) COMMANDS);
         assertThat(written(2, Event.Rebuilt.class)).hasSize(1);
         assertFoundByItsState(2);
@@ -130,7 +130,7 @@ class DivergenceTest {
         long sum = nodes.get(1).get();
         assertThat(sum).isBetween(done, (long) COMMANDS);
 
-        nodes.get(1).awaitLevel();
+        nodes.get(1).awaitCaughtUp();
         assertThat(nodes.get(0).status().role()).isEqualTo("follower");
         assertThat(CoordinatedShutdown.get(nodes.get(0).system()).getShutdownReason()).isEmpty();
         assertThat(nodes).extracting(TestNode::local).containsOnly(sum);

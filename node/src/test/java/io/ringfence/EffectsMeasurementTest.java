@@ -1,6 +1,6 @@
 package io.ringfence;
 
-import static io.ringfence.TestNode.PATIENCE;
+import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -63,10 +63,10 @@ class EffectsMeasurementTest {
                                 node -> {
                                     // A turn ends with a pause, in which the outbox drains.
                                     if (sent.incrementAndGet() % 2_000 == 0) {
-                                        sample.set(first.outboxes(PATIENCE));
+                                        sample.set(first.outboxes(TIMEOUT));
                                     }
                                     return node.submit(
-                                            Alarms.publish("model", "v".repeat(100)), PATIENCE);
+                                            Alarms.publish("model", "v".repeat(100)), TIMEOUT);
                                 });
                 if (sample.get() == null) continue;
                 OutboxStatus lag = AlarmNode.done(sample.get()).get(0);
@@ -76,20 +76,20 @@ class EffectsMeasurementTest {
                         second, rate, lag.events(), lag.ageMillis());
             }
             System.out.printf("at most %d events waited%n", eventsMax);
-            long written = AlarmNode.done(first.query(new Alarms.Read(), PATIENCE)).of("v");
-            await(() -> AlarmNode.done(first.outboxes(PATIENCE)).get(0).events() == 0);
+            long written = AlarmNode.done(first.query(new Alarms.Read(), TIMEOUT)).of("v");
+            await(() -> AlarmNode.done(first.outboxes(TIMEOUT)).get(0).events() == 0);
             assertThat(model.events()).hasSize(Math.toIntExact(written));
         }
     }
 
     private static void lateness(Alarms machine, GroupHandle<Alarms.Command, Alarms.Counts> node) {
-        AlarmNode.done(node.submit(new Alarms.Note("ready"), PATIENCE));
+        AlarmNode.done(node.submit(new Alarms.Note("ready"), TIMEOUT));
         long start = System.currentTimeMillis() + 6_000;
         for (int i = 0; i < TIMERS; i++) {
             AlarmNode.done(
                     node.submit(
                             new Alarms.Schedule("t" + i + "-", 1, start + (long) i * STEP_MILLIS),
-                            PATIENCE));
+                            TIMEOUT));
         }
         await(() -> machine.firedAtMillis.size() == TIMERS);
         List<Long> fired = List.copyOf(machine.firedAtMillis);
@@ -105,7 +105,7 @@ class EffectsMeasurementTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(end - System.nanoTime()).as("time left").isPositive();
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());

@@ -117,7 +117,7 @@ class EventSourcedTest {
     }
 
     private Outcome<Long> submit(int node, Order order) {
-        return outcome(stocks.get(node).submit(order, TestNode.PATIENCE));
+        return outcome(stocks.get(node).submit(order, TestNode.TIMEOUT));
     }
 
     private static Outcome<Long> outcome(CompletionStage<Outcome<Long>> outcome) {
@@ -154,7 +154,7 @@ class EventSourcedTest {
 
         stop();
         start(10);
-        assertThat(outcome(stocks.get(2).query(new Count("tea"), TestNode.PATIENCE)).orElseThrow())
+        assertThat(outcome(stocks.get(2).query(new Count("tea"), TestNode.TIMEOUT)).orElseThrow())
                 .isEqualTo(80);
         assertThat(failure(submit(0, new Put("rice", 30)))).isEqualTo("at most 10");
         assertThat(submit(0, new Take("tea", 75)).orElseThrow()).isEqualTo(5);
@@ -165,7 +165,7 @@ class EventSourcedTest {
     void concurrentCommandsAreDecidedInSequence() {
         List<CompletionStage<Outcome<Long>>> all = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            all.add(stocks.get(i % 3).submit(new Put("salt", 1), TestNode.PATIENCE));
+            all.add(stocks.get(i % 3).submit(new Put("salt", 1), TestNode.TIMEOUT));
         }
         List<Long> counts = new ArrayList<>();
         int refused = 0;
@@ -181,11 +181,11 @@ class EventSourcedTest {
     @Test
     void aCommandOfASessionIsDecidedOnce() {
         GroupSession<Order, Long> session = stocks.get(1).session();
-        assertThat(outcome(session.submit(new Put("flour", 3), TestNode.PATIENCE)).orElseThrow())
+        assertThat(outcome(session.submit(new Put("flour", 3), TestNode.TIMEOUT)).orElseThrow())
                 .isEqualTo(3);
-        assertThat(failure(outcome(session.submit(new Take("flour", 4), TestNode.PATIENCE))))
+        assertThat(failure(outcome(session.submit(new Take("flour", 4), TestNode.TIMEOUT))))
                 .isEqualTo("only 3 left");
-        assertThat(outcome(session.submit(new Put("flour", 1), TestNode.PATIENCE)).orElseThrow())
+        assertThat(outcome(session.submit(new Put("flour", 1), TestNode.TIMEOUT)).orElseThrow())
                 .isEqualTo(4);
         awaitEqual();
     }

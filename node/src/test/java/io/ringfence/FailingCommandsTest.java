@@ -1,6 +1,6 @@
 package io.ringfence;
 
-import static io.ringfence.TestNode.PATIENCE;
+import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -40,7 +40,7 @@ class FailingCommandsTest {
     private static final List<String> GROUPS = List.of("events", "commands", "halting");
 
     /** Also for the first command, which waits for the cluster and an election. */
-    private static final Duration WITHIN = PATIENCE;
+    private static final Duration WITHIN = TIMEOUT;
 
     private final Map<String, Disk> disks = new HashMap<>();
     private final List<Node> nodes = new ArrayList<>();

@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Gate implements AutoCloseable {
     private final ServerSocket listener;
     private final int behind;
-    private final Set<Passage> passages = ConcurrentHashMap.newKeySet();
+    private final Set<Connection> passages = ConcurrentHashMap.newKeySet();
 
     private Gate(ServerSocket listener, int behind) {
         this.listener = listener;
@@ -53,7 +53,7 @@ public final class Gate implements AutoCloseable {
     }
 
     /** The open connections that have not carried data yet. */
-    List<Passage> silent() {
+    List<Connection> idleConnections() {
         return passages.stream().filter(passage -> !passage.spoken).toList();
     }
 
@@ -67,7 +67,7 @@ public final class Gate implements AutoCloseable {
     private void pass(Socket caller) throws IOException {
         try (caller;
                 Socket called = new Socket(InetAddress.getLoopbackAddress(), behind)) {
-            Passage passage = new Passage(caller);
+            Connection passage = new Connection(caller);
             passages.add(passage);
             try {
                 daemon(() -> called.getInputStream().transferTo(caller.getOutputStream()));
@@ -79,11 +79,11 @@ public final class Gate implements AutoCloseable {
     }
 
     /** One connection through the gate. */
-    static final class Passage {
+    static final class Connection {
         private final Socket caller;
         private volatile boolean spoken;
 
-        private Passage(Socket caller) {
+        private Connection(Socket caller) {
             this.caller = caller;
         }
 
@@ -132,6 +132,6 @@ public final class Gate implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        passages.forEach(Passage::end);
+        passages.forEach(Connection::end);
     }
 }

@@ -40,7 +40,7 @@ class GroupMessageTest {
     }
 
     private static <T> T result(TestProbe<Outcome<T>> probe) {
-        Outcome<T> outcome = probe.receiveMessage(TestNode.PATIENCE);
+        Outcome<T> outcome = probe.receiveMessage(TestNode.TIMEOUT);
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
         return ((Outcome.Done<T>) outcome).result();
     }
@@ -48,9 +48,9 @@ class GroupMessageTest {
     @Test
     void itSubmitsAndQueries() {
         TestProbe<Outcome<Long>> probe = probe();
-        counter.tell(new GroupMessage.Submit<>("5", TestNode.PATIENCE, probe.getRef()));
+        counter.tell(new GroupMessage.Submit<>("5", TestNode.TIMEOUT, probe.getRef()));
         assertThat(result(probe)).isEqualTo(5);
-        counter.tell(new GroupMessage.Query<>("get", TestNode.PATIENCE, probe.getRef()));
+        counter.tell(new GroupMessage.Query<>("get", TestNode.TIMEOUT, probe.getRef()));
         assertThat(result(probe)).isEqualTo(5);
     }
 
@@ -60,7 +60,7 @@ class GroupMessageTest {
         node.done("3");
         TestProbe<Outcome<Changes<Long>>> probe = probe();
         counter.tell(
-                new GroupMessage.Watch<>("get", Index.of(1), TestNode.PATIENCE, probe.getRef()));
+                new GroupMessage.Watch<>("get", Index.of(1), TestNode.TIMEOUT, probe.getRef()));
         List<Change<Long>> changes = result(probe).changes();
         assertThat(changes).extracting(Change::what).containsExactly(2L, 5L);
     }
@@ -73,7 +73,7 @@ class GroupMessageTest {
             node.done("1");
             Outcome<Changes<Long>> seen =
                     node.group()
-                            .changes("get", Index.of(i), TestNode.PATIENCE)
+                            .changes("get", Index.of(i), TestNode.TIMEOUT)
                             .toCompletableFuture()
                             .join();
             assertThat(((Outcome.Done<Changes<Long>>) seen).result().changes())
@@ -87,12 +87,12 @@ class GroupMessageTest {
         node.done("1");
         TestProbe<ServingState> probe = probe();
         counter.tell(new GroupMessage.SubscribeServing<>(probe.getRef()));
-        assertThat(probe.receiveMessage(TestNode.PATIENCE))
+        assertThat(probe.receiveMessage(TestNode.TIMEOUT))
                 .isEqualTo(new ServingState.Serving(Term.of(1)));
-        node.group().newEpoch(TestNode.PATIENCE).toCompletableFuture().join();
-        ServingState last = probe.receiveMessage(TestNode.PATIENCE);
+        node.group().newEpoch(TestNode.TIMEOUT).toCompletableFuture().join();
+        ServingState last = probe.receiveMessage(TestNode.TIMEOUT);
         while (!(last instanceof ServingState.Serving)) {
-            last = probe.receiveMessage(TestNode.PATIENCE);
+            last = probe.receiveMessage(TestNode.TIMEOUT);
         }
         assertThat(last).isEqualTo(new ServingState.Serving(Term.of(2)));
     }
@@ -104,7 +104,7 @@ class GroupMessageTest {
                 RingfenceClient.get(node.system()).group("counter", new Counter().codec()).ref();
         assertThat(client).isNotEqualTo(counter);
         TestProbe<Outcome<Long>> probe = probe();
-        client.tell(new GroupMessage.Submit<>("5", TestNode.PATIENCE, probe.getRef()));
+        client.tell(new GroupMessage.Submit<>("5", TestNode.TIMEOUT, probe.getRef()));
         assertThat(result(probe)).isEqualTo(5);
     }
 }

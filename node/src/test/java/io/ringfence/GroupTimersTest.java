@@ -56,7 +56,7 @@ class GroupTimersTest {
         try (AlarmNode node = AlarmNode.alone(disk, "")) {
             node.write(new Schedule("ü€😀", 3, System.currentTimeMillis() + HOUR_MILLIS / 2));
             node.write(Alarms.publish("out", "a", "b"));
-            long at = AlarmNode.done(node.group.snapshot(TestNode.PATIENCE)).index().value();
+            long at = AlarmNode.done(node.group.snapshot(TestNode.TIMEOUT)).index().value();
             node.await(
                     () ->
                             assertThat(node.status().snapshot().index().value())

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Replicas join a running cluster that has Akka's resolver and default frame size. */
 @Tag("ci")
 class GuestClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String APPLICATION =
             """
             akka {
@@ -104,23 +104,23 @@ class GuestClusterTest {
         GroupSession<RegistryCommand, RegistryReply> service =
                 RingfenceClient.get(member).group("stock", Registry.codec()).session();
         for (String replica : List.of("r1", "r2", "r3")) start(replica);
-        for (int i = 0; i < 25; i++) done(service.submit(new Put("k" + i % 8, LARGE), PATIENCE));
+        for (int i = 0; i < 25; i++) done(service.submit(new Put("k" + i % 8, LARGE), TIMEOUT));
 
         start("r4");
         GroupHandle<RegistryCommand, RegistryReply> there =
                 replicas.get(3).group().toCompletableFuture().join();
-        done(there.change(MemberChange.add("r4"), PATIENCE));
+        done(there.change(MemberChange.add("r4"), TIMEOUT));
         TestProbe.create(member)
                 .awaitAssert(
-                        PATIENCE,
+                        TIMEOUT,
                         () ->
-                                assertThat(done(there.query(new Get("k7"), LOCAL, PATIENCE)))
+                                assertThat(done(there.query(new Get("k7"), LOCAL, TIMEOUT)))
                                         .isInstanceOf(RegistryReply.Value.class));
 
         String leader = there.status().toCompletableFuture().join().leader().orElseThrow();
         replicas.get(List.of("r1", "r2", "r3").indexOf(leader)).close();
-        done(service.submit(new Put("k", LARGE), PATIENCE));
-        assertThat(done(there.query(new Get("k"), PATIENCE)))
+        done(service.submit(new Put("k", LARGE), TIMEOUT));
+        assertThat(done(there.query(new Get("k"), TIMEOUT)))
                 .isInstanceOf(RegistryReply.Value.class);
     }
 }

@@ -147,9 +147,9 @@ class GuestGroupTest {
     private static void transfer(String replica, TestNode node) throws Exception {
         Outcome<?> outcome =
                 node.group()
-                        .transfer(replica, TestNode.PATIENCE)
+                        .transfer(replica, TestNode.TIMEOUT)
                         .toCompletableFuture()
-                        .get(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                        .get(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
     }
 }

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica in the cluster of an application that controls discovery and bootstrap. */
 class GuestReplicaTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** An address at which nothing listens. */
     private static final String AWAY = "akka://shop@127.0.0.1:1";
@@ -80,7 +80,7 @@ class GuestReplicaTest {
 
     private static void assertServes(ReplicaHost<CounterCommand, CounterReply> counter) {
         Outcome<CounterReply> outcome =
-                counter.submit(new Add(1), PATIENCE).toCompletableFuture().join();
+                counter.submit(new Add(1), TIMEOUT).toCompletableFuture().join();
         assertThat(outcome.map(reply -> ((Value) reply).value()).orElseThrow()).isEqualTo(1);
     }
 
@@ -102,7 +102,7 @@ class GuestReplicaTest {
                 """;
         try (var counter = start(second.formatted(system, AWAY, own()))) {
             probe.awaitAssert(
-                    PATIENCE,
+                    TIMEOUT,
                     () -> {
                         begun.add(counter.system());
                         return assertThat(begun).hasSizeGreaterThan(2);
@@ -207,7 +207,7 @@ class GuestReplicaTest {
         String larger = ", akka.remote.artery.advanced.maximum-frame-size = ";
         try (var registry = registry(guest + larger + "2 MiB")) {
             var put = new RegistryCommand.Put("k", new byte[200 * 1024]);
-            assertThat(registry.submit(put, PATIENCE).toCompletableFuture().join())
+            assertThat(registry.submit(put, TIMEOUT).toCompletableFuture().join())
                     .isInstanceOf(Outcome.Done.class);
         }
         assertThatThrownBy(() -> registry(guest))
@@ -216,7 +216,7 @@ class GuestReplicaTest {
                         "maximum-frame-size is 262144 bytes, and r1 of group registry has entries");
         try (var registry = registry(guest + larger + "320 KiB")) {
             assertThat(
-                            registry.query(new RegistryCommand.Get("k"), PATIENCE)
+                            registry.query(new RegistryCommand.Get("k"), TIMEOUT)
                                     .toCompletableFuture()
                                     .join())
                     .isInstanceOf(Outcome.Done.class);

@@ -52,7 +52,7 @@ class IdleGroupTest {
         assertThat(nodes.get(0).done("1")).isEqualTo(1);
         nodes.forEach(node -> node.awaitMembersUp(3));
         nodes.get(2).lead();
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
         TestProbe<ServingState> serving = nodes.get(0).serving();
         assertThat(serving.receiveMessage()).isInstanceOf(ServingState.Serving.class);
 

@@ -43,7 +43,7 @@ class LoneFounderTest {
             Stream.of(r2, r3, r1).forEach(node -> node.join(r2));
             r2.awaitMembersUp(3);
             assertThat(r2.done("1")).isEqualTo(1);
-            r2.lead().awaitLevel();
+            r2.lead().awaitCaughtUp();
             r1.crash();
 
             String port = "akka.remote.artery.canonical.port = " + seeds.get(0).port();

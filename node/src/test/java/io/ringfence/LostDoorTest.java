@@ -89,7 +89,7 @@ class LostDoorTest {
     }
 
     private static Outcome<Long> add(GroupSession<String, Long> session) {
-        return session.submit("1", TestNode.PATIENCE).toCompletableFuture().join();
+        return session.submit("1", TestNode.TIMEOUT).toCompletableFuture().join();
     }
 
     private TestNode leading() {
@@ -113,9 +113,9 @@ class LostDoorTest {
             if (i == 100) crashed = CompletableFuture.runAsync(lost::crash);
         }
         assertThat(CompletableFuture.allOf(plain.toArray(CompletableFuture[]::new)))
-                .succeedsWithin(TestNode.PATIENCE);
+                .succeedsWithin(TestNode.TIMEOUT);
         assertThat(CompletableFuture.allOf(once.toArray(CompletableFuture[]::new)))
-                .succeedsWithin(TestNode.PATIENCE);
+                .succeedsWithin(TestNode.TIMEOUT);
         assertThat(once).allMatch(outcome -> outcome.join() instanceof Outcome.Done<Long>);
         crashed.join();
         // A write may still go to the lost node, and only a session repeats it.

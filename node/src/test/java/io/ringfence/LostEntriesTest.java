@@ -41,7 +41,7 @@ class LostEntriesTest {
         start("r2", second);
         TestNode r3 = start("r3", third);
         assertThat(r1.done("1")).isEqualTo(1);
-        r1.awaitLevel();
+        r1.awaitCaughtUp();
         r3.close();
         nodes.remove(r3);
         Disk old = second.copy();

@@ -64,7 +64,7 @@ class LostNodeTest {
     void aLostFollowerIsNotReportedAsAFailover() {
         nodes.get(2).close();
         nodes.get(0).awaitMembersUp(2);
-        assertThat(nodes.get(0).group().newEpoch(TestNode.PATIENCE).toCompletableFuture().join())
+        assertThat(nodes.get(0).group().newEpoch(TestNode.TIMEOUT).toCompletableFuture().join())
                 .isInstanceOf(Outcome.Done.class);
         assertThat(nodes.get(0).status().lastFailover()).isEmpty();
     }

@@ -66,8 +66,8 @@ class MembershipThreadTest {
 
         for (int thread = 0; thread < THREADS; thread++) nodes.forEach(this::occupyMembership);
 
-        assertThat(nodes.get(0).group().submit("1", TestNode.PATIENCE))
-                .succeedsWithin(TestNode.PATIENCE)
+        assertThat(nodes.get(0).group().submit("1", TestNode.TIMEOUT))
+                .succeedsWithin(TestNode.TIMEOUT)
                 .isInstanceOf(Outcome.Done.class);
     }
 
@@ -80,7 +80,7 @@ class MembershipThreadTest {
         occupyMembership(node);
 
         var receiver = system.actorSelection("/system/cluster/heartbeatReceiver");
-        assertThat(receiver.resolveOne(TestNode.PATIENCE)).succeedsWithin(TestNode.PATIENCE);
+        assertThat(receiver.resolveOne(TestNode.TIMEOUT)).succeedsWithin(TestNode.TIMEOUT);
     }
 
     @Test

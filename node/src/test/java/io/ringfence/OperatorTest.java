@@ -123,7 +123,7 @@ class OperatorTest {
         assertThat(nodes.get(2).done("2")).isEqualTo(3);
         assertThat(leader()).isNotZero();
         assertNobodyLeft(before);
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
     }
 
     @Test

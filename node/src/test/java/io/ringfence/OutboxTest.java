@@ -1,7 +1,7 @@
 package io.ringfence;
 
 import static io.ringfence.Alarms.publish;
-import static io.ringfence.TestNode.PATIENCE;
+import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -112,7 +112,7 @@ class OutboxTest {
                                 .value())
                 .isPositive();
 
-        AlarmNode.done(follower.group.skip("failing", stuck.oldest().orElseThrow(), PATIENCE));
+        AlarmNode.done(follower.group.skip("failing", stuck.oldest().orElseThrow(), TIMEOUT));
 
         leader.awaitDelivered("failing");
         assertThat(calls)
@@ -184,7 +184,7 @@ class OutboxTest {
                 .hasMessageContaining("the same instance");
         assertThat(
                         leader.group
-                                .skip("once", EntryId.of(1, 1), PATIENCE)
+                                .skip("once", EntryId.of(1, 1), TIMEOUT)
                                 .toCompletableFuture()
                                 .join())
                 .asString()
@@ -237,7 +237,7 @@ class OutboxTest {
                         });
         leader.await(() -> assertThat(epochs).hasSize(2));
 
-        long next = AlarmNode.done(leader.group.newEpoch(PATIENCE)).epoch().value();
+        long next = AlarmNode.done(leader.group.newEpoch(TIMEOUT)).epoch().value();
 
         leader.await(() -> assertThat(epochs).containsExactly(epochs.get(0), epochs.get(0), next));
         task.close();

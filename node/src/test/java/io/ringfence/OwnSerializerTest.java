@@ -141,20 +141,20 @@ class OwnSerializerTest {
 
     @Test
     void commandsAndRepliesGoThroughTheUsersSerializer() {
-        assertThat(result(scales.submit(new Post.Put(70), TestNode.PATIENCE)))
+        assertThat(result(scales.submit(new Post.Put(70), TestNode.TIMEOUT)))
                 .isEqualTo(new Weight(70));
-        assertThat(result(scales.session().submit(new Post.Put(5), TestNode.PATIENCE)))
+        assertThat(result(scales.session().submit(new Post.Put(5), TestNode.TIMEOUT)))
                 .isEqualTo(new Weight(75));
         assertThat(
                         result(
                                 RingfenceClient.get(node.system())
                                         .group("scales", codec(node.system()))
-                                        .query(new Post.Weigh(), TestNode.PATIENCE)))
+                                        .query(new Post.Weigh(), TestNode.TIMEOUT)))
                 .isEqualTo(new Weight(75));
 
         stop();
         start();
-        assertThat(result(scales.query(new Post.Weigh(), TestNode.PATIENCE)))
+        assertThat(result(scales.query(new Post.Weigh(), TestNode.TIMEOUT)))
                 .as("read from the journal")
                 .isEqualTo(new Weight(75));
     }

@@ -43,7 +43,7 @@ final class Pause implements AutoCloseable {
                             blocked.complete(null);
                             pause.resumed.join();
                         });
-        assertThat(blocked).succeedsWithin(TestNode.PATIENCE);
+        assertThat(blocked).succeedsWithin(TestNode.TIMEOUT);
         return pause;
     }
 

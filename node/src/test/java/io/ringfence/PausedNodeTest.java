@@ -74,8 +74,8 @@ class PausedNodeTest {
         CompletionStage<Outcome<Long>> atNode = nodes.get(1).group().submit("0", NEVER);
         CompletionStage<Outcome<Long>> atService = service.submit("0", NEVER);
         CompletionStage<Outcome<Long>> read = service.query("get", NEVER);
-        assertThat(atNode).succeedsWithin(TestNode.PATIENCE);
-        assertThat(atService).succeedsWithin(TestNode.PATIENCE);
+        assertThat(atNode).succeedsWithin(TestNode.TIMEOUT);
+        assertThat(atService).succeedsWithin(TestNode.TIMEOUT);
         assertThat(done(read)).isEqualTo(1);
         assertThat(done(service.session().submit("1", NEVER))).isEqualTo(2);
 
@@ -264,7 +264,7 @@ class PausedNodeTest {
     }
 
     private static long done(CompletionStage<Outcome<Long>> request) {
-        assertThat(request).succeedsWithin(TestNode.PATIENCE).isInstanceOf(Outcome.Done.class);
+        assertThat(request).succeedsWithin(TestNode.TIMEOUT).isInstanceOf(Outcome.Done.class);
         return ((Outcome.Done<Long>) request.toCompletableFuture().join()).result();
     }
 

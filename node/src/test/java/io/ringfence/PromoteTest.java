@@ -38,7 +38,7 @@ class PromoteTest {
     }
 
     private EntryId promoted() {
-        Outcome<EntryId> outcome = promote(TestNode.PATIENCE);
+        Outcome<EntryId> outcome = promote(TestNode.TIMEOUT);
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
         return ((Outcome.Done<EntryId>) outcome).at();
     }
@@ -57,7 +57,7 @@ class PromoteTest {
         start();
         TestProbe<ServingState> patience = node.serving();
         patience.awaitAssert(
-                TestNode.PATIENCE, () -> assertThat(node.status().reachable()).isTrue());
+                TestNode.TIMEOUT, () -> assertThat(node.status().reachable()).isTrue());
         return node.status();
     }
 
@@ -118,7 +118,7 @@ class PromoteTest {
     void theOnlyReplicaDoesNotStepDown() {
         node.join(node).done("1");
         Outcome<EntryId> outcome =
-                node.group().stepDown(TestNode.PATIENCE).toCompletableFuture().join();
+                node.group().stepDown(TestNode.TIMEOUT).toCompletableFuture().join();
         assertThat(outcome)
                 .isEqualTo(
                         new Outcome.Rejected<>(

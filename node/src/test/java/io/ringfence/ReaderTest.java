@@ -67,7 +67,7 @@ class ReaderTest {
             second.join(first);
             third.join(first);
             assertThat(first.done("1")).isEqualTo(1);
-            first.awaitLevel();
+            first.awaitCaughtUp();
             second.crash();
             try (TestNode reader = TestNode.startReading("r2", disk, voters)) {
                 groups.setLevel(Level.ERROR);
@@ -77,7 +77,7 @@ class ReaderTest {
                 reader.system()
                         .getWhenTerminated()
                         .toCompletableFuture()
-                        .orTimeout(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                        .orTimeout(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .join();
                 assertThat(errors.list).as("said once").hasSize(1);
                 assertThat(CoordinatedShutdown.get(reader.system()).getShutdownReason())

@@ -50,7 +50,7 @@ class ReadsTest {
     }
 
     private static Outcome.Done<Long> read(TestNode node, Consistency consistency) {
-        Outcome<Long> outcome = ask(node, consistency, TestNode.PATIENCE).join();
+        Outcome<Long> outcome = ask(node, consistency, TestNode.TIMEOUT).join();
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
         return (Outcome.Done<Long>) outcome;
     }
@@ -93,7 +93,7 @@ class ReadsTest {
         read(NODES.get(1), Consistency.atLeast(entry));
         for (Consistency wanted :
                 List.of(Consistency.atLeast(1_000_000), Consistency.atLeast(other))) {
-            Outcome<Long> outcome = ask(NODES.get(1), wanted, TestNode.PATIENCE).join();
+            Outcome<Long> outcome = ask(NODES.get(1), wanted, TestNode.TIMEOUT).join();
             assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
             Rejection why = ((Outcome.Rejected<Long>) outcome).rejection();
             assertThat(why).isInstanceOf(Rejection.BadRequest.class);
@@ -112,7 +112,7 @@ class ReadsTest {
         NODES.get(2)
                 .serving()
                 .awaitAssert(
-                        TestNode.PATIENCE,
+                        TestNode.TIMEOUT,
                         () -> {
                             Outcome.Done<Long> read = read(NODES.get(2), Consistency.LOCAL);
                             assertThat(read.at()).isGreaterThanOrEqualTo(entry);

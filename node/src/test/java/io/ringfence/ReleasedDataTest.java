@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ReleasedDataTest {
     private static final Path DATA = Path.of("src/test/resources/released/data.sql");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String GROUP = "registry";
     private static final ReplicaId REPLICA = ReplicaId.of("r1");
     private static final String EXPECTED = "-- expected ";
@@ -61,10 +61,10 @@ class ReleasedDataTest {
         dump("released").read(lines.subList(1, lines.size()));
         try (var suite = start("released")) {
             for (int i = 0; i < KEYS; i++) assertThat(value(suite, i)).isEqualTo(valueOf(i));
-            assertThat(done(suite.query(new RegistryCommand.Get("gone"), PATIENCE)))
+            assertThat(done(suite.query(new RegistryCommand.Get("gone"), TIMEOUT)))
                     .isInstanceOf(RegistryReply.NotFound.class);
             EntryId token = EntryId.of(Long.parseLong(expected[0]), Long.parseLong(expected[1]));
-            assertThat(done(suite.submit(new LeaseCommand.Check(LEASE, token), PATIENCE)))
+            assertThat(done(suite.submit(new LeaseCommand.Check(LEASE, token), TIMEOUT)))
                     .isInstanceOf(LeaseReply.Granted.class);
             assertThat(timestamp(suite)).isGreaterThan(Long.parseLong(expected[2]));
             assertThat(put(suite, "more", "is written").version().value())
@@ -76,9 +76,9 @@ class ReleasedDataTest {
         String expected;
         try (var suite = start("recorded")) {
             put(suite, "gone", "soon");
-            done(suite.submit(delete("gone"), PATIENCE));
+            done(suite.submit(delete("gone"), TIMEOUT));
             var acquire = new LeaseCommand.Acquire(LEASE, "holder", DAY_MILLIS);
-            EntryId token = ((LeaseReply.Granted) done(suite.submit(acquire, PATIENCE))).token();
+            EntryId token = ((LeaseReply.Granted) done(suite.submit(acquire, TIMEOUT))).token();
             long timestamp = timestamp(suite);
             long last = 0;
             for (int i = 0; i < WRITES; i++) {
@@ -102,16 +102,16 @@ class ReleasedDataTest {
     private static RegistryReply.Stored put(
             ReplicaHost<SuiteCommand, SuiteReply> suite, String key, String value) {
         var put = new RegistryCommand.Put(key, Payload.utf8(value), RegistryCommand.Condition.NONE);
-        return (RegistryReply.Stored) done(suite.submit(put, PATIENCE));
+        return (RegistryReply.Stored) done(suite.submit(put, TIMEOUT));
     }
 
     private static String value(ReplicaHost<SuiteCommand, SuiteReply> suite, int key) {
-        SuiteReply reply = done(suite.query(new RegistryCommand.Get("key/" + key), PATIENCE));
+        SuiteReply reply = done(suite.query(new RegistryCommand.Get("key/" + key), TIMEOUT));
         return ((RegistryReply.Value) reply).bytes().utf8();
     }
 
     private static long timestamp(ReplicaHost<SuiteCommand, SuiteReply> suite) {
-        SuiteReply reply = done(suite.submit(new TimestampCommand.Take(1), PATIENCE));
+        SuiteReply reply = done(suite.submit(new TimestampCommand.Take(1), TIMEOUT));
         return ((TimestampReply.Taken) reply).first();
     }
 

@@ -63,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A group of one replica, which can recover only from its own disk. */
 class ReplicaHostTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir Path root;
 
@@ -71,7 +71,7 @@ class ReplicaHostTest {
     void itRecoversWhenItIsDownedAndWhenItsDatabaseDies() throws Exception {
         Config settings = settings();
         try (var counter = start("r1", settings)) {
-            assertThat(value(counter.submit(new Add(3), PATIENCE))).isEqualTo(3);
+            assertThat(value(counter.submit(new Add(3), TIMEOUT))).isEqualTo(3);
             assertThatThrownBy(() -> start("r1", settings))
                     .isInstanceOf(StartupException.class)
                     .hasMessageContaining("r1");
@@ -80,14 +80,14 @@ class ReplicaHostTest {
             Cluster cluster = Cluster.get(first);
             cluster.manager().tell(new Down(cluster.selfMember().address()));
             awaitEnd(first);
-            assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(4);
+            assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(4);
 
             killDatabase();
-            assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(5);
+            assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(5);
         }
         assertThat(databases()).isZero();
         try (var counter = start("r1", settings)) {
-            assertThat(value(counter.query(new Get(), PATIENCE))).isEqualTo(5);
+            assertThat(value(counter.query(new Get(), TIMEOUT))).isEqualTo(5);
         }
     }
 
@@ -96,12 +96,12 @@ class ReplicaHostTest {
         Config hasty = ConfigFactory.parseString("ringfence.status-timeout = 1 ms");
         var counter = start("r1", hasty.withFallback(settings()));
         try (counter) {
-            assertThat(counter.group().thenCompose(GroupHandle::status)).succeedsWithin(PATIENCE);
+            assertThat(counter.group().thenCompose(GroupHandle::status)).succeedsWithin(TIMEOUT);
         }
         assertThat(counter.submit(new Add(1), Duration.ofHours(1)))
-                .succeedsWithin(PATIENCE)
+                .succeedsWithin(TIMEOUT)
                 .isEqualTo(new Outcome.Rejected<>(new Rejection.NotServing("the host is closed")));
-        assertThat(counter.group()).failsWithin(PATIENCE);
+        assertThat(counter.group()).failsWithin(TIMEOUT);
     }
 
     @Test
@@ -112,15 +112,14 @@ class ReplicaHostTest {
             // On a slow machine the lease may expire before its key is written.
             SuiteReply put;
             do {
-                Granted lease =
-                        (Granted) reply(host.submit(new Acquire("l", "a", 1_000), PATIENCE));
+                Granted lease = (Granted) reply(host.submit(new Acquire("l", "a", 1_000), TIMEOUT));
                 var key = new RegistryCommand.Put("k", new byte[0]);
-                put = reply(host.submit(new PutEphemeral(key, "l", lease.token()), PATIENCE));
+                put = reply(host.submit(new PutEphemeral(key, "l", lease.token()), TIMEOUT));
             } while (!(put instanceof RegistryReply.Stored));
             var get = new RegistryCommand.Get("k");
             TestProbe.create(host.system())
                     .awaitAssert(
-                            PATIENCE,
+                            TIMEOUT,
                             () ->
                                     assertThat(reply(local(host, get)))
                                             .isInstanceOf(RegistryReply.NotFound.class));
@@ -129,7 +128,7 @@ class ReplicaHostTest {
 
     private static CompletionStage<Outcome<SuiteReply>> local(
             ReplicaHost<SuiteCommand, SuiteReply> host, SuiteCommand query) {
-        return host.group().thenCompose(here -> here.query(query, Consistency.LOCAL, PATIENCE));
+        return host.group().thenCompose(here -> here.query(query, Consistency.LOCAL, TIMEOUT));
     }
 
     private static <R> R reply(CompletionStage<Outcome<R>> outcome) {
@@ -141,7 +140,7 @@ class ReplicaHostTest {
         var group = Group.of("counter", new Counter()).withVoters("r1");
         Config r1 = ConfigFactory.parseString("ringfence.replica = r1").withFallback(settings());
         try (var host = ReplicaHost.start(group, root, r1)) {
-            host.submit("1", PATIENCE).toCompletableFuture().join().orElseThrow();
+            host.submit("1", TIMEOUT).toCompletableFuture().join().orElseThrow();
             Throwable cause = new Invariants.Violation("the rules broke");
             Adapter.toClassic(host.system())
                     .actorSelection("/system/" + GroupNodes.nameOf("counter"))
@@ -171,14 +170,14 @@ class ReplicaHostTest {
         Set<Object> begun = Collections.newSetFromMap(new IdentityHashMap<>());
         try (var counter = start("r1", nobody().withFallback(settings()))) {
             probe.awaitAssert(
-                    PATIENCE,
+                    TIMEOUT,
                     () -> {
                         begun.add(counter.system());
                         return assertThat(begun).hasSizeGreaterThan(5);
                     });
-            probe.awaitAssert(PATIENCE, () -> assertThat(threads()).isBetween(1L, 4L));
+            probe.awaitAssert(TIMEOUT, () -> assertThat(threads()).isBetween(1L, 4L));
             assertThat(counter.submit(new Add(1), Duration.ofMillis(100)).toCompletableFuture())
-                    .succeedsWithin(PATIENCE)
+                    .succeedsWithin(TIMEOUT)
                     .isInstanceOf(Outcome.Rejected.class);
         } finally {
             waiting.shutdownTestKit();
@@ -186,7 +185,7 @@ class ReplicaHostTest {
         assertThat(databases()).isZero();
 
         try (var counter = start("r1", settings())) {
-            assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(1);
+            assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(1);
         }
     }
 
@@ -196,10 +195,10 @@ class ReplicaHostTest {
                 ConfigFactory.parseString(
                         "akka.actor.typed.extensions = [io.ringfence.EndingSystem]");
         try (var counter = start("r1", ending.withFallback(settings()))) {
-            CompletionStage<Outcome<CounterReply>> early = counter.submit(new Add(1), PATIENCE);
+            CompletionStage<Outcome<CounterReply>> early = counter.submit(new Add(1), TIMEOUT);
             EndingSystem.OVER.complete(Done.getInstance());
             assertThat(value(early)).isEqualTo(1);
-            assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(2);
+            assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(2);
         }
     }
 
@@ -219,12 +218,12 @@ class ReplicaHostTest {
                         .withValue(
                                 "akka.cluster.seed-nodes", ConfigValueFactory.fromIterable(seeds));
         try (var counter = start("r1", second.withFallback(own))) {
-            CompletionStage<Outcome<CounterReply>> write = counter.submit(new Add(1), PATIENCE);
-            CompletionStage<Outcome<CounterReply>> read = counter.query(new Get(), PATIENCE);
+            CompletionStage<Outcome<CounterReply>> write = counter.submit(new Add(1), TIMEOUT);
+            CompletionStage<Outcome<CounterReply>> read = counter.query(new Get(), TIMEOUT);
             awaitEnd(counter.system());
             assertThat(value(write)).isEqualTo(1);
             assertThat(value(read)).isBetween(0L, 1L);
-            assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(2);
+            assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(2);
         }
     }
 
@@ -236,7 +235,7 @@ class ReplicaHostTest {
         try (var counter = ReplicaHost.start(group, root.resolve("r1"), r1)) {
             write = counter.submit(new Add(1), Duration.ofHours(1));
         }
-        assertThat(write).succeedsWithin(PATIENCE).isInstanceOf(Outcome.Rejected.class);
+        assertThat(write).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Rejected.class);
     }
 
     /** Seeds that accept connections probably have a cluster, and are only slow. */
@@ -269,7 +268,7 @@ class ReplicaHostTest {
         properties.forEach(System::setProperty);
         ConfigFactory.invalidateCaches();
         try (var counter = start("r1", own)) {
-            assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(1);
+            assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(1);
             assertThat(Cluster.get(counter.system()).selfMember().getRoles())
                     .contains("shop", RingfenceConfig.ROLE);
         } finally {
@@ -306,7 +305,7 @@ class ReplicaHostTest {
             Cluster cluster = Cluster.get(first);
             cluster.manager().tell(new Down(cluster.selfMember().address()));
             awaitEnd(first);
-            assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(2);
+            assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(2);
             assertThat(counter.system().name()).isEqualTo("shop");
             assertThat(value(fromInside(counter.system()))).isEqualTo(3);
         }
@@ -321,16 +320,16 @@ class ReplicaHostTest {
             Database given = new Database(login.jdbcUrl(), login.user(), login.password());
             try {
                 try (var counter = shop("shop").withDatabase(given).start()) {
-                    assertThat(value(counter.submit(new Add(1), PATIENCE))).isEqualTo(1);
+                    assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(1);
                     assertThat(databases()).as("that one alone").isEqualTo(1);
                 }
                 assertThatThrownBy(shop("shop")::start)
                         .as("without its database")
                         .hasMessageContainingAll(given.address(), "no database is configured");
                 try (var again = shop("shop").withDatabase(given).start()) {
-                    assertThat(value(again.submit(new Add(1), PATIENCE))).isEqualTo(2);
+                    assertThat(value(again.submit(new Add(1), TIMEOUT))).isEqualTo(2);
                 }
-                try (Connection connection = given.connect(PATIENCE);
+                try (Connection connection = given.connect(TIMEOUT);
                         Statement statement = connection.createStatement()) {
                     statement.execute("CREATE SCHEMA AUTHORIZATION " + given.user());
                 }
@@ -346,7 +345,7 @@ class ReplicaHostTest {
     private static CompletionStage<Outcome<CounterReply>> fromInside(ActorSystem<?> system) {
         return RingfenceClient.get(system)
                 .group("counter", AtomicCounter.codec())
-                .submit(new Add(1), PATIENCE);
+                .submit(new Add(1), TIMEOUT);
     }
 
     /** Such a node would look for its cluster forever. */
@@ -413,9 +412,7 @@ class ReplicaHostTest {
     }
 
     private static void awaitEnd(ActorSystem<?> system) throws Exception {
-        system.getWhenTerminated()
-                .toCompletableFuture()
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        system.getWhenTerminated().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void killDatabase() {

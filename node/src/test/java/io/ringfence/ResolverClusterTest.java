@@ -44,7 +44,7 @@ class ResolverClusterTest {
             node.awaitMembersUp(2);
             assertThat(
                             node.group()
-                                    .submit("1", TestNode.PATIENCE)
+                                    .submit("1", TestNode.TIMEOUT)
                                     .toCompletableFuture()
                                     .join()
                                     .orElseThrow())

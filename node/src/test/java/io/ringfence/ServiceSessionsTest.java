@@ -75,7 +75,7 @@ class ServiceSessionsTest {
         for (int i = 0; i < 3; i++) {
             ActorSystem<Void> service = service();
             try {
-                done(counter(service).session().submit("1", TestNode.PATIENCE));
+                done(counter(service).session().submit("1", TestNode.TIMEOUT));
             } finally {
                 end(service);
             }
@@ -89,8 +89,8 @@ class ServiceSessionsTest {
         try {
             for (int i = 0; i < 3; i++) {
                 GroupSession<String, Long> session = counter(service).session();
-                done(session.submit("1", TestNode.PATIENCE));
-                done(session.close(TestNode.PATIENCE));
+                done(session.submit("1", TestNode.TIMEOUT));
+                done(session.close(TestNode.TIMEOUT));
             }
         } finally {
             end(service);
@@ -104,7 +104,7 @@ class ServiceSessionsTest {
         ActorSystem<Void> service = service();
         try {
             GroupClient<String, Long> counter = counter(service);
-            done(counter.session().submit("1", TestNode.PATIENCE));
+            done(counter.session().submit("1", TestNode.TIMEOUT));
             Outcome<Long> refused =
                     counter.session()
                             .submit("1", Duration.ofSeconds(3))
@@ -128,11 +128,11 @@ class ServiceSessionsTest {
         try (Nodes two = new Nodes(disks.subList(0, 2))) {
             GroupHandle<String, Long> group = two.first().group();
             Outcome<OpenedSession> opened =
-                    group.openSession(TestNode.PATIENCE).toCompletableFuture().join();
+                    group.openSession(TestNode.TIMEOUT).toCompletableFuture().join();
             assertThat(opened).isInstanceOf(Outcome.Done.class);
             EntryId session = ((Outcome.Done<OpenedSession>) opened).result().id();
-            done(group.closeSession(session, TestNode.PATIENCE));
-            done(group.submit("1", new InSession(session, 1, 1), TestNode.PATIENCE));
+            done(group.closeSession(session, TestNode.TIMEOUT));
+            done(group.submit("1", new InSession(session, 1, 1), TestNode.TIMEOUT));
         }
     }
 

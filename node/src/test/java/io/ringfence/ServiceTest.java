@@ -74,18 +74,18 @@ class ServiceTest {
     }
 
     private long add(String amount) {
-        return result(counter.submit(amount, TestNode.PATIENCE).toCompletableFuture());
+        return result(counter.submit(amount, TestNode.TIMEOUT).toCompletableFuture());
     }
 
     private long get() {
-        return result(counter.query("get", TestNode.PATIENCE).toCompletableFuture());
+        return result(counter.query("get", TestNode.TIMEOUT).toCompletableFuture());
     }
 
     @Test
     void requestsWaitUntilTheServiceIsInTheCluster() {
         startNodes("r1");
         CompletableFuture<Outcome<Long>> early =
-                counter.submit("1", TestNode.PATIENCE).toCompletableFuture();
+                counter.submit("1", TestNode.TIMEOUT).toCompletableFuture();
         join();
         assertThat(result(early)).isEqualTo(1);
         assertThat(add("2")).isEqualTo(3);
@@ -98,17 +98,17 @@ class ServiceTest {
         for (TestNode node : nodes) {
             node.awaitMembersUp(VOTERS.length);
             TestProbe.create(node.system())
-                    .awaitAssert(TestNode.PATIENCE, () -> assertThat(closes(node)).isTrue());
+                    .awaitAssert(TestNode.TIMEOUT, () -> assertThat(closes(node)).isTrue());
         }
     }
 
     /** False until the leader has seen that all nodes support closing sessions. */
     private static boolean closes(TestNode node) {
         GroupHandle<String, Long> group = node.group();
-        EntryId session = result(group.openSession(TestNode.PATIENCE).toCompletableFuture()).id();
-        result(group.closeSession(session, TestNode.PATIENCE).toCompletableFuture());
+        EntryId session = result(group.openSession(TestNode.TIMEOUT).toCompletableFuture()).id();
+        result(group.closeSession(session, TestNode.TIMEOUT).toCompletableFuture());
         Outcome<Long> after =
-                group.submit("1", new InSession(session, 1, 1), TestNode.PATIENCE)
+                group.submit("1", new InSession(session, 1, 1), TestNode.TIMEOUT)
                         .toCompletableFuture()
                         .join();
         return after.equals(new Outcome.Rejected<>(new Rejection.SessionExpired(session)));
@@ -119,11 +119,11 @@ class ServiceTest {
     void aServiceReadsWhatItWrote() {
         startNodes(VOTERS);
         join();
-        Outcome<Long> written = counter.submit("7", TestNode.PATIENCE).toCompletableFuture().join();
+        Outcome<Long> written = counter.submit("7", TestNode.TIMEOUT).toCompletableFuture().join();
         EntryId entry = ((Outcome.Done<Long>) written).at();
         for (Consistency consistency : List.of(Consistency.atLeast(entry), Consistency.LEASE)) {
             CompletionStage<Outcome<Long>> read =
-                    counter.query("get", consistency, TestNode.PATIENCE);
+                    counter.query("get", consistency, TestNode.TIMEOUT);
             assertThat(result(read.toCompletableFuture())).isEqualTo(7);
         }
     }
@@ -136,8 +136,8 @@ class ServiceTest {
                 AskPattern.<GroupMessage<String, Long>, Outcome<Long>>ask(
                                 counter.ref(),
                                 replyTo ->
-                                        new GroupMessage.Submit<>("5", TestNode.PATIENCE, replyTo),
-                                TestNode.PATIENCE,
+                                        new GroupMessage.Submit<>("5", TestNode.TIMEOUT, replyTo),
+                                TestNode.TIMEOUT,
                                 service.scheduler())
                         .toCompletableFuture()
                         .join();
@@ -192,7 +192,7 @@ class ServiceTest {
         List<CompletableFuture<Outcome<Long>>> all = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             if (i == 100) nodes.get(0).close();
-            all.add(session.submit("1", TestNode.PATIENCE).toCompletableFuture());
+            all.add(session.submit("1", TestNode.TIMEOUT).toCompletableFuture());
         }
         assertThat(all).allMatch(o -> o.join() instanceof Outcome.Done<Long>);
         assertThat(get()).isEqualTo(201);
@@ -202,8 +202,7 @@ class ServiceTest {
     private void awaitMembers(int count) {
         TestNode node = nodes.get(2);
         node.serving()
-                .awaitAssert(
-                        TestNode.PATIENCE, () -> assertThat(node.membersUp()).isEqualTo(count));
+                .awaitAssert(TestNode.TIMEOUT, () -> assertThat(node.membersUp()).isEqualTo(count));
     }
 
     /** The numbers of increments that were done, and that had an unknown outcome. */
@@ -214,7 +213,7 @@ class ServiceTest {
         long unknown = 0;
         while (condition.getAsBoolean()) {
             Outcome<Long> outcome =
-                    counter.submit("1", TestNode.PATIENCE).toCompletableFuture().join();
+                    counter.submit("1", TestNode.TIMEOUT).toCompletableFuture().join();
             if (outcome instanceof Outcome.Done<Long>) done++;
             if (outcome instanceof Outcome.Unknown<Long>) unknown++;
         }

@@ -51,7 +51,7 @@ class SessionsTest {
     }
 
     private Outcome<OpenedSession> opened() {
-        return node.group().openSession(TestNode.PATIENCE).toCompletableFuture().join();
+        return node.group().openSession(TestNode.TIMEOUT).toCompletableFuture().join();
     }
 
     private EntryId open() {
@@ -62,7 +62,7 @@ class SessionsTest {
 
     private Outcome<Long> submit(EntryId session, long sequence, long below, String command) {
         return node.group()
-                .submit(command, new InSession(session, sequence, below), TestNode.PATIENCE)
+                .submit(command, new InSession(session, sequence, below), TestNode.TIMEOUT)
                 .toCompletableFuture()
                 .join();
     }
@@ -76,7 +76,7 @@ class SessionsTest {
         for (int i = 0; i < 25; i++) node.done("1");
         node.serving()
                 .awaitAssert(
-                        TestNode.PATIENCE,
+                        TestNode.TIMEOUT,
                         () ->
                                 assertThat(node.status().snapshot().index().value())
                                         .isGreaterThan(session.index().value() + 5));
@@ -134,7 +134,7 @@ class SessionsTest {
         restart("sessions { open = 1 }");
         EntryId one = open();
         assertThat(submit(one, 1, 1, "5")).isInstanceOf(Outcome.Done.class);
-        assertThat(node.group().closeSession(one, TestNode.PATIENCE).toCompletableFuture().join())
+        assertThat(node.group().closeSession(one, TestNode.TIMEOUT).toCompletableFuture().join())
                 .isInstanceOf(Outcome.Done.class);
         EntryId next = open();
         assertThat(submit(one, 1, 1, "5"))
@@ -148,11 +148,11 @@ class SessionsTest {
         restart("sessions { open = 1 }");
         for (int i = 0; i < 3; i++) {
             GroupSession<String, Long> session = node.group().session();
-            assertThat(session.submit("1", TestNode.PATIENCE).toCompletableFuture().join())
+            assertThat(session.submit("1", TestNode.TIMEOUT).toCompletableFuture().join())
                     .isInstanceOf(Outcome.Done.class);
-            assertThat(session.close(TestNode.PATIENCE).toCompletableFuture().join())
+            assertThat(session.close(TestNode.TIMEOUT).toCompletableFuture().join())
                     .isInstanceOf(Outcome.Done.class);
-            assertThat(session.submit("1", TestNode.PATIENCE).toCompletableFuture().join())
+            assertThat(session.submit("1", TestNode.TIMEOUT).toCompletableFuture().join())
                     .isInstanceOfSatisfying(
                             Outcome.Rejected.class,
                             o ->
@@ -168,7 +168,7 @@ class SessionsTest {
         GroupSession<String, Long> session = node.group().session();
         List<CompletableFuture<Outcome<Long>>> all = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
-            all.add(session.submit("1", TestNode.PATIENCE).toCompletableFuture());
+            all.add(session.submit("1", TestNode.TIMEOUT).toCompletableFuture());
         }
         assertThat(all).allMatch(o -> o.join() instanceof Outcome.Done<Long>);
         assertThat(node.get()).isEqualTo(500);
@@ -179,13 +179,13 @@ class SessionsTest {
     void aSessionRetriesAnUnknownCommand() {
         restart("leader.check-quorum = 1 s");
         GroupSession<String, Long> session = node.group().session();
-        session.submit("1", TestNode.PATIENCE).toCompletableFuture().join();
+        session.submit("1", TestNode.TIMEOUT).toCompletableFuture().join();
         TestProbe<ServingState> state = node.serving();
         disk.hold(Event.EntriesAppended.class);
         CompletableFuture<Outcome<Long>> outcome =
-                session.submit("1", TestNode.PATIENCE).toCompletableFuture();
+                session.submit("1", TestNode.TIMEOUT).toCompletableFuture();
         state.fishForMessage(
-                TestNode.PATIENCE,
+                TestNode.TIMEOUT,
                 s -> s.toString().contains("quorum") ? complete() : continueAndIgnore());
         assertThat(outcome).isNotDone();
         disk.heal();

@@ -62,7 +62,7 @@ class SingleNodeTest {
     private static List<ServingState> await(
             TestProbe<ServingState> probe, Predicate<ServingState> wanted) {
         return probe.fishForMessage(
-                TestNode.PATIENCE, state -> wanted.test(state) ? complete() : continueAndIgnore());
+                TestNode.TIMEOUT, state -> wanted.test(state) ? complete() : continueAndIgnore());
     }
 
     private static Predicate<ServingState> notServing(String reason) {
@@ -98,7 +98,7 @@ class SingleNodeTest {
         disk.fail(1, Event.VoteGranted.class);
         disk.failReads(2);
         Outcome<EntryId> promoted =
-                node.group().newEpoch(TestNode.PATIENCE).toCompletableFuture().join();
+                node.group().newEpoch(TestNode.TIMEOUT).toCompletableFuture().join();
         assertThat(promoted).isInstanceOf(Outcome.Done.class);
         assertThat(disk.isReadable()).isTrue();
         assertThat(retries()).isGreaterThan(before);
@@ -127,7 +127,7 @@ class SingleNodeTest {
             Term epoch = serves().epoch();
             disk.fail(3, Event.EntriesAppended.class);
             Outcome<EntryId> promoted =
-                    node.group().newEpoch(TestNode.PATIENCE).toCompletableFuture().join();
+                    node.group().newEpoch(TestNode.TIMEOUT).toCompletableFuture().join();
             assertThat(promoted).isInstanceOf(Outcome.Done.class);
             assertThat(serves().epoch()).isGreaterThan(epoch);
             assertThat(retries()).isGreaterThan(before);
@@ -153,7 +153,7 @@ class SingleNodeTest {
             await(state, ServingState.Serving.class::isInstance);
             disk.hang();
             CompletableFuture<Outcome<Long>> lost =
-                    node.group().submit("1", TestNode.PATIENCE).toCompletableFuture();
+                    node.group().submit("1", TestNode.TIMEOUT).toCompletableFuture();
             await(state, notServing("lost the quorum"));
             disk.heal();
             outcomes.add(lost.join());
@@ -186,13 +186,13 @@ class SingleNodeTest {
     void aDamagedJournalFailsTheNodePermanently() throws Exception {
         TestProbe<ServingState> state = node.join(node).serving();
         node.done("1");
-        disk.breakForGood();
+        disk.failPermanently();
         assertThat(node.submit("1")).isInstanceOf(Outcome.Unknown.class);
         await(state, ServingState.Poisoned.class::isInstance);
         node.system()
                 .getWhenTerminated()
                 .toCompletableFuture()
-                .get(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.FAIL);
     }
 
@@ -217,9 +217,9 @@ class SingleNodeTest {
         assertThat(
                         CoordinatedShutdown.get(node.system())
                                 .runAll(CoordinatedShutdown.jvmExitReason()))
-                .succeedsWithin(TestNode.PATIENCE);
+                .succeedsWithin(TestNode.TIMEOUT);
 
-        assertThat(lost).succeedsWithin(TestNode.PATIENCE).isInstanceOf(Outcome.Unknown.class);
+        assertThat(lost).succeedsWithin(TestNode.TIMEOUT).isInstanceOf(Outcome.Unknown.class);
         assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.END);
     }
 
@@ -231,7 +231,7 @@ class SingleNodeTest {
         assertThat(node.submit("1".repeat(300_000)))
                 .isEqualTo(new Outcome.Rejected<>(new Rejection.TooLarge(300_000, 256 * 1024)));
         assertThat(node.submit(null)).isInstanceOf(Outcome.Rejected.class);
-        assertThat(node.group().query("nonsense", TestNode.PATIENCE).toCompletableFuture().join())
+        assertThat(node.group().query("nonsense", TestNode.TIMEOUT).toCompletableFuture().join())
                 .isEqualTo(failed("no query: nonsense"));
         assertThat(node.status().last().index().value()).isEqualTo(last);
     }
@@ -282,18 +282,18 @@ class SingleNodeTest {
         restart("ringfence.status-timeout = 1 h");
         node.join(node).done("1");
         disk.hang();
-        node.group().submit("1", TestNode.PATIENCE);
+        node.group().submit("1", TestNode.TIMEOUT);
         node.await(() -> assertThat(disk.isWriting()).isTrue());
         CompletableFuture<ReplicaStatus> own = node.group().status().toCompletableFuture();
         CompletableFuture<List<ReplicaStatus>> all = node.group().cluster().toCompletableFuture();
         node.close();
         for (CompletableFuture<?> status : List.of(own, all)) {
             assertThat(status)
-                    .failsWithin(TestNode.PATIENCE)
+                    .failsWithin(TestNode.TIMEOUT)
                     .withThrowableThat()
                     .withMessageContaining("this node stops");
         }
-        assertThat(node.group().status()).failsWithin(TestNode.PATIENCE);
+        assertThat(node.group().status()).failsWithin(TestNode.TIMEOUT);
     }
 
     @Test

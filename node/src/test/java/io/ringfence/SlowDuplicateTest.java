@@ -25,7 +25,7 @@ class SlowDuplicateTest {
             first.await(() -> assertThat(status.underlying().numberOfMessages()).isGreaterThan(1));
             status.resume(null);
 
-            assertThat(second.system().getWhenTerminated()).succeedsWithin(TestNode.PATIENCE);
+            assertThat(second.system().getWhenTerminated()).succeedsWithin(TestNode.TIMEOUT);
             assertThat(Ringfence.afterwards(second.system())).isEqualTo(Ringfence.Afterwards.FAIL);
         }
     }

@@ -72,7 +72,7 @@ class SnapshotCrashTest {
                         .<CompletableFuture<?>>mapToObj(
                                 i ->
                                         node.group()
-                                                .submit("1", TestNode.PATIENCE)
+                                                .submit("1", TestNode.TIMEOUT)
                                                 .toCompletableFuture())
                         .toList();
         assertThat(asked).isNotEmpty();
@@ -80,7 +80,7 @@ class SnapshotCrashTest {
 
     private void crashAndStart() {
         node.close();
-        disk.forget();
+        disk.dropBlockedWrites();
         start();
     }
 
@@ -90,7 +90,7 @@ class SnapshotCrashTest {
         while (node.status().last().index().value() < SUM) node.done("1");
         awaitNamed(30);
         awaitSnapshots(30L, 20L);
-        assertThat(snapshots()).allMatch(s -> MemoryChunks.isWhole(disk.name(), s));
+        assertThat(snapshots()).allMatch(s -> MemoryChunks.isIntact(disk.name(), s));
     }
 
     @Test

@@ -46,8 +46,7 @@ class SnapshotsTest {
 
     private static void awaitMembers(TestNode node, int count) {
         node.serving()
-                .awaitAssert(
-                        TestNode.PATIENCE, () -> assertThat(node.membersUp()).isEqualTo(count));
+                .awaitAssert(TestNode.TIMEOUT, () -> assertThat(node.membersUp()).isEqualTo(count));
     }
 
     /**
@@ -68,11 +67,11 @@ class SnapshotsTest {
     @DisplayName("N1 N14 every replica has its snapshots at the same entries, the newest two")
     void everyReplicaTakesSnapshotsAtTheSameEntries() {
         add(35);
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
         nodes.get(0)
                 .serving()
                 .awaitAssert(
-                        TestNode.PATIENCE,
+                        TestNode.TIMEOUT,
                         () -> {
                             assertThat(nodes.get(0).cluster())
                                     .extracting(s -> s.snapshot().index().value())
@@ -92,11 +91,11 @@ class SnapshotsTest {
         add(3);
         EntryId at = marked();
         add(1);
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
         nodes.get(0)
                 .serving()
                 .awaitAssert(
-                        TestNode.PATIENCE,
+                        TestNode.TIMEOUT,
                         () -> {
                             assertThat(nodes.get(0).cluster())
                                     .extracting(ReplicaStatus::snapshot)
@@ -113,7 +112,7 @@ class SnapshotsTest {
     /** Requests the snapshot at a node that need not be the leader's. */
     private EntryId marked() {
         Outcome<EntryId> outcome =
-                nodes.get(2).group().snapshot(TestNode.PATIENCE).toCompletableFuture().join();
+                nodes.get(2).group().snapshot(TestNode.TIMEOUT).toCompletableFuture().join();
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
         return ((Outcome.Done<EntryId>) outcome).result();
     }
@@ -126,18 +125,18 @@ class SnapshotsTest {
         nodes.get(2).close();
         add(PAST_THE_LOG);
         List<String> sources = List.of(disks.get(0).name(), disks.get(1).name());
-        sources.forEach(MemoryChunks::garbleNext);
+        sources.forEach(MemoryChunks::corruptNextRead);
         nodes.set(2, startNode(2).join(nodes.get(0)));
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
         assertThat(sources).anyMatch(MemoryChunks::hasGarbled);
         String disk = disks.get(2).name();
         assertThat(MemoryChunks.contents(disk))
                 .isNotEmpty()
-                .allMatch(snapshot -> MemoryChunks.isWhole(disk, snapshot));
+                .allMatch(snapshot -> MemoryChunks.isIntact(disk, snapshot));
         assertThat(nodes.get(2).local()).isEqualTo(1 + PAST_THE_LOG);
 
         add(5);
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
         assertThat(nodes.get(2).local()).isEqualTo(1 + PAST_THE_LOG + 5);
     }
 
@@ -148,7 +147,7 @@ class SnapshotsTest {
         nodes.get(2).close();
         disks.set(2, Disk.empty());
         nodes.set(2, startNode(2).join(nodes.get(0)));
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
         assertThat(nodes.get(2).local()).isEqualTo(1 + PAST_THE_LOG);
         nodes.get(1).close();
         add(1);
@@ -159,12 +158,12 @@ class SnapshotsTest {
     @DisplayName("after a restart of all the state is the snapshot's and what followed it")
     void allReplicasRestartFromTheirSnapshots() {
         add(PAST_THE_LOG + 3);
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
         TestNode.closeAll(nodes);
         for (int i = 0; i < 3; i++) nodes.set(i, startNode(i));
         nodes.forEach(node -> node.join(nodes.get(0)));
         assertThat(nodes.get(1).get()).isEqualTo(1 + PAST_THE_LOG + 3);
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
         assertThat(nodes).extracting(TestNode::local).containsOnly(1L + PAST_THE_LOG + 3);
     }
 }

@@ -97,7 +97,7 @@ class SqlOutboxTest {
 
         AlarmNode.done(
                 node.group.skip(
-                        "poison", node.outbox("poison").oldest().orElseThrow(), TestNode.PATIENCE));
+                        "poison", node.outbox("poison").oldest().orElseThrow(), TestNode.TIMEOUT));
 
         node.awaitDelivered("poison");
         assertThat(model.events()).containsExactly("a", "b", "c", "d");
@@ -132,12 +132,12 @@ class SqlOutboxTest {
         Outcome.Done<Alarms.Counts> read =
                 (Outcome.Done<Alarms.Counts>)
                         node.group
-                                .query(new Alarms.Read(), TestNode.PATIENCE)
+                                .query(new Alarms.Read(), TestNode.TIMEOUT)
                                 .toCompletableFuture()
                                 .join();
         node.write(publish("filled", "m after the query"));
 
-        AlarmNode.done(node.group.skip("filled", read.at(), TestNode.PATIENCE));
+        AlarmNode.done(node.group.skip("filled", read.at(), TestNode.TIMEOUT));
         node.deliver(Outbox.jdbcBatches("filled", model.source(), ReadModel::insert));
 
         node.awaitDelivered("filled");

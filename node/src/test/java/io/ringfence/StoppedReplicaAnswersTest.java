@@ -1,6 +1,6 @@
 package io.ringfence;
 
-import static io.ringfence.TestNode.PATIENCE;
+import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.stream.javadsl.Sink;
@@ -105,21 +105,21 @@ class StoppedReplicaAnswersTest {
                         () ->
                                 assertThat(join(r1.status()).rules().map(RulesStatus::version))
                                         .contains(1));
-        join(r1.transfer("r1", PATIENCE)).orElseThrow();
-        EntryId before = at(r1.session().submit("1", PATIENCE));
-        join(r3.query("get", Consistency.atLeast(before), PATIENCE)).orElseThrow();
-        var waiting = r3.changes("get", before.index().next(), PATIENCE);
+        join(r1.transfer("r1", TIMEOUT)).orElseThrow();
+        EntryId before = at(r1.session().submit("1", TIMEOUT));
+        join(r3.query("get", Consistency.atLeast(before), TIMEOUT)).orElseThrow();
+        var waiting = r3.changes("get", before.index().next(), TIMEOUT);
         if (stop == Stop.FAILS) {
-            FAILING.breakForGood();
+            FAILING.failPermanently();
             // An entry without a change, which r3 fails to write.
-            join(r1.session().submit("no number", PATIENCE));
+            join(r1.session().submit("no number", TIMEOUT));
             NODES.get(2)
                     .await(
                             () ->
                                     assertThat(r3.serving())
                                             .isInstanceOf(ServingState.Poisoned.class));
         }
-        return new Stopped(r3, before, at(r1.session().submit("7", PATIENCE)), waiting);
+        return new Stopped(r3, before, at(r1.session().submit("7", TIMEOUT)), waiting);
     }
 
     private static GroupHandle<String, Long> init(int node, Stop stop, Picky machine) {
@@ -138,7 +138,7 @@ class StoppedReplicaAnswersTest {
 
     private static void assertNamesTheCause(
             Stop stop, CompletionStage<? extends Outcome<?>> outcome) {
-        assertThat(outcome).succeedsWithin(PATIENCE).isInstanceOf(Outcome.Rejected.class);
+        assertThat(outcome).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Rejected.class);
         Rejection rejection = ((Outcome.Rejected<?>) join(outcome)).rejection();
         assertThat(rejection).isInstanceOf(Rejection.NotServing.class);
         assertThat(rejection.reason()).contains(stop.cause());
@@ -163,7 +163,7 @@ class StoppedReplicaAnswersTest {
                         .runForeach(change -> seen.add(change.at()), NODES.get(2).system());
 
         assertThat(stream)
-                .failsWithin(PATIENCE)
+                .failsWithin(TIMEOUT)
                 .withThrowableThat()
                 .withCauseInstanceOf(WatchEnded.class)
                 .withMessageContaining(stop.cause());
@@ -179,7 +179,7 @@ class StoppedReplicaAnswersTest {
         var client = RingfenceClient.get(system).group(stop.group(), COUNTER.codec());
 
         assertThat(client.watch("get", missed.index()).runWith(Sink.head(), system))
-                .succeedsWithin(PATIENCE)
+                .succeedsWithin(TIMEOUT)
                 .isEqualTo(new Change<>(missed, 8L));
     }
 
@@ -187,7 +187,7 @@ class StoppedReplicaAnswersTest {
     @EnumSource
     void readsAndBackupsAreRejectedWithTheCause(Stop stop) {
         Stopped group = GROUPS.get(stop);
-        Duration longer = PATIENCE.multipliedBy(2);
+        Duration longer = TIMEOUT.multipliedBy(2);
         assertNamesTheCause(
                 stop, group.r3().query("get", Consistency.atLeast(group.missed()), longer));
         assertNamesTheCause(stop, group.r3().query("get", Consistency.LOCAL, longer));

@@ -1,6 +1,6 @@
 package io.ringfence;
 
-import static io.ringfence.StuckGroups.PATIENCE;
+import static io.ringfence.StuckGroups.TIMEOUT;
 import static io.ringfence.StuckGroups.done;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -46,18 +46,18 @@ final class StuckDataRecorder {
         stock(host, host.group(StuckGroups.LONG_KEY), StuckGroups.LONG_NAME);
         stock(host, host.group(StuckGroups.HALF_KEY), StuckGroups.HALF_EMOJI);
         var bank = host.group(StuckGroups.BANK);
-        done(bank.submit(new Bank.Deposit(BigDecimal.ONE), PATIENCE));
-        done(bank.submit(new Bank.Deposit(new BigDecimal("1E+2000")), PATIENCE));
+        done(bank.submit(new Bank.Deposit(BigDecimal.ONE), TIMEOUT));
+        done(bank.submit(new Bank.Deposit(new BigDecimal("1E+2000")), TIMEOUT));
         for (var group : StuckGroups.GUEST_LISTS) {
-            done(host.group(group).submit(new Name("ann"), PATIENCE));
+            done(host.group(group).submit(new Name("ann"), TIMEOUT));
             compact(host, host.group(group));
         }
     }
 
     private static void stock(
             ReplicaHost<?, ?> host, HostedGroup<Stock.Command, Integer> group, String item) {
-        done(group.submit(new Stock.Add("tea", 5), PATIENCE));
-        done(group.submit(new Stock.Add(item, 7), PATIENCE));
+        done(group.submit(new Stock.Add("tea", 5), TIMEOUT));
+        done(group.submit(new Stock.Add(item, 7), TIMEOUT));
         compact(host, group);
     }
 

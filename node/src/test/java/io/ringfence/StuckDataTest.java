@@ -1,6 +1,6 @@
 package io.ringfence;
 
-import static io.ringfence.StuckGroups.PATIENCE;
+import static io.ringfence.StuckGroups.TIMEOUT;
 import static io.ringfence.StuckGroups.done;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,7 +38,7 @@ class StuckDataTest {
         try (var host = StuckGroups.start(directory)) {
             assertValues(host, "ann");
             for (var group : StuckGroups.GUEST_LISTS) {
-                done(host.group(group).submit(new Name("bob"), PATIENCE));
+                done(host.group(group).submit(new Name("bob"), TIMEOUT));
             }
             for (HostedGroup<?, ?> group : host.groups()) {
                 assertThat(StuckGroups.status(group).rules().orElseThrow().format()).isEqualTo(1);
@@ -68,7 +68,7 @@ class StuckDataTest {
 
     private static <C, R> void assertReply(
             SoftAssertions all, HostedGroup<C, R> group, C query, R reply) {
-        var outcome = group.query(query, PATIENCE).toCompletableFuture().join();
+        var outcome = group.query(query, TIMEOUT).toCompletableFuture().join();
         Object answer = outcome instanceof Outcome.Done<R> done ? done.result() : outcome;
         all.assertThat(answer).as(group.name()).isEqualTo(reply);
     }

@@ -37,7 +37,7 @@ import org.pcollections.TreePVector;
  * class runs on that build too: see {@link StuckDataRecorder}.
  */
 final class StuckGroups {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
     static final String LONG_NAME = "x".repeat(50_001);
     static final String HALF_EMOJI = "tea\ud83c\udf75".substring(0, 4);
 
@@ -266,8 +266,8 @@ final class StuckGroups {
 
     /** Returns when the snapshot is stored. */
     static void snapshot(ReplicaHost<?, ?> host, HostedGroup<?, ?> group) {
-        var at = done(group.handle().thenCompose(handle -> handle.snapshot(PATIENCE))).result();
+        var at = done(group.handle().thenCompose(handle -> handle.snapshot(TIMEOUT))).result();
         TestProbe.create(host.system())
-                .awaitAssert(PATIENCE, () -> assertThat(status(group).snapshot()).isEqualTo(at));
+                .awaitAssert(TIMEOUT, () -> assertThat(status(group).snapshot()).isEqualTo(at));
     }
 }

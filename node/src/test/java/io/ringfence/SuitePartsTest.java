@@ -62,18 +62,18 @@ class SuitePartsTest {
     @Test
     void eachPartIsUsedThroughItsOwnCodec() {
         Put put = new Put("k", Payload.utf8("v"), RegistryCommand.Condition.NONE);
-        assertThat(await(keys.submit(put, TestNode.PATIENCE)).orElseThrow())
+        assertThat(await(keys.submit(put, TestNode.TIMEOUT)).orElseThrow())
                 .isInstanceOf(Stored.class);
         Acquire acquire = new Acquire("jobs", "worker-7", 10_000);
-        LeaseReply granted = await(leases.submit(acquire, TestNode.PATIENCE)).orElseThrow();
+        LeaseReply granted = await(leases.submit(acquire, TestNode.TIMEOUT)).orElseThrow();
         assertThat(granted).isInstanceOf(Granted.class);
         Check check = new Check("jobs", ((Granted) granted).token());
-        assertThat(await(leases.submit(check, TestNode.PATIENCE)).orElseThrow())
+        assertThat(await(leases.submit(check, TestNode.TIMEOUT)).orElseThrow())
                 .isInstanceOf(Granted.class);
-        assertThat(await(keys.query(new Get("jobs"), TestNode.PATIENCE)).orElseThrow())
+        assertThat(await(keys.query(new Get("jobs"), TestNode.TIMEOUT)).orElseThrow())
                 .isInstanceOf(NotFound.class);
         var timestamps = service.group("suite", Suite.timestamps());
-        assertThat(await(timestamps.submit(new Take(2), TestNode.PATIENCE)).orElseThrow())
+        assertThat(await(timestamps.submit(new Take(2), TestNode.TIMEOUT)).orElseThrow())
                 .isInstanceOf(Taken.class);
     }
 
@@ -81,7 +81,7 @@ class SuitePartsTest {
     @Test
     void noLeaseIsGrantedByTheCodecForGroupsOfLeasesOnly() {
         var wrong = service.group("suite", WriterLease.codec());
-        assertThat(await(wrong.submit(new Acquire("jobs", "w", 10_000), TestNode.PATIENCE)))
+        assertThat(await(wrong.submit(new Acquire("jobs", "w", 10_000), TestNode.TIMEOUT)))
                 .isInstanceOfSatisfying(
                         Outcome.Unknown.class,
                         unknown -> assertThat(unknown.reason()).contains("Suite.leases()"));

@@ -38,7 +38,7 @@ import java.util.stream.StreamSupport;
 /** A node of a cluster in this JVM: an actor system, and a replica whose disk outlives it. */
 public final class TestNode implements AutoCloseable {
     /** The timeout for every wait. */
-    public static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final String GROUP = "counter";
     private static final String VIEW = "clusterEventBusListener";
@@ -145,7 +145,7 @@ public final class TestNode implements AutoCloseable {
 
     /** Waits until this node sees that many members as up. */
     public void awaitMembersUp(int count) {
-        serving().awaitAssert(PATIENCE, () -> assertThat(membersUp()).isEqualTo(count));
+        serving().awaitAssert(TIMEOUT, () -> assertThat(membersUp()).isEqualTo(count));
     }
 
     /** Makes a membership change, which must succeed, and returns the voters. */
@@ -157,26 +157,26 @@ public final class TestNode implements AutoCloseable {
     }
 
     Outcome<Members> change(MemberChange change, Optional<EntryId> ifAt) {
-        return group.change(change, ifAt, PATIENCE).toCompletableFuture().join();
+        return group.change(change, ifAt, TIMEOUT).toCompletableFuture().join();
     }
 
     /** Transfers leadership to this node. */
     public TestNode lead() {
-        assertThat(group.transfer(status().replica(), PATIENCE).toCompletableFuture().join())
+        assertThat(group.transfer(status().replica(), TIMEOUT).toCompletableFuture().join())
                 .isInstanceOf(Outcome.Done.class);
         return this;
     }
 
     /** Waits until the leader serves on this node. */
     void awaitLeads() {
-        serving().awaitAssert(PATIENCE, () -> assertThat(status().phase()).contains("SERVING"));
+        serving().awaitAssert(TIMEOUT, () -> assertThat(status().phase()).contains("SERVING"));
     }
 
     /** Waits until that many members are unreachable. */
     void awaitUnreachable(int count) {
         serving()
                 .awaitAssert(
-                        PATIENCE,
+                        TIMEOUT,
                         () ->
                                 assertThat(Cluster.get(system).state().getUnreachable())
                                         .hasSize(count));
@@ -201,7 +201,7 @@ public final class TestNode implements AutoCloseable {
     /** Leaves the cluster gracefully, and stops. */
     public void leave() {
         CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
-        assertThat(system.getWhenTerminated()).succeedsWithin(PATIENCE);
+        assertThat(system.getWhenTerminated()).succeedsWithin(TIMEOUT);
     }
 
     /** The result of a command that must be done. */
@@ -210,17 +210,17 @@ public final class TestNode implements AutoCloseable {
     }
 
     public Outcome<Long> submit(String command) {
-        return group.submit(command, PATIENCE).toCompletableFuture().join();
+        return group.submit(command, TIMEOUT).toCompletableFuture().join();
     }
 
     /** The counter, linearizably. */
     public long get() {
-        return result(group.query("get", PATIENCE).toCompletableFuture().join());
+        return result(group.query("get", TIMEOUT).toCompletableFuture().join());
     }
 
     /** Reads the counter from this node's replica, without the leader. */
     public long local() {
-        return result(group.query("get", Consistency.LOCAL, PATIENCE).toCompletableFuture().join());
+        return result(group.query("get", Consistency.LOCAL, TIMEOUT).toCompletableFuture().join());
     }
 
     private static long result(Outcome<Long> outcome) {
@@ -240,7 +240,7 @@ public final class TestNode implements AutoCloseable {
     public void await(Runnable assertion) {
         serving()
                 .awaitAssert(
-                        PATIENCE,
+                        TIMEOUT,
                         () -> {
                             assertion.run();
                             return null;
@@ -248,10 +248,10 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Waits until all replicas are voters, and have applied the whole log. */
-    List<ReplicaStatus> awaitLevel() {
+    List<ReplicaStatus> awaitCaughtUp() {
         return serving()
                 .awaitAssert(
-                        PATIENCE,
+                        TIMEOUT,
                         () -> {
                             List<ReplicaStatus> all = cluster();
                             EntryId last = all.get(0).last();

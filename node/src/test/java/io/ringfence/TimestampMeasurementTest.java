@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "timestamps.pairs", matches = "\\d+")
 class TimestampMeasurementTest {
     private static final Take ONE = new Take(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int PAIRS = Integer.getInteger("timestamps.pairs", 10);
 
     private MeasuredGroup<TimestampCommand, TimestampReply> nodes;
@@ -50,7 +50,7 @@ class TimestampMeasurementTest {
     /** Measures each way once. The second one benefits from a warmer JVM. */
     private double pair(int outstanding, boolean givenFirst) throws InterruptedException {
         double given = givenFirst ? given(outstanding) : 0;
-        double commands = nodes.perSecond(outstanding, node -> node.submit(ONE, PATIENCE));
+        double commands = nodes.perSecond(outstanding, node -> node.submit(ONE, TIMEOUT));
         if (!givenFirst) given = given(outstanding);
         System.out.printf(
                 "%d outstanding, load average %.1f: %.0f a second by commands, %.0f given%n",
@@ -62,6 +62,6 @@ class TimestampMeasurementTest {
     }
 
     private double given(int outstanding) throws InterruptedException {
-        return nodes.perSecond(outstanding, node -> node.query(ONE, PATIENCE));
+        return nodes.perSecond(outstanding, node -> node.query(ONE, TIMEOUT));
     }
 }

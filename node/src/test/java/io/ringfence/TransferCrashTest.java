@@ -71,7 +71,7 @@ class TransferCrashTest {
     /** Crashes the last node, and restarts it without joining a cluster. */
     private static void crash() {
         NODES.get(2).close();
-        DISK.forget();
+        DISK.dropBlockedWrites();
         NODES.set(2, startNode(2));
         await(
                 () -> {
@@ -96,7 +96,7 @@ class TransferCrashTest {
     /** Joins the others, and waits until the last node has caught up. */
     private void assertItGoesOn() {
         NODES.get(2).join(NODES.get(0));
-        NODES.get(0).awaitLevel();
+        NODES.get(0).awaitCaughtUp();
         assertThat(NODES.get(2).local()).isEqualTo(sum);
     }
 

@@ -103,12 +103,12 @@ class TypeProblemsTest {
         stop();
         start(new Counter(), disks);
         assertThat(add(nodes.get(0).group())).isOne();
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
 
         stop();
         start(FAULTY, List.of(disks.get(0), disks.get(1), Disk.empty()));
         assertThat(add(nodes.get(0).group())).isEqualTo(2);
-        nodes.get(0).awaitLevel();
+        nodes.get(0).awaitCaughtUp();
         assertThat(nodes.get(2).local()).isEqualTo(2);
     }
 

@@ -43,7 +43,7 @@ class UnknownMemberTest {
             r2.awaitMembersUp(2);
             r1.join(r2);
             assertThat(addOne(r2)).isEqualTo(1);
-            r2.lead().awaitLevel();
+            r2.lead().awaitCaughtUp();
             IsolationMonitor joined = r1.monitor(seeds, VOTERS);
             IsolationMonitor survivor = r3.monitor(seeds, VOTERS);
             assertThat(joined.reasonToLeave(seconds(0))).isEmpty();
@@ -66,7 +66,7 @@ class UnknownMemberTest {
             assertThat(survivor.reasonToLeave(seconds(130))).isPresent();
 
             r1.down(r1);
-            assertThat(r1.system().getWhenTerminated()).succeedsWithin(TestNode.PATIENCE);
+            assertThat(r1.system().getWhenTerminated()).succeedsWithin(TestNode.TIMEOUT);
             assertThat(Ringfence.afterwards(r1.system())).isEqualTo(Ringfence.Afterwards.REJOIN);
         }
     }
@@ -77,7 +77,7 @@ class UnknownMemberTest {
 
     /** In a session: nodes that do not know each other may each start a leader. */
     private static long addOne(TestNode node) {
-        var outcome = node.group().session().submit("1", TestNode.PATIENCE);
+        var outcome = node.group().session().submit("1", TestNode.TIMEOUT);
         return outcome.toCompletableFuture().join().orElseThrow();
     }
 

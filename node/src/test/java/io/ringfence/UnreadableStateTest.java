@@ -56,7 +56,7 @@ class UnreadableStateTest {
         nodes.get(0)
                 .serving()
                 .awaitAssert(
-                        TestNode.PATIENCE,
+                        TestNode.TIMEOUT,
                         () -> {
                             assertThat(snapshots()).allSatisfy(s -> assertThat(s).hasSize(2));
                             return null;
@@ -74,7 +74,7 @@ class UnreadableStateTest {
             node.system()
                     .getWhenTerminated()
                     .toCompletableFuture()
-                    .get(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    .get(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.FAIL);
         }
         assertThat(written).isEmpty();

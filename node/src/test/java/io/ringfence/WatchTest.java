@@ -79,7 +79,7 @@ class WatchTest {
         var session = counter.session();
         for (int i = 0; i < times; i++) {
             Outcome<Long> outcome =
-                    session.submit("1", TestNode.PATIENCE).toCompletableFuture().join();
+                    session.submit("1", TestNode.TIMEOUT).toCompletableFuture().join();
             assertThat(outcome).isInstanceOf(Outcome.Done.class);
         }
     }
@@ -144,7 +144,7 @@ class WatchTest {
     private Outcome<Changes<Long>> changesAt(int i) {
         return nodes.get(i)
                 .group()
-                .changes("get", FIRST, TestNode.PATIENCE)
+                .changes("get", FIRST, TestNode.TIMEOUT)
                 .toCompletableFuture()
                 .join();
     }
@@ -227,8 +227,8 @@ class WatchTest {
         List<Change<Long>> all = new ArrayList<>();
         while (all.size() < 2) {
             counter.ref()
-                    .tell(new GroupMessage.Watch<>("get", from, TestNode.PATIENCE, probe.getRef()));
-            Outcome<Changes<Long>> outcome = probe.receiveMessage(TestNode.PATIENCE);
+                    .tell(new GroupMessage.Watch<>("get", from, TestNode.TIMEOUT, probe.getRef()));
+            Outcome<Changes<Long>> outcome = probe.receiveMessage(TestNode.TIMEOUT);
             assertThat(outcome).isInstanceOf(Outcome.Done.class);
             Changes<Long> told = ((Outcome.Done<Changes<Long>>) outcome).result();
             all.addAll(told.changes());
@@ -257,14 +257,14 @@ class WatchTest {
     /** A further election is allowed. */
     private static void assertNotRepeated(TestProbe<ServingState> probe, ServingState last) {
         probe.getRef().tell(new ServingState.NotServing("the test is over"));
-        assertThat(probe.receiveMessage(TestNode.PATIENCE)).isNotEqualTo(last);
+        assertThat(probe.receiveMessage(TestNode.TIMEOUT)).isNotEqualTo(last);
     }
 
     /** Waits for the next serving state, and checks that no state is repeated before it. */
     private static ServingState.Serving serving(TestProbe<ServingState> probe) {
-        ServingState last = probe.receiveMessage(TestNode.PATIENCE);
+        ServingState last = probe.receiveMessage(TestNode.TIMEOUT);
         while (!(last instanceof ServingState.Serving serving)) {
-            ServingState next = probe.receiveMessage(TestNode.PATIENCE);
+            ServingState next = probe.receiveMessage(TestNode.TIMEOUT);
             assertThat(next).isNotEqualTo(last);
             last = next;
         }

@@ -40,7 +40,7 @@ public final class AkkaCodec<C, R> implements Codec<C, R> {
     /** The first byte, which identifies the layout of the rest. */
     private static final byte VERSION = 1;
 
-    private static final int HEAD = 1 + Integer.BYTES + Short.BYTES;
+    private static final int HEADER_BYTES = 1 + Integer.BYTES + Short.BYTES;
     private static final int MANIFEST_MAX = 0xFFFF;
 
     private final Serialization serialization;
@@ -92,14 +92,14 @@ public final class AkkaCodec<C, R> implements Codec<C, R> {
     }
 
     private byte[] encode(Object value) {
-        byte[] payload = orRefused(serialization.serialize(value));
+        byte[] payload = orThrow(serialization.serialize(value));
         Serializer serializer = serialization.findSerializerFor(value);
         byte[] manifest =
                 Serializers.manifestFor(serializer, value).getBytes(StandardCharsets.UTF_8);
         if (manifest.length > MANIFEST_MAX) {
             throw new IllegalArgumentException("a manifest of " + manifest.length + " bytes");
         }
-        return ByteBuffer.allocate(HEAD + manifest.length + payload.length)
+        return ByteBuffer.allocate(HEADER_BYTES + manifest.length + payload.length)
                 .put(VERSION)
                 .putInt(serializer.identifier())
                 .putShort((short) manifest.length)
@@ -108,8 +108,8 @@ public final class AkkaCodec<C, R> implements Codec<C, R> {
                 .array();
     }
 
-    private <T> T decode(byte[] bytes, Class<T> wanted) {
-        if (bytes.length < HEAD) {
+    private <T> T decode(byte[] bytes, Class<T> expectedType) {
+        if (bytes.length < HEADER_BYTES) {
             throw new IllegalArgumentException("too short: " + bytes.length + " bytes");
         }
         ByteBuffer head = ByteBuffer.wrap(bytes);
@@ -119,21 +119,22 @@ public final class AkkaCodec<C, R> implements Codec<C, R> {
                     "of version " + version + ", while this one reads " + VERSION);
         }
         int identifier = head.getInt();
-        int payload = HEAD + Short.toUnsignedInt(head.getShort());
+        int payload = HEADER_BYTES + Short.toUnsignedInt(head.getShort());
         if (payload > bytes.length) throw new IllegalArgumentException("its manifest is cut off");
-        String manifest = new String(bytes, HEAD, payload - HEAD, StandardCharsets.UTF_8);
+        String manifest =
+                new String(bytes, HEADER_BYTES, payload - HEADER_BYTES, StandardCharsets.UTF_8);
         Object value =
-                orRefused(
+                orThrow(
                         serialization.deserialize(
                                 Arrays.copyOfRange(bytes, payload, bytes.length),
                                 identifier,
                                 manifest));
-        if (wanted.isInstance(value)) return wanted.cast(value);
+        if (expectedType.isInstance(value)) return expectedType.cast(value);
         throw new IllegalArgumentException(
-                "no " + wanted.getName() + ", but a " + value.getClass().getName());
+                "no " + expectedType.getName() + ", but a " + value.getClass().getName());
     }
 
-    private static <T> T orRefused(Try<T> tried) {
+    private static <T> T orThrow(Try<T> tried) {
         if (tried.isSuccess()) return tried.get();
         Throwable cause = tried.failed().get();
         throw new IllegalArgumentException(String.valueOf(cause.getMessage()), cause);

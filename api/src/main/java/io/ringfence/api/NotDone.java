@@ -7,11 +7,11 @@ public final class NotDone extends RuntimeException {
     private final transient Outcome<?> outcome;
 
     NotDone(Outcome<?> outcome) {
-        super(sentence(outcome));
+        super(describe(outcome));
         this.outcome = outcome;
     }
 
-    private static String sentence(Outcome<?> outcome) {
+    private static String describe(Outcome<?> outcome) {
         return outcome instanceof Outcome.Rejected<?> o
                 ? "rejected: " + o.rejection().reason()
                 : "unknown: " + ((Outcome.Unknown<?>) outcome).reason();

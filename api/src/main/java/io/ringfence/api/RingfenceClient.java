@@ -97,14 +97,14 @@ public final class RingfenceClient implements Extension {
     }
 
     /**
-     * @param which distinguishes the actors of several codecs by a dot, which no group name
+     * @param suffix distinguishes the actors of several codecs by a dot, which no group name
      *     contains
      */
-    private <C, R> GroupClient<C, R> start(String name, Codec<C, R> codec, String which) {
+    private <C, R> GroupClient<C, R> start(String name, Codec<C, R> codec, String suffix) {
         ActorRef<ClientActor.Command> actor =
                 system.systemActorOf(
                         ClientActor.create(name, settings),
-                        "ringfence-client-" + name + which,
+                        "ringfence-client-" + name + suffix,
                         Props.empty());
         Requester<C, R> requester =
                 new Requester<>(
@@ -112,14 +112,16 @@ public final class RingfenceClient implements Extension {
                         codec,
                         commandBytesMax,
                         system,
-                        request -> actor.tell(new ClientActor.Take(request)));
+                        request -> actor.tell(new ClientActor.Send(request)));
         ActorRef<GroupMessage<C, R>> ref =
                 system.systemActorOf(
-                        face(requester), "ringfence-group-" + name + which, Props.empty());
+                        groupBehavior(requester),
+                        "ringfence-group-" + name + suffix,
+                        Props.empty());
         return new Client<>(requester, ref);
     }
 
-    private static <C, R> Behavior<GroupMessage<C, R>> face(Requester<C, R> requester) {
+    private static <C, R> Behavior<GroupMessage<C, R>> groupBehavior(Requester<C, R> requester) {
         return GroupBehavior.create(
                 requester,
                 (context, subscriber) ->

@@ -22,15 +22,15 @@ public final class EphemeralKeys {
     private final TreePMap<String, TreePSet<String>> keysOf;
 
     /** No key expires before this time, so most commands can skip the expiry check. */
-    private final long quietUntilMillis;
+    private final long nextCheckMillis;
 
     private EphemeralKeys(
             TreePMap<String, String> leaseOf,
             TreePMap<String, TreePSet<String>> keysOf,
-            long quietUntilMillis) {
+            long nextCheckMillis) {
         this.leaseOf = leaseOf;
         this.keysOf = keysOf;
-        this.quietUntilMillis = quietUntilMillis;
+        this.nextCheckMillis = nextCheckMillis;
     }
 
     /** Restores the keys from a snapshot. */
@@ -58,7 +58,7 @@ public final class EphemeralKeys {
         return new EphemeralKeys(
                 others.leaseOf.plus(key, lease),
                 others.keysOf.plus(lease, keys.plus(key)),
-                Math.min(quietUntilMillis, expiresAtMillis));
+                Math.min(nextCheckMillis, expiresAtMillis));
     }
 
     /** Detaches the key from its lease. */
@@ -69,22 +69,22 @@ public final class EphemeralKeys {
         return new EphemeralKeys(
                 leaseOf.minus(key),
                 left.isEmpty() ? keysOf.minus(lease) : keysOf.plus(lease, left),
-                quietUntilMillis);
+                nextCheckMillis);
     }
 
     /** Removes the keys of all leases that have expired at that time. */
     static Suite.State expire(Suite.State state, long nowMillis) {
-        if (state.ephemeral().isQuiet(nowMillis)) return state;
+        if (state.ephemeral().canSkipCheck(nowMillis)) return state;
         Suite.State left = state;
-        for (String lease : expiredLeases(state, nowMillis)) left = end(left, lease);
-        EphemeralKeys living = left.ephemeral();
-        long next = living.nextExpiry(left.leases()).orElse(Long.MAX_VALUE);
-        return left.with(new EphemeralKeys(living.leaseOf, living.keysOf, next));
+        for (String lease : expiredLeases(state, nowMillis)) left = removeKeys(left, lease);
+        EphemeralKeys remaining = left.ephemeral();
+        long next = remaining.nextExpiry(left.leases()).orElse(Long.MAX_VALUE);
+        return left.with(new EphemeralKeys(remaining.leaseOf, remaining.keysOf, next));
     }
 
     /** The keys that {@link #expire} removes, in order. */
     static SortedSet<String> expired(Suite.State state, long nowMillis) {
-        if (state.ephemeral().isQuiet(nowMillis)) return Collections.emptySortedSet();
+        if (state.ephemeral().canSkipCheck(nowMillis)) return Collections.emptySortedSet();
         SortedSet<String> keys = new TreeSet<>();
         for (String lease : expiredLeases(state, nowMillis)) {
             keys.addAll(state.ephemeral().keysOf.get(lease));
@@ -92,8 +92,8 @@ public final class EphemeralKeys {
         return keys;
     }
 
-    private boolean isQuiet(long nowMillis) {
-        return keysOf.isEmpty() || nowMillis < quietUntilMillis;
+    private boolean canSkipCheck(long nowMillis) {
+        return keysOf.isEmpty() || nowMillis < nextCheckMillis;
     }
 
     private static List<String> expiredLeases(Suite.State state, long nowMillis) {
@@ -103,25 +103,25 @@ public final class EphemeralKeys {
     }
 
     /** Removes the lease's keys if a lease command has released it or changed its token. */
-    static Suite.State follow(Suite.State before, Suite.State after, String lease) {
+    static Suite.State afterLeaseCommand(Suite.State before, Suite.State after, String lease) {
         EphemeralKeys keys = after.ephemeral();
         if (!keys.keysOf.containsKey(lease)) return after;
         EntryId token = before.leases().get(lease).token();
         Lease now = after.leases().get(lease);
-        if (now == null || !now.token().equals(token)) return end(after, lease);
+        if (now == null || !now.token().equals(token)) return removeKeys(after, lease);
         // A renewal may shorten the TTL.
-        long quiet = Math.min(keys.quietUntilMillis, now.expiresAtMillis());
-        return after.with(new EphemeralKeys(keys.leaseOf, keys.keysOf, quiet));
+        long nextCheck = Math.min(keys.nextCheckMillis, now.expiresAtMillis());
+        return after.with(new EphemeralKeys(keys.leaseOf, keys.keysOf, nextCheck));
     }
 
     /** The keys that were removed with the lease, in order: either all of its keys or none. */
-    static SortedSet<String> ended(Suite.State before, Suite.State after, String lease) {
+    static SortedSet<String> removedKeys(Suite.State before, Suite.State after, String lease) {
         TreePSet<String> keys = before.ephemeral().keysOf.get(lease);
         boolean ended = keys != null && !after.ephemeral().keysOf.containsKey(lease);
         return ended ? keys : Collections.emptySortedSet();
     }
 
-    private static Suite.State end(Suite.State state, String lease) {
+    private static Suite.State removeKeys(Suite.State state, String lease) {
         EphemeralKeys keys = state.ephemeral();
         KeyTree registry = state.keys();
         TreePMap<String, String> leaseOf = keys.leaseOf;
@@ -130,12 +130,12 @@ public final class EphemeralKeys {
             leaseOf = leaseOf.minus(key);
         }
         return state.with(registry)
-                .with(new EphemeralKeys(leaseOf, keys.keysOf.minus(lease), keys.quietUntilMillis));
+                .with(new EphemeralKeys(leaseOf, keys.keysOf.minus(lease), keys.nextCheckMillis));
     }
 
     /** When to check for expired keys next; {@code Long.MAX_VALUE} if no key is attached. */
     public long lookAtMillis() {
-        return keysOf.isEmpty() ? Long.MAX_VALUE : quietUntilMillis;
+        return keysOf.isEmpty() ? Long.MAX_VALUE : nextCheckMillis;
     }
 
     /** The earliest expiry of a lease with attached keys; empty if no key is attached. */

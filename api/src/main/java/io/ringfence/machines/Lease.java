@@ -14,8 +14,8 @@ public record Lease(String holder, EntryId token, long ttlMillis, long expiresAt
         return new Lease(holder, token, ttlMillis, Math.addExact(nowMillis, ttlMillis));
     }
 
-    Lease renewed(long longerMillis, long nowMillis) {
-        return granted(holder, token, longerMillis, nowMillis);
+    Lease renewed(long newTtlMillis, long nowMillis) {
+        return granted(holder, token, newTtlMillis, nowMillis);
     }
 
     boolean isExpired(long nowMillis) {

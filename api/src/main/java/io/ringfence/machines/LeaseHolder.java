@@ -37,18 +37,18 @@ public final class LeaseHolder<R> {
     private final BiFunction<LeaseCommand, Duration, CompletionStage<Outcome<R>>> submit;
     private final Acquire wanted;
     private final LongSupplier nanoClock;
-    private final LeaseKeeping.Timer timer;
-    private Optional<LeaseKeeping> keeping = Optional.empty();
+    private final LeaseRenewer.Timer timer;
+    private Optional<LeaseRenewer> renewer = Optional.empty();
     private Optional<LeaseTerm> term = Optional.empty();
 
     /** Tokens up to this one are abandoned, even if a late response grants them. */
-    private EntryId givenUp = EntryId.ZERO;
+    private EntryId abandonedUpTo = EntryId.ZERO;
 
     LeaseHolder(
             BiFunction<LeaseCommand, Duration, CompletionStage<Outcome<R>>> submit,
             Acquire wanted,
             LongSupplier nanoClock,
-            LeaseKeeping.Timer timer) {
+            LeaseRenewer.Timer timer) {
         this.submit = submit;
         this.wanted = wanted;
         this.nanoClock = nanoClock;
@@ -77,7 +77,7 @@ public final class LeaseHolder<R> {
             Acquire wanted,
             LongSupplier nanoClock) {
         return new LeaseHolder<>(
-                submit, wanted, nanoClock, LeaseKeeping.threads("lease-" + wanted.name()));
+                submit, wanted, nanoClock, LeaseRenewer.threads("lease-" + wanted.name()));
     }
 
     /** Returns the fencing token, or empty if this process must not act now. Does not block. */
@@ -109,14 +109,14 @@ public final class LeaseHolder<R> {
      * @throws IllegalStateException if the lease has not been acquired
      */
     public void keep(Runnable onLost) {
-        LeaseKeeping begun;
+        LeaseRenewer started;
         synchronized (this) {
-            known();
-            keeping.ifPresent(LeaseKeeping::end);
-            begun = new LeaseKeeping(this, Duration.ofMillis(wanted.ttlMillis()), timer, onLost);
-            keeping = Optional.of(begun);
+            requireToken();
+            renewer.ifPresent(LeaseRenewer::stop);
+            started = new LeaseRenewer(this, Duration.ofMillis(wanted.ttlMillis()), timer, onLost);
+            renewer = Optional.of(started);
         }
-        begun.begin();
+        started.start();
     }
 
     /**
@@ -126,7 +126,7 @@ public final class LeaseHolder<R> {
      * @throws IllegalStateException if the lease has not been acquired
      */
     public CompletionStage<Outcome<R>> renew(Duration within) {
-        return renew(known(), within);
+        return renew(requireToken(), within);
     }
 
     /** Empty when there is no {@link #token}. */
@@ -146,22 +146,24 @@ public final class LeaseHolder<R> {
      * @throws IllegalStateException if the lease has never been acquired
      */
     public CompletionStage<Outcome<R>> release(Duration within) {
-        EntryId token = lastKnown();
-        stopKeeping();
-        giveUp(token);
+        EntryId token = lastToken();
+        stopRenewing();
+        abandon(token);
         return send(new Release(wanted.name(), token), within);
     }
 
-    private synchronized void stopKeeping() {
-        keeping.ifPresent(LeaseKeeping::end);
-        keeping = Optional.empty();
+    private synchronized void stopRenewing() {
+        renewer.ifPresent(LeaseRenewer::stop);
+        renewer = Optional.empty();
     }
 
-    private synchronized EntryId lastKnown() {
-        return term.isEmpty() && !givenUp.equals(EntryId.ZERO) ? givenUp : known();
+    private synchronized EntryId lastToken() {
+        return term.isEmpty() && !abandonedUpTo.equals(EntryId.ZERO)
+                ? abandonedUpTo
+                : requireToken();
     }
 
-    private synchronized EntryId known() {
+    private synchronized EntryId requireToken() {
         return term.map(LeaseTerm::token)
                 .orElseThrow(
                         () ->
@@ -171,37 +173,37 @@ public final class LeaseHolder<R> {
 
     private CompletionStage<Outcome<R>> send(LeaseCommand command, Duration within) {
         long sentNanos = nanoClock.getAsLong();
-        CompletableFuture<Outcome<R>> heard = new CompletableFuture<>();
+        CompletableFuture<Outcome<R>> result = new CompletableFuture<>();
         submit.apply(command, within)
                 .whenComplete(
                         (outcome, failure) -> {
                             if (failure != null) {
-                                heard.completeExceptionally(failure);
+                                result.completeExceptionally(failure);
                                 return;
                             }
-                            hear(command, sentNanos, outcome);
-                            heard.complete(outcome);
+                            onOutcome(command, sentNanos, outcome);
+                            result.complete(outcome);
                         });
-        return heard;
+        return result;
     }
 
-    private void hear(LeaseCommand command, long sentNanos, Outcome<R> outcome) {
+    private void onOutcome(LeaseCommand command, long sentNanos, Outcome<R> outcome) {
         if (!(outcome instanceof Done<R> done)) return;
-        if (done.result() instanceof Granted granted) take(LeaseTerm.of(sentNanos, granted));
+        if (done.result() instanceof Granted granted) onGranted(LeaseTerm.of(sentNanos, granted));
         else if (done.result() instanceof Fenced && command instanceof Renew renew) {
-            giveUp(renew.token());
+            abandon(renew.token());
         }
     }
 
-    private synchronized void take(LeaseTerm granted) {
-        if (granted.token().compareTo(givenUp) <= 0) return;
+    private synchronized void onGranted(LeaseTerm granted) {
+        if (granted.token().compareTo(abandonedUpTo) <= 0) return;
         Optional<LeaseTerm> same = term.filter(t -> t.token().equals(granted.token()));
         boolean older = term.filter(t -> t.token().compareTo(granted.token()) > 0).isPresent();
         if (!older) term = Optional.of(same.map(granted::longer).orElse(granted));
     }
 
-    private synchronized void giveUp(EntryId token) {
-        if (token.compareTo(givenUp) > 0) givenUp = token;
+    private synchronized void abandon(EntryId token) {
+        if (token.compareTo(abandonedUpTo) > 0) abandonedUpTo = token;
         term = term.filter(t -> t.token().compareTo(token) > 0);
     }
 }

@@ -23,11 +23,11 @@ public record LeaseListing(List<Item> items, boolean more) implements SuiteReply
     public record Item(String name, String holder, EntryId token, long expiresInMillis) {}
 
     static LeaseListing of(TreePMap<String, Lease> leases, long nowMillis, ListLeases q) {
-        boolean goesOn = q.after().compareTo(q.prefix()) >= 0;
-        var behind = goesOn ? leases.tailMap(q.after(), false) : leases.tailMap(q.prefix(), true);
+        boolean resumes = q.after().compareTo(q.prefix()) >= 0;
+        var tail = resumes ? leases.tailMap(q.after(), false) : leases.tailMap(q.prefix(), true);
         List<Item> items = new ArrayList<>();
         int chars = 0;
-        for (Map.Entry<String, Lease> e : behind.entrySet()) {
+        for (Map.Entry<String, Lease> e : tail.entrySet()) {
             if (!e.getKey().startsWith(q.prefix())) break;
             Lease lease = e.getValue();
             if (lease.isExpired(nowMillis)) continue;

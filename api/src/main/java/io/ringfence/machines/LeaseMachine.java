@@ -64,16 +64,16 @@ final class LeaseMachine
         if (before != null && !before.isExpired(now) && !before.holder().equals(c.holder())) {
             return new Applied<>(state, new Held(before.holder(), before.expiresInMillis(now)));
         }
-        TreePMap<String, Lease> room = before == null ? withRoom(state, now) : state;
-        if (before == null && room.size() >= WriterLease.LEASES_MAX) {
-            return new Applied<>(room, new Full(WriterLease.LEASES_MAX));
+        TreePMap<String, Lease> pruned = before == null ? evictIfFull(state, now) : state;
+        if (before == null && pruned.size() >= WriterLease.LEASES_MAX) {
+            return new Applied<>(pruned, new Full(WriterLease.LEASES_MAX));
         }
         Lease lease = Lease.granted(c.holder(), context.entryId(), c.ttlMillis(), now);
-        return new Applied<>(room.plus(c.name(), lease), granted(lease, now));
+        return new Applied<>(pruned.plus(c.name(), lease), granted(lease, now));
     }
 
     /** Evicts expired leases once the limit is reached. Their tokens stay invalid. */
-    private static TreePMap<String, Lease> withRoom(TreePMap<String, Lease> state, long now) {
+    private static TreePMap<String, Lease> evictIfFull(TreePMap<String, Lease> state, long now) {
         if (state.size() < WriterLease.LEASES_MAX) return state;
         TreeMap<String, Lease> held = new TreeMap<>();
         for (Map.Entry<String, Lease> e : state.entrySet()) {

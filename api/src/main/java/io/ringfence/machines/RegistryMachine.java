@@ -89,12 +89,12 @@ final class RegistryMachine<S extends Map<String, Value>>
     @Override
     public Function<RegistryReply, Optional<RegistryReply>> watched(RegistryCommand query) {
         Predicate<String> wanted = wanted(query);
-        return told -> {
-            if (told instanceof Changed c) {
-                return Optional.of(told).filter(t -> wanted.test(c.key()));
+        return change -> {
+            if (change instanceof Changed c) {
+                return Optional.of(change).filter(t -> wanted.test(c.key()));
             }
             return RegistryReply.together(
-                    RegistryReply.changes(told).stream()
+                    RegistryReply.changes(change).stream()
                             .filter(c -> wanted.test(c.key()))
                             .toList());
         };
@@ -145,12 +145,12 @@ final class RegistryMachine<S extends Map<String, Value>>
     }
 
     private Listing list(S state, ListKeys q) {
-        boolean goesOn = q.after().compareTo(q.prefix()) >= 0;
-        var behind =
-                goesOn ? keys.from(state, q.after(), false) : keys.from(state, q.prefix(), true);
+        boolean resumes = q.after().compareTo(q.prefix()) >= 0;
+        var tail =
+                resumes ? keys.from(state, q.after(), false) : keys.from(state, q.prefix(), true);
         List<Item> items = new ArrayList<>();
         int chars = 0;
-        for (Map.Entry<String, Value> e : behind) {
+        for (Map.Entry<String, Value> e : tail) {
             if (!e.getKey().startsWith(q.prefix())) break;
             chars += e.getKey().length();
             if (items.size() == q.limit() || chars > LISTING_CHARS_MAX) {

@@ -66,10 +66,10 @@ public sealed interface RegistryReply extends SuiteReply {
      *
      * @throws IllegalArgumentException if the reply is not a change
      */
-    static List<Changed> changes(SuiteReply told) {
-        if (told instanceof Changed change) return List.of(change);
-        if (told instanceof ChangedTogether several) return several.changes();
-        throw new IllegalArgumentException("no watch of a registry is told " + told);
+    static List<Changed> changes(SuiteReply reply) {
+        if (reply instanceof Changed change) return List.of(change);
+        if (reply instanceof ChangedTogether several) return several.changes();
+        throw new IllegalArgumentException("no watch of a registry is told " + reply);
     }
 
     /** A key in a listing; {@code bytes} is the size of its value. */

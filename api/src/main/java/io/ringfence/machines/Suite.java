@@ -96,21 +96,21 @@ public final class Suite {
      * Returns the same state machine with an observer, which receives each new state of a local
      * replica.
      *
-     * @param seen called by the replica's threads; must not block
+     * @param observer called by the replica's threads; must not block
      */
-    public static StateMachine<State, SuiteCommand, SuiteReply> seenBy(Consumer<State> seen) {
-        return new SuiteMachine((state, timeMillis) -> seen.accept(state));
+    public static StateMachine<State, SuiteCommand, SuiteReply> seenBy(Consumer<State> observer) {
+        return new SuiteMachine((state, timeMillis) -> observer.accept(state));
     }
 
     /**
      * Like {@link #seenBy}, but the observer also receives the replicated time of each state, or 0
      * for a state from a snapshot.
      *
-     * @param seen called by the replica's threads; must not block
+     * @param observer called by the replica's threads; must not block
      */
     public static StateMachine<State, SuiteCommand, SuiteReply> seenAt(
-            ObjLongConsumer<State> seen) {
-        return new SuiteMachine(seen);
+            ObjLongConsumer<State> observer) {
+        return new SuiteMachine(observer);
     }
 
     /** Whether the argument is this state machine, with or without an observer. */

@@ -21,7 +21,7 @@ final class SuiteCodec implements Codec<SuiteCommand, SuiteReply> {
 
     private final Codec<RegistryCommand, RegistryReply> registry = Registry.codec();
 
-    static boolean isOfRegistry(byte[] bytes) {
+    static boolean isRegistryMessage(byte[] bytes) {
         // A one-byte tag has a field number from 1 to 15.
         if (bytes.length > 0 && bytes[0] >= 8) return true;
         try {
@@ -60,7 +60,7 @@ final class SuiteCodec implements Codec<SuiteCommand, SuiteReply> {
 
     @Override
     public SuiteCommand decodeCommand(byte[] bytes) {
-        if (isOfRegistry(bytes)) return registry.decodeCommand(bytes);
+        if (isRegistryMessage(bytes)) return registry.decodeCommand(bytes);
         SuiteProto.Command in;
         try {
             in = SuiteProto.Command.parseFrom(bytes);
@@ -97,7 +97,7 @@ final class SuiteCodec implements Codec<SuiteCommand, SuiteReply> {
 
     @Override
     public SuiteReply decodeReply(byte[] bytes) {
-        if (isOfRegistry(bytes)) return registry.decodeReply(bytes);
+        if (isRegistryMessage(bytes)) return registry.decodeReply(bytes);
         SuiteProto.Reply in;
         try {
             in = SuiteProto.Reply.parseFrom(bytes);

@@ -39,13 +39,13 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
                     EphemeralKeys.NONE,
                     false);
 
-    private final ObjLongConsumer<State> seen;
+    private final ObjLongConsumer<State> observer;
     private final SnapshotCodec<State> snapshots;
 
     /** The observer receives each state on the replica's threads, and must not block. */
-    SuiteMachine(ObjLongConsumer<State> seen) {
-        this.seen = seen;
-        this.snapshots = new SuiteSnapshots(state -> seen.accept(state, 0));
+    SuiteMachine(ObjLongConsumer<State> observer) {
+        this.observer = observer;
+        this.snapshots = new SuiteSnapshots(state -> observer.accept(state, 0));
     }
 
     @Override
@@ -68,7 +68,7 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
     public Applied<State, SuiteReply> apply(State state, Context context, SuiteCommand command) {
         State now = EphemeralKeys.expire(state, context.timeMillis());
         Applied<State, SuiteReply> after = applyNow(now, context, command);
-        seen.accept(after.state(), context.timeMillis());
+        observer.accept(after.state(), context.timeMillis());
         return after;
     }
 
@@ -103,8 +103,9 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
 
     private static Applied<State, SuiteReply> apply(State state, Context context, LeaseCommand c) {
         var after = WriterLease.machine().apply(state.leases(), context, c);
-        State followed = state.withLeases(after.state());
-        return new Applied<>(EphemeralKeys.follow(state, followed, c.name()), after.reply());
+        State updated = state.withLeases(after.state());
+        return new Applied<>(
+                EphemeralKeys.afterLeaseCommand(state, updated, c.name()), after.reply());
     }
 
     private static Applied<State, SuiteReply> apply(State state, Context context, PutEphemeral c) {
@@ -158,7 +159,7 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
         Set<String> gone = EphemeralKeys.expired(before, context.timeMillis());
         if (command instanceof LeaseCommand c) {
             gone = new LinkedHashSet<>(gone);
-            gone.addAll(EphemeralKeys.ended(before, applied.state(), c.name()));
+            gone.addAll(EphemeralKeys.removedKeys(before, applied.state(), c.name()));
         }
         if (gone.isEmpty()) return written.map(change -> change);
         List<Changed> changes = new ArrayList<>();
@@ -192,6 +193,6 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
             throw new IllegalArgumentException("only keys of the registry can be watched");
         }
         Function<RegistryReply, Optional<RegistryReply>> ofRegistry = REGISTRY.watched(q);
-        return change -> ofRegistry.apply((RegistryReply) change).map(told -> told);
+        return change -> ofRegistry.apply((RegistryReply) change).map(filtered -> filtered);
     }
 }

@@ -20,10 +20,10 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
             SuiteProto.Kept.newBuilder().setTransacts(true).build().toByteArray();
 
     /** Receives each restored state. */
-    private final Consumer<Suite.State> seen;
+    private final Consumer<Suite.State> observer;
 
-    SuiteSnapshots(Consumer<Suite.State> seen) {
-        this.seen = seen;
+    SuiteSnapshots(Consumer<Suite.State> observer) {
+        this.observer = observer;
     }
 
     @Override
@@ -85,7 +85,7 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
         boolean transacts = false;
         while (records.hasNext()) {
             byte[] record = records.next();
-            if (SuiteCodec.isOfRegistry(record)) {
+            if (SuiteCodec.isRegistryMessage(record)) {
                 RegistrySnapshots.add(registry, record);
                 continue;
             }
@@ -99,7 +99,7 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
             else throw new IllegalArgumentException("a record that this version does not know");
         }
         KeyTree keys = registry.build();
-        requireBoth(ephemeral, keys, leases);
+        requireKeysAndLeasesExist(ephemeral, keys, leases);
         Suite.State state =
                 new Suite.State(
                         keys,
@@ -107,7 +107,7 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
                         nextTimestamp,
                         EphemeralKeys.of(ephemeral),
                         transacts);
-        seen.accept(state);
+        observer.accept(state);
         return state;
     }
 
@@ -127,11 +127,11 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
             check.value("the use of transactions", true, r -> kept(r).getTransacts());
         }
         check.end();
-        requireBoth(state.ephemeral().all(), state.keys(), state.leases());
+        requireKeysAndLeasesExist(state.ephemeral().all(), state.keys(), state.leases());
     }
 
     private static Map.Entry<String, Value> key(byte[] record) {
-        if (SuiteCodec.isOfRegistry(record)) return RegistrySnapshots.entry(record);
+        if (SuiteCodec.isRegistryMessage(record)) return RegistrySnapshots.entry(record);
         throw new IllegalArgumentException("the record of a key is missing");
     }
 
@@ -140,7 +140,7 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
         return Map.entry(kept.getEphemeral().getKey(), kept.getEphemeral().getLease());
     }
 
-    private static void requireBoth(
+    private static void requireKeysAndLeasesExist(
             Map<String, String> ephemeral, Map<String, Value> registry, Map<String, Lease> leases) {
         if (!registry.keySet().containsAll(ephemeral.keySet())
                 || !leases.keySet().containsAll(ephemeral.values())) {

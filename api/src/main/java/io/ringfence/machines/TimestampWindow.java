@@ -34,11 +34,11 @@ record TimestampWindow(long next, long end, long aheadMicros)
         long after = Math.addExact(first, take.count());
         if (state != end || after > end) {
             long from = Math.max(state, now);
-            long missing = filled(Math.addExact(from, take.count()), now) - from;
+            long missing = fullWindowEnd(Math.addExact(from, take.count()), now) - from;
             return Optional.of(new Use<>(Optional.empty(), this, Optional.of(reserve(missing))));
         }
         // Refill once less than half is left, so that later requests need not wait.
-        long missing = filled(after, now) - end;
+        long missing = fullWindowEnd(after, now) - end;
         boolean due = missing > end - after;
         return Optional.of(
                 new Use<>(
@@ -48,7 +48,7 @@ record TimestampWindow(long next, long end, long aheadMicros)
     }
 
     /** The end of a full window that starts at {@code after}. */
-    private long filled(long after, long now) {
+    private long fullWindowEnd(long after, long now) {
         return Math.max(Math.addExact(now, aheadMicros), Math.addExact(after, SPARE));
     }
 

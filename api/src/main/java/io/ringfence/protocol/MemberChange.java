@@ -13,21 +13,21 @@ public sealed interface MemberChange {
     /** These replicas receive the log from now on, and do not vote. */
     record Add(SortedSet<ReplicaId> replicas) implements MemberChange {
         public Add {
-            replicas = some(replicas);
+            replicas = nonEmpty(replicas);
         }
     }
 
     /** These learners become voters as soon as they have caught up. */
     record Promote(SortedSet<ReplicaId> replicas) implements MemberChange {
         public Promote {
-            replicas = some(replicas);
+            replicas = nonEmpty(replicas);
         }
     }
 
     /** These voters and learners leave the group. */
     record Remove(SortedSet<ReplicaId> replicas) implements MemberChange {
         public Remove {
-            replicas = some(replicas);
+            replicas = nonEmpty(replicas);
         }
     }
 
@@ -63,9 +63,9 @@ public sealed interface MemberChange {
         return new TreeSet<>(List.of(replicas).stream().map(ReplicaId::of).toList());
     }
 
-    private static SortedSet<ReplicaId> some(SortedSet<ReplicaId> replicas) {
+    private static SortedSet<ReplicaId> nonEmpty(SortedSet<ReplicaId> replicas) {
         if (replicas.isEmpty())
-            throw new IllegalArgumentException("a membership change needs at least one replica");
+            { throw new IllegalArgumentException("a membership change needs at least one replica"); }
         return Collections.unmodifiableSortedSet(new TreeSet<>(replicas));
     }
 }

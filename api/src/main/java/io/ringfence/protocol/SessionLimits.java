@@ -10,7 +10,7 @@ package io.ringfence.protocol;
  * @param replyBytesMax the size of the stored replies above which no further command is executed
  */
 public record SessionLimits(long ttlMillis, int sessionsMax, int repliesMax, long replyBytesMax) {
-    private static final int SILENT_PART = 60;
+    private static final int IDLE_DIVISOR = 60;
 
     public SessionLimits {
         boolean least = ttlMillis > 0 && sessionsMax > 0 && repliesMax > 0 && replyBytesMax > 0;
@@ -31,6 +31,6 @@ public record SessionLimits(long ttlMillis, int sessionsMax, int repliesMax, lon
 
     /** The idle time after which a session may be evicted at the session limit. */
     public long silentMillis() {
-        return Math.max(1, ttlMillis / SILENT_PART);
+        return Math.max(1, ttlMillis / IDLE_DIVISOR);
     }
 }

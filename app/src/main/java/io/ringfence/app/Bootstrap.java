@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
 final class Bootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration ANSWER = Duration.ofSeconds(1);
-    private static final Set<String> ANY = Set.of("0.0.0.0", "::", "[::]");
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Set<String> WILDCARD_HOSTS = Set.of("0.0.0.0", "::", "[::]");
     private static final String SERVICE = "ringfence";
     private static final String DISCOVERY =
             "akka.management.cluster.bootstrap.contact-point-discovery.";
@@ -86,7 +86,8 @@ final class Bootstrap {
 
     /** This node's HTTP address, with the cluster host in place of a wildcard address. */
     static HostPort ownContactPoint(HttpAddress http, HostPort cluster) {
-        return new HostPort(ANY.contains(http.host()) ? cluster.host() : http.host(), http.port());
+        return new HostPort(
+                WILDCARD_HOSTS.contains(http.host()) ? cluster.host() : http.host(), http.port());
     }
 
     /** The Akka settings for Cluster Bootstrap; empty for a node with seeds. */
@@ -106,7 +107,7 @@ final class Bootstrap {
                         DISCOVERY + "service-name",
                         SERVICE,
                         DISCOVERY + "required-contact-point-nr",
-                        settings.founders(),
+                        settings.bootstrapQuorum(),
                         "akka.management.http.hostname",
                         own.host(),
                         "akka.management.http.port",
@@ -123,12 +124,12 @@ final class Bootstrap {
     }
 
     /** Starts discovery, and returns the handler for other nodes' probes. Called once. */
-    Peers begin() {
+    Peers startDiscovery() {
         LOG.info(
                 "looking for the cluster at {}; if there is none, {} of these nodes will bootstrap"
                         + " it",
                 settings.contactPoints(),
-                settings.founders());
+                settings.bootstrapQuorum());
         HttpsConnectionContext tls = ConnectionContext.httpsClient(this::engine);
         Http.get(system).setDefaultClientHttpsContext(tls);
         Route routes =
@@ -139,10 +140,10 @@ final class Bootstrap {
                                                 ? s.withHttpsConnectionContext(tls)
                                                 : s);
         ClusterBootstrap.get(Adapter.toClassic(system)).start();
-        return () -> ask(routes).thenCompose(this::json);
+        return () -> probeSelf(routes).thenCompose(this::json);
     }
 
-    private CompletionStage<HttpResponse> ask(Route routes) {
+    private CompletionStage<HttpResponse> probeSelf(Route routes) {
         try {
             return routes.handler(system).apply(HttpRequest.GET(Peers.PATH));
         } catch (Exception e) {
@@ -151,13 +152,13 @@ final class Bootstrap {
     }
 
     private CompletionStage<Optional<byte[]>> json(HttpResponse response) {
-        boolean told = response.status().isSuccess();
+        boolean succeeded = response.status().isSuccess();
         return response.entity()
-                .toStrict(ANSWER.toMillis(), system)
+                .toStrict(RESPONSE_TIMEOUT.toMillis(), system)
                 .thenApply(
-                        whole ->
-                                told
-                                        ? Optional.of(whole.getData().toArray())
+                        entity ->
+                                succeeded
+                                        ? Optional.of(entity.getData().toArray())
                                         : Optional.<byte[]>empty());
     }
 
@@ -175,9 +176,9 @@ final class Bootstrap {
 
     /** The Artery addresses of the nodes whose contact points respond. Blocks. */
     List<HostPort> nodes() {
-        List<CompletableFuture<Optional<HostPort>>> asked =
+        List<CompletableFuture<Optional<HostPort>>> probes =
                 settings.contactPoints().stream().map(this::nodeAt).toList();
-        return asked.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
+        return probes.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
     }
 
     /** Empty if the contact point does not respond, or its response is invalid. */
@@ -185,23 +186,22 @@ final class Bootstrap {
         HttpRequest request = HttpRequest.create(scheme + "://" + contactPoint + Peers.PATH);
         return Http.get(system)
                 .singleRequest(request)
-                .thenCompose(r -> r.entity().toStrict(ANSWER.toMillis(), system))
+                .thenCompose(r -> r.entity().toStrict(RESPONSE_TIMEOUT.toMillis(), system))
                 .thenApply(entity -> node(entity.getData().utf8String()))
                 .toCompletableFuture()
-                .orTimeout(ANSWER.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> Optional.empty());
     }
 
-    private static Optional<HostPort> node(String answer) {
+    private static Optional<HostPort> node(String body) {
         try {
             Address node =
                     AddressFromURIString.parse(
-                            JSON.readTree(answer).required("selfNode").textValue());
+                            JSON.readTree(body).required("selfNode").textValue());
             return Optional.of(
                     new HostPort(node.getHost().orElseThrow(), node.getPort().orElseThrow()));
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(
-                    "invalid response from a contact point: " + answer, e);
+            throw new IllegalArgumentException("invalid response from a contact point: " + body, e);
         }
     }
 }

@@ -16,7 +16,7 @@ final class ClusterTls {
      *
      * @throws io.ringfence.http.tls.TlsException if no node could connect with these certificates
      */
-    static boolean checked(Config config) {
+    static boolean validateAndIsEnabled(Config config) {
         Config artery = config.getConfig("akka.remote.artery");
         if (!artery.getString("transport").equals("tls-tcp")) return false;
         if (artery.getString("ssl.ssl-engine-provider").equals(PROVIDER)) {

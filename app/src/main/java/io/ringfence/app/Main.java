@@ -9,11 +9,11 @@ import java.util.Set;
 public final class Main {
 
     /** How long the JVM caches successful and failed DNS lookups, in seconds. */
-    private static final Map<String, String> NAMES =
+    private static final Map<String, String> DNS_CACHE_SECONDS =
             Map.of("networkaddress.cache.ttl", "3", "networkaddress.cache.negative.ttl", "1");
 
     /** The JDK's default for failed lookups. */
-    private static final String USUAL = "10";
+    private static final String JDK_NEGATIVE_TTL = "10";
 
     /** Commands that scripts call often. They log nothing, and Logback starts slowly. */
     private static final Set<String> WITHOUT_LOG =
@@ -27,16 +27,17 @@ public final class Main {
             System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
             System.setProperty("slf4j.internal.verbosity", "WARN");
         }
-        rememberNamesBriefly();
+        shortenDnsCache();
         System.exit(Execution.runProcess(args));
     }
 
     /** A node may restart at another IP address. A value that an operator set is kept. */
-    private static void rememberNamesBriefly() {
-        NAMES.forEach(
+    private static void shortenDnsCache() {
+        DNS_CACHE_SECONDS.forEach(
                 (name, seconds) -> {
                     String set = Security.getProperty(name);
-                    if (set == null || set.equals(USUAL)) Security.setProperty(name, seconds);
+                    if (set == null || set.equals(JDK_NEGATIVE_TTL))
+                        { Security.setProperty(name, seconds); }
                 });
     }
 }

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /** A node in the foreground: its data directory, its database, HTTP, and {@link NodeRuntime}. */
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-    private static final Duration ADDRESS_LIMIT = Duration.ofSeconds(10);
-    private static final Duration ADDRESS_PAUSE = Duration.ofMillis(250);
+    private static final Duration BIND_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration BIND_RETRY_INTERVAL = Duration.ofMillis(250);
 
     private final NodeSettings settings;
     private final Config config;
@@ -49,11 +49,11 @@ public final class Node {
      * @throws io.ringfence.http.HttpException when the HTTP server cannot start
      */
     public int run() throws InterruptedException {
-        ShutdownSequence shutdown = ShutdownSequence.onSignal(Thread.currentThread());
+        ShutdownSequence shutdown = ShutdownSequence.withHook(Thread.currentThread());
         try {
             return run(shutdown);
         } catch (InterruptedException e) {
-            if (!shutdown.asked()) throw e;
+            if (!shutdown.requested()) throw e;
             // A database that was being started would keep running.
             if (settings.database().isEmpty()) {
                 EmbeddedPostgres.stopLeftover(settings.dataDirectory());
@@ -68,7 +68,8 @@ public final class Node {
     private int run(ShutdownSequence shutdown) throws InterruptedException {
         ReplicaId replica = settings.replica();
         Config cluster = RingfenceConfig.load(settings.overrides(settings.seeds()));
-        SecurityWarnings.warnings(settings, ClusterTls.checked(cluster)).forEach(LOG::warn);
+        SecurityWarnings.warnings(settings, ClusterTls.validateAndIsEnabled(cluster))
+                .forEach(LOG::warn);
         HttpListening listening = listening();
         try (DataDirectory directory =
                         DataDirectory.open(settings.dataDirectory(), NodeSettings.GROUP, replica);
@@ -92,9 +93,9 @@ public final class Node {
                 NodeRuntime runtime =
                         new NodeRuntime(settings.place(), database, shutdown, program);
                 runtime.startInOrder();
-                boolean inOrder = runtime.run();
+                boolean cleanExit = runtime.run();
                 live.goesDown("the node is stopping");
-                return inOrder ? 0 : 1;
+                return cleanExit ? 0 : 1;
             }
         }
     }
@@ -118,14 +119,14 @@ public final class Node {
      */
     private static void awaitFree(String host, int port, ShutdownSequence shutdown)
             throws InterruptedException {
-        long limitNanos = System.nanoTime() + ADDRESS_LIMIT.toNanos();
-        Optional<IOException> failure = whyNotFree(host, port);
+        long limitNanos = System.nanoTime() + BIND_TIMEOUT.toNanos();
+        Optional<IOException> failure = tryBind(host, port);
         if (failure.isPresent()) {
             LOG.warn(
                     "cannot listen at {} yet: {}; trying for {} s",
                     host + ":" + port,
                     failure.get().getMessage(),
-                    ADDRESS_LIMIT.toSeconds());
+                    BIND_TIMEOUT.toSeconds());
         }
         while (failure.isPresent()) {
             if (System.nanoTime() - limitNanos >= 0) {
@@ -133,13 +134,13 @@ public final class Node {
                 throw new StartupException(
                         "cannot listen at %s:%d: %s".formatted(host, port, e.getMessage()), e);
             }
-            shutdown.pause(ADDRESS_PAUSE);
-            failure = whyNotFree(host, port);
+            shutdown.pause(BIND_RETRY_INTERVAL);
+            failure = tryBind(host, port);
         }
     }
 
     /** Resolves the host on each call, because its name may not resolve yet. */
-    private static Optional<IOException> whyNotFree(String host, int port) {
+    private static Optional<IOException> tryBind(String host, int port) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.bind(new InetSocketAddress(host, port));
             return Optional.empty();

@@ -76,7 +76,7 @@ public record NodeSettings(
                             + "; one that joins their group needs --join");
         }
         profile.ifPresent(NodeSettings::checkProfile);
-        int founders = founders(voters, contactPoints);
+        int quorum = bootstrapQuorum(voters, contactPoints);
         checkHost(cluster.host());
         seeds.forEach(seed -> checkHost(seed.host()));
         if (seeds.isEmpty() == contactPoints.isEmpty()) {
@@ -86,24 +86,27 @@ public record NodeSettings(
         if (!contactPoints.isEmpty()) {
             HostPort own = Bootstrap.ownContactPoint(http, cluster);
             if (Rosters.isReader(file)) Bootstrap.checkReader(contactPoints, own);
-            else Bootstrap.check(contactPoints, own, founders);
+            else Bootstrap.check(contactPoints, own, quorum);
         }
-        boolean alone = Rosters.isReader(file) && contactPoints.isEmpty();
-        seeds = alone ? NodePlace.othersThan(cluster.toString(), seeds) : List.copyOf(seeds);
+        boolean readerWithSeeds = Rosters.isReader(file) && contactPoints.isEmpty();
+        seeds =
+                readerWithSeeds
+                        ? NodePlace.othersThan(cluster.toString(), seeds)
+                        : List.copyOf(seeds);
     }
 
     /** How many contact points must respond before their nodes bootstrap a cluster. */
-    int founders() {
-        return founders(voters, contactPoints);
+    int bootstrapQuorum() {
+        return bootstrapQuorum(voters, contactPoints);
     }
 
-    private static int founders(List<String> voters, List<HostPort> contactPoints) {
+    private static int bootstrapQuorum(List<String> voters, List<HostPort> contactPoints) {
         return voters.isEmpty() ? contactPoints.size() / 2 + 1 : group(voters).roster().quorum();
     }
 
     /** Akka addresses are URIs, whose host cannot contain an underscore. */
     private static void checkHost(String host) {
-        if (isInUris(host)) return;
+        if (isValidUriHost(host)) return;
         throw new IllegalArgumentException(
                 "'"
                         + host
@@ -111,7 +114,7 @@ public record NodeSettings(
                         + " hyphens, and the last part begins with a letter");
     }
 
-    private static boolean isInUris(String host) {
+    private static boolean isValidUriHost(String host) {
         try {
             return new URI("akka", null, host, 1, null, null, null).getHost() != null;
         } catch (URISyntaxException e) {
@@ -142,8 +145,8 @@ public record NodeSettings(
         return Group.of(GROUP, Suite.machine()).withVoters(voters);
     }
 
-    private boolean founds(List<HostPort> inOrder) {
-        return inOrder.isEmpty() || inOrder.get(0).equals(cluster);
+    private boolean isFirstSeed(List<HostPort> orderedSeeds) {
+        return orderedSeeds.isEmpty() || orderedSeeds.get(0).equals(cluster);
     }
 
     /**
@@ -156,9 +159,9 @@ public record NodeSettings(
     /**
      * Settings of the actor system that override the reference configuration.
      *
-     * @param inOrder the seeds; only the first may bootstrap the cluster
+     * @param orderedSeeds the seeds; only the first may bootstrap the cluster
      */
-    Config overrides(List<HostPort> inOrder) {
+    Config overrides(List<HostPort> orderedSeeds) {
         Config ours =
                 ConfigFactory.parseMap(
                         Map.of(
@@ -170,7 +173,7 @@ public record NodeSettings(
                                 "akka.jvm-shutdown-hooks", "off",
                                 "ringfence.actor-system", "alone",
                                 "akka.cluster.seed-nodes",
-                                        inOrder.stream()
+                                        orderedSeeds.stream()
                                                 .map(s -> "akka://" + SYSTEM + "@" + s)
                                                 .toList()),
                         "the node's options");
@@ -181,7 +184,7 @@ public record NodeSettings(
                 .withFallback(bind.map(NodeSettings::listening).orElse(ConfigFactory.empty()))
                 .withFallback(Bootstrap.overrides(this))
                 .withFallback(file)
-                .withFallback(founds(inOrder) ? ConfigFactory.empty() : JOINING);
+                .withFallback(isFirstSeed(orderedSeeds) ? ConfigFactory.empty() : JOINING);
     }
 
     private static Config listening(HostPort bind) {

@@ -31,14 +31,13 @@ final class Restoration {
     static void write(
             Config config,
             Ownership ownership,
-            GroupReplica whose,
+            GroupReplica id,
             BackupHeader header,
             DataInputStream in,
             LongConsumer progress)
             throws IOException {
         ChunkedSnapshot snapshot = header.chunks();
-        try (ChunkStore store =
-                ChunkStores.of(config).open(whose.group(), whose.replica(), ownership)) {
+        try (ChunkStore store = ChunkStores.of(config).open(id.group(), id.replica(), ownership)) {
             long written = 0;
             for (int chunk = 0; chunk < snapshot.chunks(); chunk++) {
                 byte[] bytes = new byte[snapshot.sizeOf(chunk)];

@@ -34,19 +34,19 @@ final class ServedGroup implements NodeProgram {
     private final NodeSettings settings;
     private final LiveGroup live;
     private final NodeMetrics metrics;
-    private final Config shown;
+    private final Config statusSettings;
     private volatile Optional<Bootstrap> bootstrap = Optional.empty();
 
     ServedGroup(NodeSettings settings, LiveGroup live, NodeMetrics metrics, int httpPort) {
         this.settings = settings;
         this.live = live;
         this.metrics = metrics;
-        this.shown = StatusSettings.of(settings, httpPort);
+        this.statusSettings = StatusSettings.of(settings, httpPort);
     }
 
     @Override
     public Config settings(List<HostPort> seeds) {
-        return RingfenceConfig.load(shown.withFallback(settings.overrides(seeds)));
+        return RingfenceConfig.load(statusSettings.withFallback(settings.overrides(seeds)));
     }
 
     @Override
@@ -60,7 +60,7 @@ final class ServedGroup implements NodeProgram {
     }
 
     @Override
-    public void begin(ActorSystem<?> system) {
+    public void startGroups(ActorSystem<?> system) {
         bootstrap = Bootstrap.of(system, settings);
         KeyExpiry expiry = new KeyExpiry();
         GroupHandle<SuiteCommand, SuiteReply> handle =
@@ -69,22 +69,23 @@ final class ServedGroup implements NodeProgram {
                         .init(settings.group(expiry.machine()));
         metrics.counts(expiry::state);
         expiry.keep(system, handle);
-        tellWhoIsNeeded();
-        live.joins(handle, bootstrap.map(Bootstrap::begin));
-        ActorRef<ServingState> told =
-                system.systemActorOf(told(live, handle), "ringfence-serving", Props.empty());
-        handle.subscribeServing(told);
-        refuseOnceLeaving(system);
+        logAwaitedNodes();
+        live.joins(handle, bootstrap.map(Bootstrap::startDiscovery));
+        ActorRef<ServingState> listener =
+                system.systemActorOf(
+                        servingListener(live, handle), "ringfence-serving", Props.empty());
+        handle.subscribeServing(listener);
+        rejectOnceLeaving(system);
     }
 
     /** Logs that the node waits for others, which the operator may still have to start. */
-    private void tellWhoIsNeeded() {
-        List<HostPort> places =
+    private void logAwaitedNodes() {
+        List<HostPort> addresses =
                 settings.seeds().isEmpty() ? settings.contactPoints() : settings.seeds();
-        if (places.size() < 2) return;
+        if (addresses.size() < 2) return;
         LOG.info(
                 "waiting for a majority of the group's voters; looking for other nodes at {}",
-                places.stream().map(HostPort::toString).collect(Collectors.joining(", ")));
+                addresses.stream().map(HostPort::toString).collect(Collectors.joining(", ")));
     }
 
     /**
@@ -92,7 +93,8 @@ final class ServedGroup implements NodeProgram {
      * to serve, this node polls all replicas, so that its status page can show the last known state
      * of a replica that becomes unreachable later.
      */
-    private static Behavior<ServingState> told(LiveGroup live, GroupHandle<?, ?> handle) {
+    private static Behavior<ServingState> servingListener(
+            LiveGroup live, GroupHandle<?, ?> handle) {
         return Behaviors.receiveMessage(
                 serving -> {
                     LOG.info("{}", ServingText.of(serving));
@@ -106,7 +108,7 @@ final class ServedGroup implements NodeProgram {
      * Rejects new requests once the node is leaving, so that clients go to another node. Accepted
      * requests still complete. Later ones would reach stopping actors, and never get a response.
      */
-    private void refuseOnceLeaving(ActorSystem<?> system) {
+    private void rejectOnceLeaving(ActorSystem<?> system) {
         CoordinatedShutdown.get(system)
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeServiceUnbind(),

@@ -20,7 +20,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
-import io.ringfence.protocol.replica.FoundingAnew;
+import io.ringfence.protocol.replica.GroupRecovery;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
 public final class StoppedNode implements AutoCloseable {
     private final Hold hold;
     private final Database database;
-    private final GroupReplica whose;
+    private final GroupReplica id;
     private final Config config;
     private final StoppedReplica opened;
 
@@ -59,71 +59,72 @@ public final class StoppedNode implements AutoCloseable {
         }
     }
 
-    private StoppedNode(Hold hold, Database database, GroupReplica whose, Config config) {
+    private StoppedNode(Hold hold, Database database, GroupReplica id, Config config) {
         this.hold = hold;
         this.database = database;
-        this.whose = whose;
+        this.id = id;
         this.config = config;
-        this.opened = StoppedReplica.open(config, whose.group(), whose.replica());
+        this.opened = StoppedReplica.open(config, id.group(), id.replica());
     }
 
     /**
      * Opens an existing node, and creates nothing. Starts the embedded server if it is not running;
      * {@link #close} then stops it.
      *
-     * @param given empty for the embedded database
+     * @param external empty for the embedded database
      * @param file the operator's settings
      * @throws StartupException when a running process holds the directory or the database, when the
      *     directory does not belong to this replica, or when the database is unreachable or has no
      *     data of this replica
      */
     public static StoppedNode open(
-            GroupReplica whose, Path path, Optional<Database> given, Config file)
+            GroupReplica id, Path path, Optional<Database> external, Config file)
             throws InterruptedException {
         DataDirectory directory =
-                DataDirectory.reopen(path, whose.group(), whose.replica(), given.isEmpty());
-        return open(whose, directory, given, file, true);
+                DataDirectory.reopen(path, id.group(), id.replica(), external.isEmpty());
+        return open(id, directory, external, file, true);
     }
 
     /**
      * Creates the directory and the schema, as a node does at its first start.
      *
-     * @param given empty for the embedded database
+     * @param external empty for the embedded database
      * @param file the operator's settings
      * @throws StartupException when the replica already has data
      */
     public static StoppedNode create(
-            GroupReplica whose, Path path, Optional<Database> given, Config file)
+            GroupReplica id, Path path, Optional<Database> external, Config file)
             throws InterruptedException {
-        DataDirectory directory = DataDirectory.open(path, whose.group(), whose.replica());
-        if (given.isEmpty() && Files.exists(directory.postgres())) {
+        DataDirectory directory = DataDirectory.open(path, id.group(), id.replica());
+        if (external.isEmpty() && Files.exists(directory.postgres())) {
             directory.close();
             throw new StartupException(path + " has data already: name an empty directory");
         }
-        return open(whose, directory, given, file, false);
+        return open(id, directory, external, file, false);
     }
 
     private static StoppedNode open(
-            GroupReplica whose,
+            GroupReplica id,
             DataDirectory directory,
-            Optional<Database> given,
+            Optional<Database> external,
             Config file,
             boolean hasRows)
             throws InterruptedException {
-        Hold hold = hold(whose, directory, given, ConfigFactory.load(file));
+        Hold hold = hold(id, directory, external, ConfigFactory.load(file));
         try {
             Database database =
-                    given.orElseGet(hold.embedded().map(BorrowedPostgres::database)::get);
+                    external.orElseGet(hold.embedded().map(BorrowedPostgres::database)::get);
             if (!hasRows) Schema.prepare(database);
-            requireRows(database, whose, hasRows);
+            requireRows(database, id, hasRows);
             StoreRecord store = new StoreRecord(directory.path(), directory.postgres());
             // A restore records the store that the operator named, in place of an earlier one.
-            if (!hasRows) given.ifPresentOrElse(store::record, store::recordEmbedded);
-            else if (given.isEmpty()) store.checkEmbedded();
-            else store.check(database, List.of(whose.persistenceId()));
+            if (!hasRows) external.ifPresentOrElse(store::record, store::recordEmbedded);
+            else if (external.isEmpty()) store.checkEmbedded();
+            else store.check(database, List.of(id.persistenceId()));
             Config config =
-                    Journal.configure(alone(whose, file), database, whose.group(), whose.replica());
-            return new StoppedNode(hold, database, whose, config);
+                    Journal.configure(
+                            standaloneConfig(id, file), database, id.group(), id.replica());
+            return new StoppedNode(hold, database, id, config);
         } catch (RuntimeException e) {
             hold.close();
             throw e;
@@ -131,15 +132,15 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     private static Hold hold(
-            GroupReplica whose, DataDirectory directory, Optional<Database> given, Config all)
+            GroupReplica id, DataDirectory directory, Optional<Database> external, Config all)
             throws InterruptedException {
         try {
-            if (given.isEmpty()) {
+            if (external.isEmpty()) {
                 Optional<BorrowedPostgres> own =
                         Optional.of(BorrowedPostgres.start(directory, all));
                 return new Hold(directory, own, Optional.empty());
             }
-            SessionLock lock = SessionLock.take(given.get(), all, whose.group(), whose.replica());
+            SessionLock lock = SessionLock.take(external.get(), all, id.group(), id.replica());
             return new Hold(directory, Optional.empty(), Optional.of(lock));
         } catch (RuntimeException | InterruptedException e) {
             directory.close();
@@ -147,24 +148,25 @@ public final class StoppedNode implements AutoCloseable {
         }
     }
 
-    private static Config alone(GroupReplica whose, Config file) {
+    private static Config standaloneConfig(GroupReplica id, Config file) {
         Config overrides =
                 ConfigFactory.parseMap(
                         Map.of(
-                                "ringfence.replica", whose.replica().name(),
+                                "ringfence.replica", id.replica().name(),
                                 "akka.actor.provider", "local",
                                 "akka.coordinated-shutdown.run-by-jvm-shutdown-hook", "off"),
                         "a replica alone");
         return RingfenceConfig.load(overrides.withFallback(file));
     }
 
-    private static void requireRows(Database database, GroupReplica whose, boolean wanted) {
+    private static void requireRows(Database database, GroupReplica id, boolean wanted) {
         try (JournalInspection inspection = JournalInspection.of(database)) {
             List<String> all = inspection.persistenceIds();
-            if (all.contains(whose.persistenceId()) == wanted) return;
-            String what = "replica '%s' of group '%s'".formatted(whose.replica(), whose.group());
+            if (all.contains(id.persistenceId()) == wanted) return;
+            String what = "replica '%s' of group '%s'".formatted(id.replica(), id.group());
             if (!wanted) throw new StartupException(database + " already has data of " + what);
-            String others = all.stream().map(StoppedNode::named).collect(Collectors.joining(", "));
+            String others =
+                    all.stream().map(StoppedNode::describe).collect(Collectors.joining(", "));
             throw new StartupException(
                     database
                             + " has no data of "
@@ -176,7 +178,7 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /** See {@link Journal#persistenceId}. */
-    private static String named(String persistenceId) {
+    private static String describe(String persistenceId) {
         String[] parts = persistenceId.split("\\|");
         return parts.length == 3
                 ? "'%s' of group '%s'".formatted(parts[2], parts[1])
@@ -194,7 +196,7 @@ public final class StoppedNode implements AutoCloseable {
         } catch (CompletionException e) {
             throw new StartupException(
                     "the journal of replica "
-                            + whose.replica()
+                            + id.replica()
                             + " cannot be read: "
                             + e.getCause().getMessage(),
                     e);
@@ -205,16 +207,16 @@ public final class StoppedNode implements AutoCloseable {
     public Optional<String> flaw() {
         List<EntryId> named = state().snapshots().ids().stream().map(SnapshotId::at).toList();
         if (named.isEmpty()) return Optional.empty();
-        boolean[] whole = {false};
+        boolean[] intact = {false};
         try (JournalInspection inspection = JournalInspection.of(database)) {
             inspection.chunks(
-                    whose.persistenceId(),
+                    id.persistenceId(),
                     found ->
-                            whole[0] |=
+                            intact[0] |=
                                     named.contains(found.entryId())
                                             && found.verdict() == Verdict.WHOLE);
         }
-        if (whole[0]) return Optional.empty();
+        if (intact[0]) return Optional.empty();
         String all = named.stream().map(EntryId::toString).collect(Collectors.joining(" and "));
         return Optional.of("its snapshot at " + all + " is missing or damaged");
     }
@@ -241,11 +243,11 @@ public final class StoppedNode implements AutoCloseable {
     public void restore(BackupHeader saved, DataInputStream in, LongConsumer progress)
             throws IOException {
         state();
-        Snapshot begun = FoundingAnew.begun(saved.snapshot(), System.currentTimeMillis());
-        BackupHeader header = new BackupHeader(saved.group(), saved.founding(), begun);
+        Snapshot initial = GroupRecovery.asFirstEntry(saved.snapshot(), System.currentTimeMillis());
+        BackupHeader header = new BackupHeader(saved.group(), saved.founding(), initial);
         Ownership ownership = hold.lock().<Ownership>map(l -> l).orElse(Ownership.BY_DIRECTORY);
         try {
-            Restoration.write(config, ownership, whose, header, in, progress);
+            Restoration.write(config, ownership, id, header, in, progress);
         } catch (StartupException e) {
             String path = hold.directory().path().toString();
             throw new StartupException(

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class BootstrapTest {
     private static final String HERE = "127.0.0.1";
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final List<String> VOTERS = List.of("r1", "r2", "r3");
 
     private static final Config FILE =
@@ -80,7 +80,8 @@ class BootstrapTest {
             implements AutoCloseable {
         private void begin() {
             live.joins(
-                    Ringfence.get(system).init(settings.group()), Optional.of(bootstrap.begin()));
+                    Ringfence.get(system).init(settings.group()),
+                    Optional.of(bootstrap.startDiscovery()));
         }
 
         private List<Member> members() {
@@ -163,7 +164,7 @@ class BootstrapTest {
         if (protection.own().isEmpty()) return plain;
         PemFiles own = protection.own().get();
         return plain.withToken(protection.token().orElseThrow())
-                .withTls(ServerTls.read(own, protection.clientAuthority(), PATIENCE));
+                .withTls(ServerTls.read(own, protection.clientAuthority(), TIMEOUT));
     }
 
     /** Waits until the running nodes, and no others, form one cluster. */
@@ -171,7 +172,7 @@ class BootstrapTest {
         Running any = running.values().iterator().next();
         TestProbe.create(any.system())
                 .awaitAssert(
-                        PATIENCE,
+                        TIMEOUT,
                         () -> {
                             for (Running node : running.values()) {
                                 assertThat(node.members())
@@ -187,8 +188,7 @@ class BootstrapTest {
         Running node = running.get(replica);
         TestProbe.create(node.system())
                 .awaitAssert(
-                        PATIENCE,
-                        () -> assertThat(node.bootstrap().nodes()).containsExactly(nodes));
+                        TIMEOUT, () -> assertThat(node.bootstrap().nodes()).containsExactly(nodes));
     }
 
     @Test
@@ -214,10 +214,10 @@ class BootstrapTest {
         Cluster cluster = Cluster.get(alone.system());
         cluster.manager().tell(Join.create(cluster.selfMember().address()));
         TestProbe<?> probe = TestProbe.create(alone.system());
-        probe.awaitAssert(PATIENCE, () -> assertThat(alone.members()).hasSize(1));
+        probe.awaitAssert(TIMEOUT, () -> assertThat(alone.members()).hasSize(1));
         alone.begin();
         assertThat(alone.members()).hasSize(1);
-        probe.awaitAssert(PATIENCE, () -> assertThat(isToBeLeft(alone)).isTrue());
+        probe.awaitAssert(TIMEOUT, () -> assertThat(isToBeLeft(alone)).isTrue());
         assertThat(isToBeLeft(running.get("r2"))).isFalse();
     }
 

@@ -40,17 +40,17 @@ public final class ClientSettings {
      */
     public static ClientSettings of(String... nodes) {
         if (nodes.length == 0)
-            throw new IllegalArgumentException("at least one node address is required");
+            { throw new IllegalArgumentException("at least one node address is required"); }
         List<URI> all = Stream.of(nodes).map(Nodes::address).toList();
         return new ClientSettings(all, Optional.empty(), Optional.empty(), TIMEOUT, true);
     }
 
     /** Sets the bearer token that the nodes require. */
-    public ClientSettings withToken(String word) {
-        if (!word.matches("[\\x21-\\x7e]+")) {
+    public ClientSettings withToken(String bearerToken) {
+        if (!bearerToken.matches("[\\x21-\\x7e]+")) {
             throw new IllegalArgumentException("a token is one word of visible ASCII characters");
         }
-        return new ClientSettings(nodes, Optional.of(word), tls, timeout, discovery);
+        return new ClientSettings(nodes, Optional.of(bearerToken), tls, timeout, discovery);
     }
 
     /**
@@ -60,7 +60,7 @@ public final class ClientSettings {
      * @throws IllegalArgumentException if the file cannot be read or contains no certificate
      */
     public ClientSettings withAuthority(Path authority) {
-        return withTls(Authorities.trusting(authority));
+        return withTls(CaCertificates.trusting(authority));
     }
 
     /** Sets the complete TLS configuration, for example with a client certificate. */

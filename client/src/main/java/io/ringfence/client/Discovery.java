@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /** Periodically fetches the addresses of the group's nodes, in the background. */
 final class Discovery {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
 
     /** The suffix that selects a group in the address of a node that hosts several. */
@@ -23,30 +23,31 @@ final class Discovery {
 
     private final Transport transport;
     private final Nodes nodes;
-    private final boolean wanted;
+    private final boolean enabled;
     private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
 
-    Discovery(Transport transport, Nodes nodes, boolean wanted) {
+    Discovery(Transport transport, Nodes nodes, boolean enabled) {
         this.transport = transport;
         this.nodes = nodes;
-        this.wanted = wanted;
+        this.enabled = enabled;
     }
 
     /** Queries the node, which has just responded, if a refresh is due. */
-    void look(URI node) {
+    void refreshIfDue(URI node) {
         long now = System.nanoTime();
         long due = dueNanos.get();
-        if (!wanted || now - due < 0) return;
+        if (!enabled || now - due < 0) return;
         if (!dueNanos.compareAndSet(due, now + INTERVAL.toNanos())) return;
-        Thread thread = new Thread(() -> ask(node), "ringfence-discovery");
+        Thread thread = new Thread(() -> fetch(node), "ringfence-discovery");
         thread.setDaemon(true);
         thread.start();
     }
 
     /** If the request fails, the client keeps its known nodes. */
-    private void ask(URI node) {
-        Outcome<HttpResponse> answer = transport.ask(node, Request.read("/v1/cluster"), ANSWER);
-        if (answer instanceof Outcome.Done<HttpResponse> done) {
+    private void fetch(URI node) {
+        Outcome<HttpResponse> response =
+                transport.exchange(node, Request.read("/v1/cluster"), TIMEOUT);
+        if (response instanceof Outcome.Done<HttpResponse> done) {
             learn(node, new Response(done.result()).json());
         }
     }
@@ -55,12 +56,12 @@ final class Discovery {
         // The response contains node addresses without this client's group suffix.
         Matcher named = GROUP.matcher(node.getRawPath());
         String group = named.find() ? named.group() : "";
-        List<URI> told = new ArrayList<>();
+        List<URI> discovered = new ArrayList<>();
         for (JsonNode replica : json.path("replicas")) {
             String page = replica.path("process").path("page").asText("");
-            if (isUsable(page, node)) told.add(URI.create(Nodes.address(page) + group));
+            if (isUsable(page, node)) discovered.add(URI.create(Nodes.address(page) + group));
         }
-        if (!told.isEmpty()) nodes.learn(told);
+        if (!discovered.isEmpty()) nodes.learn(discovered);
     }
 
     /**

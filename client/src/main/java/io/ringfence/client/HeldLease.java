@@ -16,23 +16,19 @@ public final class HeldLease implements AutoCloseable {
     private static final int RETRIES = 20;
 
     private final Registry registry;
-    private final Duration lasting;
+    private final Duration ttl;
     private final Runnable onLost;
     private final Consumer<Object> onClose;
     private final CountDownLatch closing = new CountDownLatch(1);
     private volatile Term term;
     private volatile boolean fenced;
-    private volatile boolean givenUp;
+    private volatile boolean abandoned;
     private volatile Optional<String> failure = Optional.empty();
 
     private HeldLease(
-            Registry registry,
-            Duration lasting,
-            Term term,
-            Runnable onLost,
-            Consumer<Object> onClose) {
+            Registry registry, Duration ttl, Term term, Runnable onLost, Consumer<Object> onClose) {
         this.registry = registry;
-        this.lasting = lasting;
+        this.ttl = ttl;
         this.term = term;
         this.onLost = onLost;
         this.onClose = onClose;
@@ -45,20 +41,20 @@ public final class HeldLease implements AutoCloseable {
     static HeldLease of(
             Registry registry,
             Lease held,
-            long askedNanos,
-            Duration lasting,
+            long sentNanos,
+            Duration ttl,
             Runnable onLost,
             Consumer<Object> onClose) {
-        Term term = term(held, askedNanos);
-        HeldLease lease = new HeldLease(registry, lasting, term, onLost, onClose);
+        Term term = term(held, sentNanos);
+        HeldLease lease = new HeldLease(registry, ttl, term, onLost, onClose);
         Thread keeper = new Thread(lease::keep, "ringfence-lease-" + held.name());
         keeper.setDaemon(true);
         keeper.start();
         return lease;
     }
 
-    private static Term term(Lease lease, long askedNanos) {
-        return new Term(lease, new Deadline(askedNanos + lease.expiresIn().toNanos()));
+    private static Term term(Lease lease, long sentNanos) {
+        return new Term(lease, new Deadline(sentNanos + lease.expiresIn().toNanos()));
     }
 
     /** Returns the fencing token, or empty if this process must not act now. Does not block. */
@@ -82,7 +78,7 @@ public final class HeldLease implements AutoCloseable {
     }
 
     private boolean isOver(Term now) {
-        return givenUp || closing.getCount() == 0 || isLost(now);
+        return abandoned || closing.getCount() == 0 || isLost(now);
     }
 
     private boolean isLost(Term now) {
@@ -90,10 +86,10 @@ public final class HeldLease implements AutoCloseable {
     }
 
     private void keep() {
-        Duration pause = lasting.dividedBy(RENEWALS);
+        Duration pause = ttl.dividedBy(RENEWALS);
         while (!isOver(term)) {
             if (isClosedWithin(pause)) return;
-            pause = renew() ? lasting.dividedBy(RENEWALS) : lasting.dividedBy(RETRIES);
+            pause = renew() ? ttl.dividedBy(RENEWALS) : ttl.dividedBy(RETRIES);
         }
         if (closing.getCount() > 0) onLost.run();
     }
@@ -106,27 +102,28 @@ public final class HeldLease implements AutoCloseable {
             return closing.await(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             // This thread is private, so an interrupt is unexpected: abandon the lease.
-            givenUp = true;
+            abandoned = true;
             return false;
         }
     }
 
     private boolean renew() {
         Term before = term;
-        long askedNanos = System.nanoTime();
+        long sentNanos = System.nanoTime();
         Duration left = before.end().left();
         if (left.toMillis() == 0) return false;
-        Duration part = lasting.dividedBy(RENEWALS);
+        Duration interval = ttl.dividedBy(RENEWALS);
         Outcome<Lease> outcome =
-                registry.withTimeout(part.compareTo(left) < 0 ? part : left).renew(before.lease());
+                registry.withTimeout(interval.compareTo(left) < 0 ? interval : left)
+                        .renew(before.lease());
         if (outcome instanceof Outcome.Done<Lease> done) {
-            term = term(done.result(), askedNanos);
+            term = term(done.result(), sentNanos);
             failure = Optional.empty();
             return true;
         }
-        if (outcome instanceof Outcome.Rejected<Lease> refused) {
-            failure = Optional.of(refused.rejection().reason());
-            fenced = refused.rejection() instanceof Rejection.Fenced;
+        if (outcome instanceof Outcome.Rejected<Lease> rejected) {
+            failure = Optional.of(rejected.rejection().reason());
+            fenced = rejected.rejection() instanceof Rejection.Fenced;
         } else failure = Optional.of(((Outcome.Unknown<Lease>) outcome).reason());
         return false;
     }

@@ -47,12 +47,12 @@ public class Registry {
     public Outcome<Optional<KeyValue>> get(String key) {
         return send(Request.read(KEYS + Request.escaped(key)))
                 .map(
-                        answer ->
-                                answer.isMissing()
+                        response ->
+                                response.isMissing()
                                         ? Optional.empty()
                                         : Optional.of(
                                                 new KeyValue(
-                                                        key, answer.version(), answer.body())));
+                                                        key, response.version(), response.body())));
     }
 
     /**
@@ -84,7 +84,7 @@ public class Registry {
     }
 
     private Outcome<Boolean> delete(Request request) {
-        return send(request).map(answer -> !answer.isMissing());
+        return send(request).map(response -> !response.isMissing());
     }
 
     /** Lists the first 1,000 keys that start with a prefix, which may be empty. */
@@ -96,7 +96,7 @@ public class Registry {
     public Outcome<Listing> list(String prefix, String after) {
         String query = "?prefix=" + Request.escaped(prefix) + "&after=" + Request.escaped(after);
         return send(Request.read("/v1/registry" + query + "&limit=" + LISTING))
-                .map(answer -> listing(answer.json()));
+                .map(response -> listing(response.json()));
     }
 
     private static Listing listing(JsonNode json) {
@@ -114,7 +114,7 @@ public class Registry {
     /** Executes a transaction. A failed check is reported in the result, and is not a rejection. */
     public Outcome<TransactionResult> submit(Transaction transaction) {
         return send(Request.write("POST", "/v1/transactions", transaction.json()))
-                .map(answer -> result(answer.json()));
+                .map(response -> result(response.json()));
     }
 
     private static TransactionResult result(JsonNode json) {
@@ -148,12 +148,13 @@ public class Registry {
      * that acquires its lease again gets a new token, which fences the earlier one.
      *
      * @param holder a name that is unique to this process
-     * @param lasting the TTL: a millisecond to a day
+     * @param ttl the TTL: a millisecond to a day
      */
-    public Outcome<Lease> acquire(String name, String holder, Duration lasting) {
+    public Outcome<Lease> acquire(String name, String holder, Duration ttl) {
         ObjectNode body = Response.JSON.createObjectNode();
-        body.put("holder", holder).put("ttlMillis", lasting.toMillis());
-        return send(lease("POST", name, body)).map(answer -> lease(name, holder, answer.json()));
+        body.put("holder", holder).put("ttlMillis", ttl.toMillis());
+        return send(lease("POST", name, body))
+                .map(response -> lease(name, holder, response.json()));
     }
 
     /**
@@ -162,7 +163,7 @@ public class Registry {
      */
     public Outcome<Lease> renew(Lease lease) {
         return send(lease("PUT", lease.name(), token(lease)).asRepeatable())
-                .map(answer -> lease(lease.name(), lease.holder(), answer.json()));
+                .map(response -> lease(lease.name(), lease.holder(), response.json()));
     }
 
     /**
@@ -171,17 +172,17 @@ public class Registry {
      */
     public Outcome<Boolean> release(Lease lease) {
         Request request = lease("DELETE", lease.name(), token(lease)).asRepeatable();
-        Outcome<Response> outcome = Freeing.send(sender, request, timeout);
-        boolean over =
+        Outcome<Response> outcome = Uninterruptible.send(sender, request, timeout);
+        boolean fenced =
                 outcome instanceof Outcome.Rejected<Response> o
                         && o.rejection() instanceof Rejection.Fenced;
-        return over ? new Outcome.Done<>(false) : outcome.map(answer -> true);
+        return fenced ? new Outcome.Done<>(false) : outcome.map(response -> true);
     }
 
     /** Returns the current holder of a lease, or empty if the lease is free. */
     public Outcome<Optional<Lease>> holder(String name) {
         return send(Request.read("/v1/leases?limit=1&prefix=" + Request.escaped(name)))
-                .map(answer -> answer.json().path("items").path(0))
+                .map(response -> response.json().path("items").path(0))
                 .map(
                         item ->
                                 item.path("name").asText().equals(name)

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * unavailable.
  */
 public final class RegistryClient extends Registry implements AutoCloseable {
-    private static final Duration LASTING_MIN = Duration.ofMillis(100);
+    private static final Duration TTL_MIN = Duration.ofMillis(100);
 
     private final Transport transport;
     private final Nodes nodes;
@@ -98,27 +98,22 @@ public final class RegistryClient extends Registry implements AutoCloseable {
      * is {@code Rejected(Held)}.
      *
      * @param holder a name that is unique to this process
-     * @param lasting the TTL, which is how long other clients wait after this process fails: 100 ms
-     *     to a day
+     * @param ttl the TTL, which is how long other clients wait after this process fails: 100 ms to
+     *     a day
      * @param onLost called once, on the lease's own thread, if the lease is lost before it is
      *     closed
      */
-    public Outcome<HeldLease> hold(String name, String holder, Duration lasting, Runnable onLost) {
-        if (lasting.compareTo(LASTING_MIN) < 0) {
+    public Outcome<HeldLease> hold(String name, String holder, Duration ttl, Runnable onLost) {
+        if (ttl.compareTo(TTL_MIN) < 0) {
             throw new IllegalArgumentException("the TTL of a held lease must be at least 100 ms");
         }
-        long askedNanos = System.nanoTime();
-        return acquire(name, holder, lasting)
+        long sentNanos = System.nanoTime();
+        return acquire(name, holder, ttl)
                 .map(
                         acquired -> {
                             HeldLease held =
                                     HeldLease.of(
-                                            this,
-                                            acquired,
-                                            askedNanos,
-                                            lasting,
-                                            onLost,
-                                            open::remove);
+                                            this, acquired, sentNanos, ttl, onLost, open::remove);
                             open.put(held, held::close);
                             return held;
                         });

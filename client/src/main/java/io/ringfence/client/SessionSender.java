@@ -18,7 +18,7 @@ final class SessionSender implements Sender {
     /** Set once, under {@code opening}. */
     private volatile Optional<Opened> opened = Optional.empty();
 
-    private Optional<Rejection> over = Optional.empty();
+    private Optional<Rejection> closedReason = Optional.empty();
     private long last;
 
     SessionSender(Sender sender) {
@@ -36,14 +36,14 @@ final class SessionSender implements Sender {
         long number;
         Request numbered;
         synchronized (this) {
-            if (over.isPresent()) return new Outcome.Rejected<>(over.get());
+            if (closedReason.isPresent()) return new Outcome.Rejected<>(closedReason.get());
             long lowest = outstanding.isEmpty() ? last + 1 : outstanding.first();
             if (last + 1 - lowest >= open.result().outstandingMax()) return full();
             number = ++last;
             outstanding.add(number);
             numbered = numbered(request, open.result().id(), number, lowest);
         }
-        return told(number, sender.send(numbered, deadline.left()));
+        return completed(number, sender.send(numbered, deadline.left()));
     }
 
     private static Request numbered(Request request, String session, long number, long lowest) {
@@ -69,11 +69,11 @@ final class SessionSender implements Sender {
         return new Outcome.Rejected<>(new Rejection.NotServing("no session was opened: " + reason));
     }
 
-    private synchronized Outcome<Response> told(long number, Outcome<Response> outcome) {
+    private synchronized Outcome<Response> completed(long number, Outcome<Response> outcome) {
         outstanding.remove(number);
         if (outcome instanceof Outcome.Rejected<Response> o
                 && o.rejection() instanceof Rejection.SessionExpired) {
-            over = Optional.of(o.rejection());
+            closedReason = Optional.of(o.rejection());
         }
         return outcome;
     }
@@ -93,7 +93,7 @@ final class SessionSender implements Sender {
             if (opened.isPresent()) return new Outcome.Done<>(opened.get());
             Request request = Request.write("POST", "/v1/sessions", new byte[0]).asRepeatable();
             Outcome<Opened> outcome =
-                    sender.send(request, deadline.left()).map(answer -> opened(answer.json()));
+                    sender.send(request, deadline.left()).map(response -> opened(response.json()));
             if (outcome instanceof Outcome.Done<Opened> done) opened = Optional.of(done.result());
             return outcome;
         } finally {
@@ -108,12 +108,13 @@ final class SessionSender implements Sender {
     /** Closes the session. Later writes are rejected. */
     void close(Duration within) {
         synchronized (this) {
-            if (over.isPresent()) return;
-            over = Optional.of(new Rejection.BadRequest("the session was closed"));
+            if (closedReason.isPresent()) return;
+            closedReason = Optional.of(new Rejection.BadRequest("the session was closed"));
         }
         if (opened.isEmpty()) return;
         String path = "/v1/sessions/" + opened.get().id();
         // If this request fails, the session expires after its TTL.
-        Freeing.send(sender, Request.write("DELETE", path, new byte[0]).asRepeatable(), within);
+        Uninterruptible.send(
+                sender, Request.write("DELETE", path, new byte[0]).asRepeatable(), within);
     }
 }

@@ -26,11 +26,11 @@ final class Transport implements AutoCloseable {
 
     /** Waits for the complete response, slightly longer than the node's own timeout. */
     Outcome<Response> send(URI node, Request request, Duration within) {
-        Outcome<HttpResponse> answer =
-                ask(node, request.withTimeout(within), within.plus(grace(within)));
-        return answer instanceof Outcome.Done<HttpResponse> done
+        Outcome<HttpResponse> response =
+                exchange(node, request.withTimeout(within), within.plus(grace(within)));
+        return response instanceof Outcome.Done<HttpResponse> done
                 ? new Response(done.result()).outcome()
-                : answer.map(none -> null);
+                : response.map(none -> null);
     }
 
     private static Duration grace(Duration within) {
@@ -42,7 +42,7 @@ final class Transport implements AutoCloseable {
      * Returns {@code Done} for a node's response, whatever its status, and {@code Unknown} if the
      * response was lost or the thread was interrupted. Keeps the interrupt status.
      */
-    Outcome<HttpResponse> ask(URI node, Request request, Duration within) {
+    Outcome<HttpResponse> exchange(URI node, Request request, Duration within) {
         try {
             return new Outcome.Done<>(http.send(node, request.http(), within));
         } catch (IOException e) {

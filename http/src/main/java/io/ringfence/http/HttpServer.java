@@ -89,7 +89,7 @@ public final class HttpServer implements AutoCloseable {
     public static HttpServer start(
             Config config, HttpListening listening, LiveGroup group, NodeMetrics metrics) {
         Routes routes =
-                GroupRoutes.ofOperators(
+                GroupRoutes.forOperators(
                         HttpSettings.of(config), REGISTRY, group, List.of(), metrics);
         GroupRoutes.addSuite(config, group, routes);
         routes.on(
@@ -107,7 +107,7 @@ public final class HttpServer implements AutoCloseable {
                                 Problem.rejected(
                                                 404,
                                                 "this node does not use cluster discovery over"
-                                                    + " HTTP")
+                                                        + " HTTP")
                                         .response());
     }
 
@@ -141,10 +141,10 @@ public final class HttpServer implements AutoCloseable {
             OperatedGroup<?, ?> each = new EmbeddedGroup<>(group);
             operated.add(each);
             Routes routes =
-                    GroupRoutes.ofOperators(
+                    GroupRoutes.forOperators(
                             HttpSettings.of(config), group.name(), each, names, metrics);
             if (Suite.isMachine(group.machine())) {
-                GroupRoutes.addSuite(config, ofSuite(each), routes);
+                GroupRoutes.addSuite(config, asSuite(each), routes);
             }
             all.put(group.name(), routes);
             routesOf.put(group, routes);
@@ -154,7 +154,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     @SuppressWarnings("unchecked") // the caller checked the state machine
-    private static OperatedGroup<SuiteCommand, SuiteReply> ofSuite(OperatedGroup<?, ?> group) {
+    private static OperatedGroup<SuiteCommand, SuiteReply> asSuite(OperatedGroup<?, ?> group) {
         return (OperatedGroup<SuiteCommand, SuiteReply>) group;
     }
 
@@ -171,12 +171,12 @@ public final class HttpServer implements AutoCloseable {
         Dispatcher dispatcher =
                 new Dispatcher(new Guard(tokens), BrowserGuard.of(config, listening));
         Duration reload = config.getDuration("ringfence.http.token-reload");
-        Vertx vertx = Vertx.vertx(ofOneThread());
+        Vertx vertx = Vertx.vertx(singleThreadOptions());
         Connections connections = new Connections(vertx, settings.max());
         Exchanges exchanges =
                 new Exchanges(vertx, site, dispatcher, draining, metrics, connections, settings);
         tokens.filter(current -> current.get().file().isPresent())
-                .ifPresent(current -> follow(vertx, current, reload, exchanges));
+                .ifPresent(current -> reloadPeriodically(vertx, current, reload, exchanges));
         io.vertx.core.http.HttpServer server =
                 vertx.createHttpServer(options(settings, listening))
                         .connectionHandler(connections::opened)
@@ -192,7 +192,7 @@ public final class HttpServer implements AutoCloseable {
             throw failure(listening, e);
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
             vertx.close();
-            throw failure(listening, rootOf(e));
+            throw failure(listening, rootCause(e));
         }
     }
 
@@ -205,7 +205,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /** The file is read on a worker thread. The server has one event loop, which the timer uses. */
-    private static void follow(
+    private static void reloadPeriodically(
             Vertx vertx, CurrentTokens tokens, Duration interval, Exchanges exchanges) {
         vertx.setPeriodic(
                 Math.max(1, interval.toMillis()),
@@ -228,12 +228,12 @@ public final class HttpServer implements AutoCloseable {
         return new HttpException(listening.host(), listening.port(), cause);
     }
 
-    private static Throwable rootOf(Throwable failure) {
-        return failure.getCause() == null ? failure : rootOf(failure.getCause());
+    private static Throwable rootCause(Throwable failure) {
+        return failure.getCause() == null ? failure : rootCause(failure.getCause());
     }
 
     /** One thread is enough, because the group's actors do the work. */
-    private static VertxOptions ofOneThread() {
+    private static VertxOptions singleThreadOptions() {
         return new VertxOptions()
                 .setEventLoopPoolSize(1)
                 .setWorkerPoolSize(1)

@@ -51,12 +51,12 @@ final class CannedNode implements AutoCloseable {
     }
 
     /** Rejects further requests with that reason, as a node without a group does. */
-    void refuses(String reason) {
+    void rejectWith(String reason) {
         refusal = reason;
     }
 
     /** Requires that token from now on. */
-    void wants(String now) {
+    void requireToken(String now) {
         token = now;
     }
 

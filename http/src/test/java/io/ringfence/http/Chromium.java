@@ -43,10 +43,10 @@ public final class Chromium implements AutoCloseable {
     private final WebSocket socket;
     private final AtomicInteger last = new AtomicInteger();
     private final Map<Integer, CompletableFuture<JsonNode>> asked = new ConcurrentHashMap<>();
-    private final List<String> complaints = Collections.synchronizedList(new ArrayList<>());
+    private final List<String> errors = Collections.synchronizedList(new ArrayList<>());
 
     /** The Chromium executable, if one is installed. */
-    public static Optional<Path> program() {
+    public static Optional<Path> executable() {
         return Stream.of("chromium", "chromium-browser", "google-chrome")
                 .flatMap(
                         name ->
@@ -114,7 +114,7 @@ public final class Chromium implements AutoCloseable {
     }
 
     /** Sets the viewport size and the colour scheme. */
-    public void look(int width, int height, String scheme) {
+    public void setViewport(int width, int height, String scheme) {
         ask(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
@@ -123,7 +123,7 @@ public final class Chromium implements AutoCloseable {
     }
 
     public void open(String url) {
-        complaints.clear();
+        errors.clear();
         ask("Page.navigate", Map.of("url", url));
     }
 
@@ -169,12 +169,12 @@ public final class Chromium implements AutoCloseable {
     }
 
     /** Console errors, exceptions and content security policy violations. */
-    List<String> complaints() {
-        return List.copyOf(complaints);
+    List<String> errors() {
+        return List.copyOf(errors);
     }
 
     /** A screenshot of the entire page. */
-    public byte[] picture() {
+    public byte[] screenshot() {
         JsonNode shot =
                 ask(
                         "Page.captureScreenshot",
@@ -208,9 +208,9 @@ public final class Chromium implements AutoCloseable {
         boolean network = entry.path("source").asText().equals("network");
         boolean logged = method.equals("Log.entryAdded") && !network;
         if (logged && entry.path("level").asText().equals("error")) {
-            complaints.add(entry.path("text").asText());
+            errors.add(entry.path("text").asText());
         }
-        if (method.equals("Runtime.exceptionThrown")) complaints.add(message.toString());
+        if (method.equals("Runtime.exceptionThrown")) errors.add(message.toString());
     }
 
     private final class Listener implements WebSocket.Listener {
@@ -223,7 +223,7 @@ public final class Chromium implements AutoCloseable {
                 try {
                     onMessage(JSON.readTree(text.toString()));
                 } catch (IOException e) {
-                    complaints.add("no JSON: " + e.getMessage());
+                    errors.add("no JSON: " + e.getMessage());
                 }
                 text.setLength(0);
             }

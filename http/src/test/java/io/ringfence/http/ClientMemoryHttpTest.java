@@ -26,7 +26,7 @@ class ClientMemoryHttpTest {
     private static final String LAST = "the-last-one";
     private static final String WATCH = "GET /v1/watch?from=1 HTTP/1.1\nHost: x\n\n";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static HttpGroup group;
 
@@ -95,13 +95,13 @@ class ClientMemoryHttpTest {
     void manyWatchersOfOneLargeChangeAllGetIt() {
         var handle = group.live.handle();
         var keys = new ListKeys("wide", "", 1);
-        var read = handle.query(keys, PATIENCE).toCompletableFuture().join();
+        var read = handle.query(keys, TIMEOUT).toCompletableFuture().join();
         Index next = ((Outcome.Done<?>) read).at().index().next();
         var watchers =
-                Stream.generate(() -> handle.changes(keys, next, PATIENCE)).limit(200).toList();
+                Stream.generate(() -> handle.changes(keys, next, TIMEOUT)).limit(200).toList();
         assertThat(group.put("/v1/registry/wide", VALUE).status()).isEqualTo(200);
         for (var watcher : watchers) {
-            var told = assertThat(watcher).succeedsWithin(PATIENCE).actual();
+            var told = assertThat(watcher).succeedsWithin(TIMEOUT).actual();
             assertThat(told.orElseThrow().changes()).hasSize(1);
         }
     }

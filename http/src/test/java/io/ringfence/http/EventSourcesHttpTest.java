@@ -48,7 +48,7 @@ class EventSourcesHttpTest {
                         "/v1/watch",
                         name -> Optional.ofNullable(headers.get(name)).stream().toList(),
                         (limit, within) -> CompletableFuture.completedFuture(Payload.EMPTY));
-        return WatchRoutes.comesBack(request, problem.response());
+        return WatchRoutes.forReconnect(request, problem.response());
     }
 
     private static Problem problem(int status) {
@@ -98,7 +98,7 @@ class EventSourcesHttpTest {
     @Test
     @Tag("ci")
     void aRejectedBrowserGetsItsWatchLater() throws Exception {
-        Optional<Path> program = Chromium.program();
+        Optional<Path> program = Chromium.executable();
         assumeThat(program).as("in Chromium: apt-get install chromium").isPresent();
         Config few = ConfigFactory.parseString("ringfence.requests = 3");
         try (HttpGroup group = new HttpGroup(HttpListening.at("127.0.0.1", 0), few);

@@ -62,7 +62,7 @@ public final class Replicas {
     }
 
     /** An unreachable replica that lags by 200 entries. */
-    public static ReplicaStatus away(String replica, long ageMillis) {
+    public static ReplicaStatus unreachable(String replica, long ageMillis) {
         Replicas away = new Replicas();
         away.last = 1_000;
         away.reachable = false;

@@ -121,7 +121,7 @@ class RightsHttpTest {
         Config config = ConfigFactory.load();
         try (NodeMetrics metrics = NodeMetrics.start()) {
             Routes routes =
-                    GroupRoutes.ofOperators(
+                    GroupRoutes.forOperators(
                             HttpSettings.of(config), "g", group.live, List.of(), metrics);
             GroupRoutes.addSuite(config, group.live, routes);
             assertThat(rows().map(Row::route))

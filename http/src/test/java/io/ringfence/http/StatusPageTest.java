@@ -47,7 +47,7 @@ class StatusPageTest {
 
     @BeforeAll
     static void start() throws Exception {
-        Optional<Path> program = Chromium.program();
+        Optional<Path> program = Chromium.executable();
         assumeThat(program)
                 .as("the status page is tested in Chromium: apt-get install chromium")
                 .isPresent();
@@ -71,7 +71,7 @@ class StatusPageTest {
 
     private void open(List<ReplicaStatus> replicas) throws IOException {
         node = new CannedNode(replicas);
-        browser.look(1280, 1200, "light");
+        browser.setViewport(1280, 1200, "light");
         browser.open(node.url());
         browser.await(SHOWN);
     }
@@ -80,15 +80,15 @@ class StatusPageTest {
         boolean pictures = System.getProperty("pictures") != null;
         for (String scheme : pictures ? List.of("light", "dark") : List.of("light")) {
             for (int width : List.of(1280, 390)) {
-                browser.look(width, 900, scheme);
+                browser.setViewport(width, 900, scheme);
                 Path file = PICTURES.resolve(name + "-" + scheme + "-" + width + ".png");
-                if (pictures) Files.write(file, browser.picture());
+                if (pictures) Files.write(file, browser.screenshot());
                 assertThat(Integer.parseInt(browser.eval("document.body.scrollWidth")))
                         .as("nothing sticks out of %s", file)
                         .isLessThanOrEqualTo(width);
             }
         }
-        browser.look(1280, 1200, "light");
+        browser.setViewport(1280, 1200, "light");
     }
 
     private void openHealthy() throws IOException {
@@ -170,7 +170,7 @@ class StatusPageTest {
         assertThat(browser.texts("#charts figure")).hasSize(4);
         assertThat(browser.eval("document.getElementById('banner').hidden")).isEqualTo("true");
         assertThat(browser.eval("document.getElementById('details').open")).isEqualTo("false");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
         paint("healthy");
     }
 
@@ -250,7 +250,7 @@ class StatusPageTest {
                 .isEqualTo("degraded");
         assertThat(column(2)).containsExactly("leader", "follower", "down (was leader)");
         assertThat(column(7).get(2)).matches("no shown: \\d+(\\.\\d)? s old");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
         paint("degraded");
     }
 
@@ -364,13 +364,13 @@ class StatusPageTest {
         assertThat(browser.texts("#health")).containsExactly("Not serving: " + reason);
         assertThat(browser.texts("#nodes a")).containsExactly("r2");
         assertThat(browser.eval("document.querySelectorAll('img').length")).isEqualTo("0");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     @Test
     void aNodeWithoutAGroupSaysSoAndMarksTheDataAsStale() throws IOException {
         openHealthy();
-        node.refuses("the node is joining the cluster again");
+        node.rejectWith("the node is joining the cluster again");
         browser.await("!document.getElementById(\"banner\").hidden");
         assertThat(browser.texts("#banner").get(0))
                 .matches(
@@ -378,7 +378,7 @@ class StatusPageTest {
                                 + " What is shown is [\\d.]+ m?s old\\.");
         assertThat(browser.texts("#health"))
                 .containsExactly("Last known: Healthy: 3 of 3 replicas, 1 may fail");
-        node.refuses("");
+        node.rejectWith("");
         browser.await("document.getElementById(\"banner\").hidden");
         assertThat(browser.texts("#health"))
                 .containsExactly("Healthy: 3 of 3 replicas, 1 may fail");
@@ -407,7 +407,7 @@ class StatusPageTest {
             assertThat(browser.texts("#counts")).containsExactly("1 key, 0 leases held");
             openDetails();
             assertThat(browser.texts(LOGS + " td:nth-child(4)")).containsExactly("1/3, applied 3");
-            assertThat(browser.complaints()).isEmpty();
+            assertThat(browser.errors()).isEmpty();
             assertThat(group.get("/").header("Content-Security-Policy"))
                     .startsWith("default-src 'none'");
         }
@@ -438,14 +438,14 @@ class StatusPageTest {
             browser.await("location.search == \"?again\" && " + SERVES);
             assertThat(browser.eval("document.getElementById('token').hidden")).isEqualTo("true");
             assertThat(browser.eval("localStorage.length + document.cookie")).isEqualTo("0");
-            assertThat(browser.complaints()).isEmpty();
+            assertThat(browser.errors()).isEmpty();
         }
     }
 
     @Test
     void thePageKeepsItsDataWhenATokenBecomesRequired() throws IOException {
         open(Replicas.leader("r1", Optional.empty()), Replicas.follower("r2"));
-        node.wants("s3cret");
+        node.requireToken("s3cret");
         browser.await("!document.getElementById(\"banner\").hidden");
         assertThat(browser.texts("#banner").get(0)).contains("asks for another token", "old.");
         assertThat(browser.texts(ROWS)).hasSize(2);
@@ -457,8 +457,8 @@ class StatusPageTest {
     @Test
     void aTokenIsAcceptedByANodeWithoutAGroup() throws IOException {
         node = new CannedNode(List.of(Replicas.follower("r1")));
-        node.wants("s3cret");
-        node.refuses("the node is joining the cluster");
+        node.requireToken("s3cret");
+        node.rejectWith("the node is joining the cluster");
         browser.open(node.url());
         browser.await("document.getElementById(\"token\")?.hidden == false");
         assertThat(browser.eval("document.getElementById('banner').hidden")).isEqualTo("true");
@@ -466,7 +466,7 @@ class StatusPageTest {
         browser.await("document.getElementById(\"token\").hidden");
         browser.await("!document.getElementById(\"banner\").hidden");
         assertThat(browser.texts("#banner").get(0)).contains("the node is joining the cluster");
-        node.refuses("");
+        node.rejectWith("");
         browser.await(SHOWN);
     }
 

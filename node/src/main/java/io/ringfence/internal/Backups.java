@@ -20,15 +20,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** Waits until this node's replica has a recent enough snapshot, and opens it as a backup. */
 record Backups(ActorSystem<?> system, GroupContext shared, ActorRef<ReplicaMessage> replica) {
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     CompletableFuture<Outcome<GroupBackup>> from(Index index, Duration within) {
         CompletableFuture<Outcome<GroupBackup>> outcome = new CompletableFuture<>();
-        look(index, System.nanoTime() + Requester.bounded(within).toNanos(), outcome);
+        poll(index, System.nanoTime() + Requester.bounded(within).toNanos(), outcome);
         return outcome;
     }
 
-    private void look(Index index, long endNanos, CompletableFuture<Outcome<GroupBackup>> outcome) {
+    private void poll(Index index, long endNanos, CompletableFuture<Outcome<GroupBackup>> outcome) {
         Optional<GroupBackup> backup = backup(index);
         Optional<SnapshotFailure> failure =
                 shared.published().snapshotFailure().filter(f -> !f.at().index().isBefore(index));
@@ -42,19 +42,21 @@ record Backups(ActorSystem<?> system, GroupContext shared, ActorRef<ReplicaMessa
         } else {
             system.scheduler()
                     .scheduleOnce(
-                            LOOK, () -> look(index, endNanos, outcome), system.executionContext());
+                            POLL_INTERVAL,
+                            () -> poll(index, endNanos, outcome),
+                            system.executionContext());
         }
     }
 
     private String reason(Index index) {
-        return whole().isPresent()
+        return healthyState().isPresent()
                 ? "%s has not yet written the state at index %s: try again soon"
                         .formatted(shared.replica(), index)
                 : shared.replica() + " does not have the state of the group: ask another node";
     }
 
     /** Empty while the replica is recovering or uninitialized. */
-    private Optional<ReplicaState> whole() {
+    private Optional<ReplicaState> healthyState() {
         return shared.published()
                 .replica()
                 .map(PublishedState.View::state)
@@ -62,7 +64,7 @@ record Backups(ActorSystem<?> system, GroupContext shared, ActorRef<ReplicaMessa
     }
 
     /** The state machine has reached a snapshot only if it decoded it, or wrote and verified it. */
-    private boolean wasRead(Snapshot snapshot) {
+    private boolean isVerified(Snapshot snapshot) {
         return shared.published()
                 .replica()
                 .filter(view -> !view.applied().index().isBefore(snapshot.index()))
@@ -70,11 +72,11 @@ record Backups(ActorSystem<?> system, GroupContext shared, ActorRef<ReplicaMessa
     }
 
     private Optional<GroupBackup> backup(Index index) {
-        Optional<ReplicaState> state = whole();
+        Optional<ReplicaState> state = healthyState();
         Optional<Snapshot> newest =
                 state.flatMap(ReplicaState::snapshot)
                         .filter(s -> !s.index().isBefore(index))
-                        .filter(this::wasRead);
+                        .filter(this::isVerified);
         return newest.map(
                 snapshot ->
                         new LocalBackup(

@@ -32,13 +32,13 @@ import io.ringfence.internal.membership.SoleOwnership;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.GroupActorMessage.Duplicate;
 import io.ringfence.internal.message.GroupActorMessage.LeaderFailed;
-import io.ringfence.internal.message.GroupActorMessage.LeaderHeard;
+import io.ringfence.internal.message.GroupActorMessage.LeaderDiscovered;
 import io.ringfence.internal.message.GroupActorMessage.LeaderMoved;
-import io.ringfence.internal.message.GroupActorMessage.MemberCame;
+import io.ringfence.internal.message.GroupActorMessage.MemberArrived;
 import io.ringfence.internal.message.GroupActorMessage.MemberLost;
 import io.ringfence.internal.message.GroupActorMessage.MemberReturned;
-import io.ringfence.internal.message.GroupActorMessage.Parts;
-import io.ringfence.internal.message.GroupActorMessage.ReaderVotes;
+import io.ringfence.internal.message.GroupActorMessage.GetRefs;
+import io.ringfence.internal.message.GroupActorMessage.ReadOnlyReplicaIsVoter;
 import io.ringfence.internal.message.GroupActorMessage.RecoveryFailed;
 import io.ringfence.internal.message.GroupActorMessage.Refs;
 import io.ringfence.internal.message.GroupActorMessage.Removed;
@@ -68,16 +68,16 @@ import java.util.function.Function;
 /** The parent of one group's actors on one node. */
 public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     /** Clients address the gateway by this actor name: see {@link ClientWire#pathOf}. */
-    private static final String DOOR = "door";
+    private static final String GATEWAY = "door";
 
     private static final String WATCHERS = "watchers";
 
     private final GroupContext shared;
     private final HostedGroups hosted;
-    private boolean ended;
+    private boolean stopped;
 
     // Replicas whose release can close sessions. Never shrinks, because nodes are not downgraded.
-    private final Set<ReplicaId> endSessions = new HashSet<>();
+    private final Set<ReplicaId> canCloseSessions = new HashSet<>();
     private final Refs refs;
 
     /** State that all groups of a node share. */
@@ -108,9 +108,9 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         context.setLoggerName(GroupActor.class);
         this.shared = shared;
         this.hosted = node.hosted();
-        Props here = DispatcherSelector.sameAsParent();
+        Props sameDispatcher = DispatcherSelector.sameAsParent();
         ActorRef<RouterMessage> router =
-                context.spawn(RouterActor.create(shared), GroupNodes.ROUTER, here);
+                context.spawn(RouterActor.create(shared), GroupNodes.ROUTER, sameDispatcher);
         ReplicaActor.Siblings siblings = new ReplicaActor.Siblings(router, context.getSelf());
         ActorRef<ReplicaMessage> replica =
                 context.spawn(
@@ -124,30 +124,35 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                                                 siblings),
                                 siblings),
                         GroupNodes.REPLICA,
-                        here);
+                        sameDispatcher);
         ActorRef<ReaderMessage> reader =
-                context.spawn(ReaderActor.create(shared, replica, router), "reader", here);
+                context.spawn(
+                        ReaderActor.create(shared, replica, router), "reader", sameDispatcher);
         ActorRef<StatusMessage> status =
-                context.spawn(StatusActor.create(shared, replica), GroupNodes.STATUS, here);
+                context.spawn(
+                        StatusActor.create(shared, replica), GroupNodes.STATUS, sameDispatcher);
         ActorRef<LeadershipTransferMessage> leadership =
                 context.spawn(
                         LeaderManagerActor.create(shared, replica, context.getSelf()),
                         GroupNodes.SUCCESSION,
-                        here);
+                        sameDispatcher);
         ActorRef<WatchersMessage> watchers =
-                context.spawn(WatchersActor.create(shared, machine, router), WATCHERS, here);
+                context.spawn(
+                        WatchersActor.create(shared, machine, router), WATCHERS, sameDispatcher);
         this.refs = new Refs(replica, router, reader, status, leadership, watchers);
         context.spawn(
                 ClientGatewayActor.create(
                         refs::takeAll, router, () -> shared.published().fence().isPresent()),
-                DOOR,
-                here);
+                GATEWAY,
+                sameDispatcher);
         GroupShutdown shutdown = new GroupShutdown(context.getSystem(), shared, router);
         shutdown.endWatches(watchers);
-        shutdown.moveLeader(leadership);
+        shutdown.transferLeadership(leadership);
         shutdown.awaitOutcomes();
         context.spawn(
-                DuplicateReplicaActor.create(shared, sole, context.getSelf()), "duplicate", here);
+                DuplicateReplicaActor.create(shared, sole, context.getSelf()),
+                "duplicate",
+                sameDispatcher);
         context.watch(replica);
         subscribe(context);
     }
@@ -165,7 +170,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         ActorRef<ClusterStateSubscription> subscriptions =
                 Cluster.get(context.getSystem()).subscriptions();
         ActorRef<ClusterEvent.MemberEvent> members =
-                context.messageAdapter(ClusterEvent.MemberEvent.class, GroupActor::told);
+                context.messageAdapter(ClusterEvent.MemberEvent.class, GroupActor::toMessage);
         subscriptions.tell(Subscribe.create(members.narrow(), ClusterEvent.MemberDowned.class));
         subscriptions.tell(Subscribe.create(members.narrow(), ClusterEvent.MemberRemoved.class));
         // No member becomes Up while another member is unreachable.
@@ -174,33 +179,35 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         subscriptions.tell(Subscribe.create(members.narrow(), ClusterEvent.MemberUp.class));
     }
 
-    private static GroupActorMessage told(ClusterEvent.MemberEvent event) {
+    private static GroupActorMessage toMessage(ClusterEvent.MemberEvent event) {
         boolean lost =
                 event instanceof ClusterEvent.MemberDowned
                         || event instanceof ClusterEvent.MemberRemoved;
-        return lost ? new MemberLost(event.member(), false) : new MemberCame(event.member());
+        return lost ? new MemberLost(event.member(), false) : new MemberArrived(event.member());
     }
 
     @Override
     public Receive<GroupActorMessage> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Parts.class, this::onParts)
+                .onMessage(GetRefs.class, this::onGetRefs)
                 .onMessage(RecoveryFailed.class, this::onRecoveryFailed)
-                .onMessage(LeaderFailed.class, m -> poison(m.cause()))
-                .onMessage(Duplicate.class, m -> refuse(m.cause()))
-                .onMessage(ReaderVotes.class, m -> refuse(m.cause()))
-                .onMessage(GroupActorMessage.BootstrapRefused.class, m -> refuse(m.cause()))
+                .onMessage(LeaderFailed.class, m -> stopFailed(m.cause()))
+                .onMessage(Duplicate.class, m -> stopMisconfigured(m.cause()))
+                .onMessage(ReadOnlyReplicaIsVoter.class, m -> stopMisconfigured(m.cause()))
+                .onMessage(
+                        GroupActorMessage.BootstrapRejected.class,
+                        m -> stopMisconfigured(m.cause()))
                 .onMessage(Removed.class, this::onRemoved)
                 .onMessage(MemberLost.class, this::onMemberLost)
                 .onMessage(MemberReturned.class, this::onMemberReturned)
-                .onMessage(MemberCame.class, this::onMemberCame)
-                .onMessage(LeaderHeard.class, this::onLeaderHeard)
+                .onMessage(MemberArrived.class, this::onMemberArrived)
+                .onMessage(LeaderDiscovered.class, this::onLeaderHeard)
                 .onMessage(LeaderMoved.class, this::onLeaderMoved)
-                .onSignal(ChildFailed.class, failed -> poison(failed.getCause()))
+                .onSignal(ChildFailed.class, failed -> stopFailed(failed.getCause()))
                 .build();
     }
 
-    private Behavior<GroupActorMessage> onParts(Parts m) {
+    private Behavior<GroupActorMessage> onGetRefs(GetRefs m) {
         m.replyTo().tell(refs);
         return this;
     }
@@ -210,7 +217,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         RingfenceConfig.replicaOf(m.member().getRoles())
                 .map(LeadershipTransferMessage.NodeLost::new)
                 .ifPresent(refs.leadership()::tell);
-        if (m.ended()) {
+        if (m.exited()) {
             String address = m.member().address().toString();
             refs.router().tell(new RouterMessage.ProcessEnded(address));
         }
@@ -223,53 +230,53 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         return this;
     }
 
-    private Behavior<GroupActorMessage> onLeaderHeard(LeaderHeard m) {
+    private Behavior<GroupActorMessage> onLeaderHeard(LeaderDiscovered m) {
         refs.leadership()
-                .tell(new LeadershipTransferMessage.LeaderHeard(m.id(), m.term(), m.leader()));
+                .tell(new LeadershipTransferMessage.LeaderDiscovered(m.id(), m.term(), m.leader()));
         // The node has finished starting, and the first failover may come at any time.
         LeaderWarmup.startOnce(getContext(), shared);
         return this;
     }
 
-    private Behavior<GroupActorMessage> onMemberCame(MemberCame m) {
+    private Behavior<GroupActorMessage> onMemberArrived(MemberArrived m) {
         Optional<ReplicaId> replica = RingfenceConfig.replicaOf(m.member().getRoles());
         if (replica.isPresent()) refs.leadership().tell(new LeadershipTransferMessage.NodeJoined());
         if (m.member().hasRole(RingfenceConfig.TRANSACTS)) {
-            replica.ifPresent(shared.published().laterCommands()::isKnownTo);
+            replica.ifPresent(shared.published().laterCommands()::markSupportedBy);
         }
         if (!m.member().hasRole(RingfenceConfig.ENDS_SESSIONS)) return this;
-        endSessions.addAll(replica.stream().toList());
-        if (endSessions.containsAll(shared.roster().voters())) {
-            shared.published().seenThatAllEndSessions();
+        canCloseSessions.addAll(replica.stream().toList());
+        if (canCloseSessions.containsAll(shared.roster().voters())) {
+            shared.published().markAllCanCloseSessions();
         }
         return this;
     }
 
     /** A transient failure, such as a database outage, is retried. Corrupt data is fatal. */
     private Behavior<GroupActorMessage> onRecoveryFailed(RecoveryFailed m) {
-        return PermanentFailure.is(m.cause()) ? poison(m.cause()) : this;
+        return PermanentFailure.is(m.cause()) ? stopFailed(m.cause()) : this;
     }
 
     /** Stops the replica for a misconfiguration that only an operator can fix. */
-    private Behavior<GroupActorMessage> refuse(String cause) {
-        if (isEnding()) return this;
+    private Behavior<GroupActorMessage> stopMisconfigured(String cause) {
+        if (isStopping()) return this;
         getContext().getLog().error("{}", cause);
-        return end(new Poisoned(shared.group(), cause), cause);
+        return stopReplica(new Poisoned(shared.group(), cause), cause);
     }
 
     private Behavior<GroupActorMessage> onRemoved(Removed m) {
-        if (isEnding()) return this;
+        if (isStopping()) return this;
         getContext().getLog().warn("this replica stops: {}", m.cause());
-        return end(new io.ringfence.Removed(shared.group(), m.cause()), m.cause());
+        return stopReplica(new io.ringfence.Removed(shared.group(), m.cause()), m.cause());
     }
 
-    private boolean isEnding() {
+    private boolean isStopping() {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(getContext().getSystem());
-        return ended || shutdown.getShutdownReason().isPresent();
+        return stopped || shutdown.getShutdownReason().isPresent();
     }
 
     /** Stops the replica after a permanent error, so that another node can lead. */
-    private Behavior<GroupActorMessage> poison(Throwable cause) {
+    private Behavior<GroupActorMessage> stopFailed(Throwable cause) {
         getContext()
                 .getLog()
                 .error(
@@ -277,22 +284,23 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                         shared.replica(),
                         shared.group(),
                         cause);
-        return end(new Poisoned(shared.group(), cause.toString()), cause.toString());
+        return stopReplica(new Poisoned(shared.group(), cause.toString()), cause.toString());
     }
 
     /**
      * Stops serving from this replica. If the actor system keeps running, clients on this node can
      * still reach a leader on another node.
      */
-    private Behavior<GroupActorMessage> end(CoordinatedShutdown.Reason reason, String cause) {
-        if (ended) return this;
-        ended = true;
-        boolean goesOn = hosted.ended(shared.group(), reason);
+    private Behavior<GroupActorMessage> stopReplica(
+            CoordinatedShutdown.Reason reason, String cause) {
+        if (stopped) return this;
+        stopped = true;
+        boolean keepsRunning = hosted.ended(shared.group(), reason);
         // A removed replica has not failed, so it is not reported if its node is about to stop.
-        if (goesOn || reason instanceof Poisoned) {
+        if (keepsRunning || reason instanceof Poisoned) {
             refs.router().tell(new RouterMessage.Poison(cause));
         }
-        if (goesOn) {
+        if (keepsRunning) {
             getContext()
                     .getLog()
                     .warn(
@@ -312,7 +320,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
 
     /** Stops a leader that could not hand over, and then the replica. */
     private Behavior<GroupActorMessage> onLeaderMoved(LeaderMoved m) {
-        if (!m.last()) {
+        if (!m.forced()) {
             leave(true);
             return this;
         }

@@ -18,10 +18,10 @@ import java.util.function.Supplier;
 /** Registers the tasks of a group with Akka's coordinated shutdown. */
 final class GroupShutdown {
     /** Limits how long a group without a leader delays the shutdown. */
-    private static final Duration LAST_OUTCOMES = Duration.ofSeconds(2);
+    private static final Duration OUTCOMES_TIMEOUT = Duration.ofSeconds(2);
 
     /** Limits the wait for a successor, which may fail or be shutting down too. */
-    private static final Duration TAKEOVER = Duration.ofMillis(500);
+    private static final Duration TAKEOVER_TIMEOUT = Duration.ofMillis(500);
 
     private final CoordinatedShutdown shutdown;
     private final GroupContext shared;
@@ -45,8 +45,8 @@ final class GroupShutdown {
     }
 
     /** Transfers leadership first. If that fails, the leader stops when the node exits. */
-    void moveLeader(ActorRef<LeadershipTransferMessage> leadership) {
-        add(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leader", () -> move(leadership));
+    void transferLeadership(ActorRef<LeadershipTransferMessage> leadership) {
+        add(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leader", () -> handOver(leadership));
         add(CoordinatedShutdown.PhaseClusterExiting(), "leader", () -> leave(leadership, true));
     }
 
@@ -55,19 +55,20 @@ final class GroupShutdown {
         add(
                 CoordinatedShutdown.PhaseServiceRequestsDone(),
                 "requests",
-                () -> askRouter(RouterMessage.AwaitOutcomes::new, LAST_OUTCOMES));
+                () -> askRouter(RouterMessage.AwaitOutcomes::new, OUTCOMES_TIMEOUT));
     }
 
     /**
      * A leaving member causes work on all other nodes. So this waits until the successor is
      * elected, and has responded to the requests that were waiting for it.
      */
-    private CompletionStage<Done> move(ActorRef<LeadershipTransferMessage> leadership) {
+    private CompletionStage<Done> handOver(ActorRef<LeadershipTransferMessage> leadership) {
         boolean leads = shared.published().fence().isPresent();
         CompletionStage<Done> left = leave(leadership, false);
         if (!leads) return left;
-        return left.thenCompose(done -> askRouter(RouterMessage.AwaitServing::new, TAKEOVER))
-                .thenCompose(done -> askRouter(RouterMessage.AwaitOutcomes::new, TAKEOVER));
+        return left.thenCompose(
+                        done -> askRouter(RouterMessage.AwaitServing::new, TAKEOVER_TIMEOUT))
+                .thenCompose(done -> askRouter(RouterMessage.AwaitOutcomes::new, TAKEOVER_TIMEOUT));
     }
 
     private static CompletionStage<Done> leave(
@@ -78,10 +79,11 @@ final class GroupShutdown {
     }
 
     private CompletionStage<Done> askRouter(
-            Function<CompletableFuture<Done>, RouterMessage> question, Duration atMost) {
+            Function<CompletableFuture<Done>, RouterMessage> request, Duration timeout) {
         CompletableFuture<Done> done = new CompletableFuture<>();
-        router.tell(question.apply(done));
-        return done.completeOnTimeout(Done.getInstance(), atMost.toMillis(), TimeUnit.MILLISECONDS);
+        router.tell(request.apply(done));
+        return done.completeOnTimeout(
+                Done.getInstance(), timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void add(String phase, String what, Supplier<CompletionStage<Done>> task) {

@@ -56,11 +56,11 @@ import java.util.function.Function;
 
 /** The {@link GroupHandle} of a node that hosts a replica of the group. */
 final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
-    private static final Duration BUSY = Duration.ofMinutes(1);
-    private static final String STOPS = "this node stops";
+    private static final Duration BUSY_ALLOWANCE = Duration.ofMinutes(1);
+    private static final String STOPPING = "this node stops";
 
     /** Actor name prefix. Group names contain no dot, so it cannot clash with a group's actor. */
-    private static final String FACE = "ringfence.group-";
+    private static final String ACTOR_PREFIX = "ringfence.group-";
 
     private final ActorSystem<?> system;
     private final GroupContext shared;
@@ -142,7 +142,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     @Override
     public CompletionStage<Outcome<EntryId>> snapshot(Duration within) {
-        return requester.order(ClientRequest.Kind.MARK, within);
+        return requester.requestRaw(ClientRequest.Kind.MARK, within);
     }
 
     @Override
@@ -182,30 +182,30 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     @Override
     @SuppressWarnings("deprecation") // newEpoch calls it
     public CompletionStage<Outcome<EntryId>> promote(Duration within) {
-        return requester.order(ClientRequest.Kind.PROMOTE, within);
+        return requester.requestRaw(ClientRequest.Kind.PROMOTE, within);
     }
 
     @Override
     public CompletionStage<Outcome<EntryId>> stepDown(Duration within) {
-        return requester.order(ClientRequest.Kind.STEP_DOWN, within);
+        return requester.requestRaw(ClientRequest.Kind.STEP_DOWN, within);
     }
 
     @Override
     public CompletionStage<Outcome<Members>> members(Duration within) {
-        return ofMembers(ClientRequest.Kind.MEMBERS, Payload.EMPTY, within);
+        return membersRequest(ClientRequest.Kind.MEMBERS, Payload.EMPTY, within);
     }
 
     @Override
     public CompletionStage<Outcome<Members>> change(
             MemberChange change, Optional<EntryId> ifAt, Duration within) {
         Payload payload = MembersFormat.encode(change, ifAt);
-        return ofMembers(ClientRequest.Kind.CHANGE_MEMBERS, payload, within);
+        return membersRequest(ClientRequest.Kind.CHANGE_MEMBERS, payload, within);
     }
 
-    private CompletionStage<Outcome<Members>> ofMembers(
+    private CompletionStage<Outcome<Members>> membersRequest(
             ClientRequest.Kind kind, Payload payload, Duration within) {
         return requester
-                .order(kind, payload, within)
+                .requestRaw(kind, payload, within)
                 .thenApply(outcome -> Requester.mapped(outcome, MembersFormat::members));
     }
 
@@ -230,43 +230,43 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     }
 
     private static Outcome<EntryId> transferred(
-            LeadershipTransferMessage.Transferred told, Throwable failure) {
+            LeadershipTransferMessage.Transferred response, Throwable failure) {
         return failure == null
-                ? Requester.entry(told.outcome())
+                ? Requester.entry(response.outcome())
                 : new Outcome.Unknown<>("no answer: " + failure.getCause().getMessage());
     }
 
     @Override
     public CompletionStage<ReplicaStatus> status() {
         return this.<StatusMessage, StatusMessage.Reported>ask(
-                        refs.status(), StatusMessage.Report::new, patience())
+                        refs.status(), StatusMessage.Report::new, statusAskTimeout())
                 .thenApply(StatusMessage.Reported::status);
     }
 
     @Override
     public CompletionStage<List<ReplicaStatus>> cluster() {
-        return ask(refs.status(), StatusMessage.ReportAll::new, patience());
+        return ask(refs.status(), StatusMessage.ReportAll::new, statusAskTimeout());
     }
 
     /** Fails on termination of the actor system, because neither a reply nor a timeout follows. */
     private <M, A> CompletableFuture<A> ask(
-            ActorRef<M> of, Function<ActorRef<A>, M> question, Duration within) {
+            ActorRef<M> target, Function<ActorRef<A>, M> request, Duration within) {
         CompletableFuture<A> answer =
-                AskPattern.<M, A>ask(of, question::apply, within, system.scheduler())
+                AskPattern.<M, A>ask(target, request::apply, within, system.scheduler())
                         .toCompletableFuture();
         return requester
                 .callbacks()
                 .deliver(CompletableFuture.anyOf(answer, end))
                 .thenApply(
                         any -> {
-                            if (!answer.isDone()) throw new IllegalStateException(STOPS);
+                            if (!answer.isDone()) throw new IllegalStateException(STOPPING);
                             return answer.join();
                         });
     }
 
     /** The actor always responds, but late while the node starts or is short of CPU. */
-    private Duration patience() {
-        return shared.settings().statusTimeout().multipliedBy(4).plus(BUSY);
+    private Duration statusAskTimeout() {
+        return shared.settings().statusTimeout().multipliedBy(4).plus(BUSY_ALLOWANCE);
     }
 
     @Override
@@ -310,8 +310,9 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
             ref =
                     system.systemActorOf(
                             GroupBehavior.create(
-                                    requester, (context, who) -> subscribeServing(who)),
-                            FACE + shared.group(),
+                                    requester,
+                                    (context, subscriber) -> subscribeServing(subscriber)),
+                            ACTOR_PREFIX + shared.group(),
                             Props.empty());
         }
         return ref;

@@ -79,7 +79,7 @@ final class LocalOutboxes<C, R> {
                                         ? group.cluster()
                                                 .handle(
                                                         (all, failure) ->
-                                                                ofLeader(
+                                                                leaderOutboxes(
                                                                         failure == null
                                                                                 ? all
                                                                                 : List.of()))
@@ -87,7 +87,7 @@ final class LocalOutboxes<C, R> {
                                                 read.map(members -> List.<OutboxStatus>of())));
     }
 
-    private static Outcome<List<OutboxStatus>> ofLeader(List<ReplicaStatus> all) {
+    private static Outcome<List<OutboxStatus>> leaderOutboxes(List<ReplicaStatus> all) {
         Optional<ReplicaStatus> leader =
                 all.stream()
                         .filter(
@@ -132,7 +132,7 @@ final class LocalOutboxes<C, R> {
                                             new Acknowledgement(outbox, EventId.endOf(upTo)),
                                             Optional.empty());
                             return requester
-                                    .order(
+                                    .requestRaw(
                                             ClientRequest.Kind.ACKNOWLEDGE,
                                             request,
                                             Duration.ofNanos(end - System.nanoTime()))

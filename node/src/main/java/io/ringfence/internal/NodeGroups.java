@@ -62,10 +62,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** Starts the groups of one node, and holds what they share. */
 public final class NodeGroups {
-    private static final Duration START = Duration.ofSeconds(10);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
     /** The dispatcher of all actors on the write path. */
-    private static final Props THREADS = DispatcherSelector.fromConfig("ringfence.dispatcher");
+    private static final Props DISPATCHER = DispatcherSelector.fromConfig("ringfence.dispatcher");
 
     private final ActorSystem<?> system;
     private final Settings settings;
@@ -88,24 +88,24 @@ public final class NodeGroups {
         this.hosted = new HostedGroups(system);
         this.data = new DataOwnership(system);
         this.chunkStores = ChunkStores.of(system.settings().config());
-        this.balance = system.systemActorOf(BalanceActor.create(), "ringfence-balance", THREADS);
+        this.balance = system.systemActorOf(BalanceActor.create(), "ringfence-balance", DISPATCHER);
         if (!settings.clockOffset().isZero()) {
             system.log().warn("the clock is shifted by {}, for a test", settings.clockOffset());
         }
         // Runs before code that awaits the termination can create the next actor system.
-        Adapter.toClassic(system).registerOnTermination(meterFactory::end);
+        Adapter.toClassic(system).registerOnTermination(meterFactory::close);
     }
 
     /** See {@link io.ringfence.Ringfence#metrics}. */
     public void metrics(MeterRegistry registry) {
-        meterFactory.into(registry);
+        meterFactory.addRegistry(registry);
     }
 
     /** See {@link io.ringfence.Ringfence#init}. */
     public synchronized <S, C, R> GroupHandle<C, R> init(Group<S, C, R> group) {
         Started<?, ?> before = started.get(group.name());
-        if (before != null) return same(before, group);
-        GroupContext shared = site(roster(group), group.machine());
+        if (before != null) return existingHandle(before, group);
+        GroupContext shared = createContext(roster(group), group.machine());
         hosted.started(group.name());
         LocalGroupHandle<C, R> handle = start(group, shared);
         reachability.addGroup(
@@ -118,7 +118,7 @@ public final class NodeGroups {
     }
 
     private static boolean isFounding(GroupContext shared) {
-        return !isServed(shared) && shared.members().named().isEmpty();
+        return !isServed(shared) && shared.members().latest().isEmpty();
     }
 
     private static boolean isServed(GroupContext shared) {
@@ -140,12 +140,12 @@ public final class NodeGroups {
         return roster;
     }
 
-    private GroupContext site(Roster roster, StateMachine<?, ?, ?> machine) {
+    private GroupContext createContext(Roster roster, StateMachine<?, ?, ?> machine) {
         if (started.isEmpty()) {
             FailoverGauges.register(meterFactory, FailoverBound.of(system.settings().config()));
         }
         LaterCommands laterCommands = LaterCommands.of(machine);
-        laterCommands.isKnownTo(settings.replica());
+        laterCommands.markSupportedBy(settings.replica());
         PublishedState published = new PublishedState(laterCommands);
         Tags tags = Tags.of("group", roster.group(), "replica", settings.replica().name());
         StateGauges.register(meterFactory, tags, published);
@@ -167,7 +167,8 @@ public final class NodeGroups {
     }
 
     @SuppressWarnings("unchecked") // the machine is the same, and with it the types
-    private static <C, R> GroupHandle<C, R> same(Started<?, ?> before, Group<?, C, R> group) {
+    private static <C, R> GroupHandle<C, R> existingHandle(
+            Started<?, ?> before, Group<?, C, R> group) {
         if (!before.group().equals(group)) {
             throw new IllegalArgumentException(
                     "the group "
@@ -204,15 +205,15 @@ public final class NodeGroups {
                                 sole,
                                 new GroupActor.Node(data, hosted)),
                         GroupNodes.nameOf(shared.group()),
-                        THREADS);
-        GroupActorMessage.Refs refs = parts(parent);
+                        DISPATCHER);
+        GroupActorMessage.Refs refs = awaitRefs(parent);
         balance.tell(new BalanceActor.Started(shared, refs.leadership()));
         SingletonPlaceholder.start(system, shared.group());
         return new LocalGroupHandle<>(system, shared, rules, refs);
     }
 
     private Storage storage(GroupContext shared, Ownership ownership, SoleOwnership sole) {
-        sole.begin(ownership);
+        sole.reset(ownership);
         String group = shared.group();
         ReplicaId replica = shared.replica();
         return new Storage(
@@ -223,17 +224,20 @@ public final class NodeGroups {
                 sole);
     }
 
-    private GroupActorMessage.Refs parts(ActorRef<GroupActorMessage> parent) {
-        CompletableFuture<GroupActorMessage.Refs> parts =
+    private GroupActorMessage.Refs awaitRefs(ActorRef<GroupActorMessage> parent) {
+        CompletableFuture<GroupActorMessage.Refs> refs =
                 AskPattern.<GroupActorMessage, GroupActorMessage.Refs>ask(
-                                parent, GroupActorMessage.Parts::new, START, system.scheduler())
+                                parent,
+                                GroupActorMessage.GetRefs::new,
+                                START_TIMEOUT,
+                                system.scheduler())
                         .toCompletableFuture();
         // The scheduler stops with the actor system, so the ask would never time out.
         system.getWhenTerminated()
                 .thenAccept(
                         done ->
-                                parts.completeExceptionally(
+                                refs.completeExceptionally(
                                         new IllegalStateException("the actor system ended")));
-        return parts.join();
+        return refs.join();
     }
 }

@@ -59,8 +59,8 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
     public Cancellable scheduleOnce(
             FiniteDuration delay, Runnable task, ExecutionContext executor) {
         Timer timer = new Timer(task, executor);
-        if (delay.toNanos() > 0) start(timer, nextOf(tickNanos, nowNanos() + delay.toNanos()));
-        else if (clock.isShutdown()) throw ended();
+        if (delay.toNanos() > 0) start(timer, roundUp(tickNanos, nowNanos() + delay.toNanos()));
+        else if (clock.isShutdown()) throw terminatedError();
         else timer.run();
         return timer;
     }
@@ -71,7 +71,8 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
             FiniteDuration delay,
             Runnable task,
             ExecutionContext executor) {
-        return new Repeated(task, delay.toNanos(), false, executor).begin(initialDelay.toNanos());
+        return new Repeated(task, delay.toNanos(), false, executor)
+                .schedule(initialDelay.toNanos());
     }
 
     /** Schedules at a fixed rate: missed runs are caught up. */
@@ -82,7 +83,8 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
             FiniteDuration interval,
             Runnable task,
             ExecutionContext executor) {
-        return new Repeated(task, interval.toNanos(), true, executor).begin(initialDelay.toNanos());
+        return new Repeated(task, interval.toNanos(), true, executor)
+                .schedule(initialDelay.toNanos());
     }
 
     /** The time since this scheduler started. */
@@ -90,25 +92,25 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
         return nanoTime.getAsLong() - originNanos;
     }
 
-    private static long nextOf(long unitNanos, long nanos) {
+    private static long roundUp(long unitNanos, long nanos) {
         return (nanos + unitNanos - 1) / unitNanos * unitNanos;
     }
 
     private void start(Timer timer, long dueNanos) {
         if (timer.task instanceof TaskRunOnClose) onClose.add(timer);
         try {
-            timer.waits = clock.schedule(timer, dueNanos - nowNanos(), TimeUnit.NANOSECONDS);
+            timer.scheduled = clock.schedule(timer, dueNanos - nowNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            throw ended();
+            throw terminatedError();
         }
         // A cancellation that came before this point found nothing to remove from the queue.
-        if (timer.isCancelled()) timer.waits.cancel(false);
+        if (timer.isCancelled()) timer.scheduled.cancel(false);
     }
 
     /** Akka recognizes this exception by its cause, and does not log it. */
-    private static IllegalStateException ended() {
-        String sentence = "the timers of this actor system have ended";
-        return new IllegalStateException(sentence, new SchedulerException(sentence));
+    private static IllegalStateException terminatedError() {
+        String message = "the timers of this actor system have ended";
+        return new IllegalStateException(message, new SchedulerException(message));
     }
 
     /** Runs Akka's pending shutdown tasks, which stop its dispatchers. */
@@ -130,7 +132,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
         private final Runnable task;
         private final ExecutionContext executor;
         private final AtomicReference<State> state = new AtomicReference<>(State.WAITS);
-        private volatile Future<?> waits;
+        private volatile Future<?> scheduled;
 
         private Timer(Runnable task, ExecutionContext executor) {
             this.task = task;
@@ -157,7 +159,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
             if (!state.compareAndSet(State.WAITS, State.CANCELLED)) return false;
             if (task instanceof TaskRunOnClose) onClose.remove(this);
             // If null, the timer is still being scheduled, and start() removes it.
-            if (waits != null) waits.cancel(false);
+            if (scheduled != null) scheduled.cancel(false);
             return true;
         }
 
@@ -185,7 +187,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
             this.executor = executor;
         }
 
-        private Repeated begin(long delayNanos) {
+        private Repeated schedule(long delayNanos) {
             dueNanos = atBeat(nowNanos() + delayNanos);
             startNext();
             return this;
@@ -200,7 +202,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
 
         private long atBeat(long nanos) {
             long beatNanos = Math.max(1, Math.min(intervalNanos, BEAT_TICKS * tickNanos));
-            return nextOf(beatNanos, nanos);
+            return roundUp(beatNanos, nanos);
         }
 
         @Override
@@ -215,7 +217,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
                 startNext();
             } catch (SchedulerException | IllegalStateException e) {
                 // The task's actor has stopped, or the actor system has terminated.
-                if (!isEnd(e)) throw e;
+                if (!isTermination(e)) throw e;
             }
         }
 
@@ -232,7 +234,7 @@ public final class SleepingScheduler extends AbstractScheduler implements Closea
         }
     }
 
-    private static boolean isEnd(RuntimeException e) {
+    private static boolean isTermination(RuntimeException e) {
         return e instanceof SchedulerException || e.getCause() instanceof SchedulerException;
     }
 }

@@ -23,7 +23,8 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E> {
                     + " NOT NULL";
 
     /** A leader that is paused in a transaction must not keep the row from its successor. */
-    private static final String LIMIT = "SET LOCAL idle_in_transaction_session_timeout = '10s'";
+    private static final String IDLE_TIMEOUT =
+            "SET LOCAL idle_in_transaction_session_timeout = '10s'";
 
     private static final String LOCK =
             "SELECT epoch, idx, position, time_millis FROM " + TABLE + " WHERE name = ? FOR UPDATE";
@@ -63,7 +64,7 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E> {
         for (Published<E> each : events) {
             if (new EventId(each.id(), each.position()).isAfter(written.id())) fresh.add(each);
             else if (each.time().toEpochMilli() > written.timeMillis()) {
-                throw foreign(row, written, each);
+                throw writtenByAnotherGroup(row, written, each);
             }
         }
         if (fresh.isEmpty()) return 0;
@@ -73,7 +74,8 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E> {
     }
 
     /** Within one log, an earlier event never has a later time. */
-    private static SQLException foreign(String row, Position written, Published<?> event) {
+    private static SQLException writtenByAnotherGroup(
+            String row, Position written, Published<?> event) {
         return new SQLException(
                 ("the row '%s' of %s is at event %s, but the newer event %s comes before it:"
                      + " another group of this name wrote the row. Rebuild the read model, and"
@@ -84,7 +86,7 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E> {
     private static Position lock(Connection sql, String row) throws SQLException {
         try (Statement limit = sql.createStatement();
                 PreparedStatement lock = sql.prepareStatement(LOCK)) {
-            limit.execute(LIMIT);
+            limit.execute(IDLE_TIMEOUT);
             lock.setString(1, row);
             try (ResultSet found = lock.executeQuery()) {
                 if (!found.next()) {

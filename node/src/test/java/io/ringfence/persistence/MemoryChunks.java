@@ -83,7 +83,7 @@ public final class MemoryChunks implements ChunkStores {
     }
 
     /** Corrupts a byte in the next chunk that is read. The stored chunk stays intact. */
-    public static void garbleNext(String disk) {
+    public static void corruptNextRead(String disk) {
         GARBLED.put(DISKS.get(disk), new AtomicInteger(1));
     }
 
@@ -125,7 +125,7 @@ public final class MemoryChunks implements ChunkStores {
         }
 
         /** Writes the blocked chunks, and all later ones. */
-        public void goOn() {
+        public void resume() {
             more.complete(null);
         }
 
@@ -152,7 +152,7 @@ public final class MemoryChunks implements ChunkStores {
     }
 
     /** True if all chunks are present, and match the snapshot's digest. */
-    public static boolean isWhole(String disk, ChunkedSnapshot snapshot) {
+    public static boolean isIntact(String disk, ChunkedSnapshot snapshot) {
         try {
             SnapshotReader.verify(new Store(disk, DISKS.get(disk)), snapshot);
             return true;

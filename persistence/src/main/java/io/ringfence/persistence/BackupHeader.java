@@ -18,14 +18,14 @@ import java.nio.charset.StandardCharsets;
  * events, encoded as in the journal.
  */
 public record BackupHeader(String group, Founding founding, Snapshot snapshot) {
-    private static final String WORD = "ringfence backup 1\n";
+    private static final String MAGIC = "ringfence backup 1\n";
     private static final int BYTES_MAX = 1 << 20;
     private static final RingfenceSerializer EVENTS = new RingfenceSerializer();
 
     public byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeBytes(WORD);
+            out.writeBytes(MAGIC);
             out.writeUTF(group);
             write(out, new Event.GroupFounded(founding));
             write(out, new Event.SnapshotInstalled(snapshot));
@@ -48,8 +48,8 @@ public record BackupHeader(String group, Founding founding, Snapshot snapshot) {
      * @throws StartupException if the input is not a backup, is damaged, or has a newer format
      */
     public static BackupHeader read(DataInputStream in) throws IOException {
-        byte[] word = in.readNBytes(WORD.length());
-        if (!new String(word, StandardCharsets.US_ASCII).equals(WORD)) {
+        byte[] magic = in.readNBytes(MAGIC.length());
+        if (!new String(magic, StandardCharsets.US_ASCII).equals(MAGIC)) {
             throw new StartupException("this file is not a backup that this version can read");
         }
         try {

@@ -31,7 +31,7 @@ public final class BorrowedPostgres implements AutoCloseable {
             return new BorrowedPostgres(
                     directory, owner, EmbeddedPostgres.start(directory, config));
         } catch (StartupException e) {
-            giveBack(directory, owner);
+            restoreOwner(directory, owner);
             throw e;
         }
     }
@@ -41,10 +41,10 @@ public final class BorrowedPostgres implements AutoCloseable {
         return Optional.of(FileOwner.of(directory.postgres()));
     }
 
-    private static void giveBack(DataDirectory directory, Optional<FileOwner> owner) {
+    private static void restoreOwner(DataDirectory directory, Optional<FileOwner> owner) {
         if (owner.equals(owner(directory)) || owner.isEmpty()) return;
         try {
-            owner.get().takeAll(directory.postgres());
+            owner.get().chownRecursively(directory.postgres());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -59,6 +59,6 @@ public final class BorrowedPostgres implements AutoCloseable {
     public void close() {
         if (server.adopted()) return;
         server.stop();
-        giveBack(directory, owner);
+        restoreOwner(directory, owner);
     }
 }

@@ -6,8 +6,8 @@ import java.sql.SQLException;
 public abstract sealed class ChunkFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private ChunkFailure(String sentence, Throwable cause) {
-        super(sentence, cause);
+    private ChunkFailure(String message, Throwable cause) {
+        super(message, cause);
     }
 
     /**
@@ -21,19 +21,19 @@ public abstract sealed class ChunkFailure extends RuntimeException {
         /** The chunk number; -1 if the damage cannot be traced to one chunk. */
         private final int number;
 
-        public Corrupt(ChunkedSnapshot snapshot, int number, String wrong) {
-            super("chunk " + number + " of " + snapshot + " is corrupt: " + wrong, null);
+        public Corrupt(ChunkedSnapshot snapshot, int number, String problem) {
+            super("chunk " + number + " of " + snapshot + " is corrupt: " + problem, null);
             this.number = number;
         }
 
-        public Corrupt(ChunkedSnapshot snapshot, String wrong) {
-            super(snapshot + " is corrupt: " + wrong, null);
+        public Corrupt(ChunkedSnapshot snapshot, String problem) {
+            super(snapshot + " is corrupt: " + problem, null);
             this.number = -1;
         }
 
         /** A damaged page that PostgreSQL reported. */
-        public Corrupt(String sentence, SQLException cause) {
-            super(sentence, cause);
+        public Corrupt(String message, SQLException cause) {
+            super(message, cause);
             this.number = -1;
         }
 

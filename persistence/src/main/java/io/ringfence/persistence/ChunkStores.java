@@ -32,13 +32,13 @@ public interface ChunkStores {
                     .newInstance(config);
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof RuntimeException cause) throw cause;
-            throw new IllegalArgumentException(refused(name), e.getCause());
+            throw new IllegalArgumentException(notAProvider(name), e.getCause());
         } catch (ReflectiveOperationException | ClassCastException e) {
-            throw new IllegalArgumentException(refused(name), e);
+            throw new IllegalArgumentException(notAProvider(name), e);
         }
     }
 
-    private static String refused(String name) {
+    private static String notAProvider(String name) {
         return "ringfence.chunk-store.provider is not a chunk store provider: " + name;
     }
 }

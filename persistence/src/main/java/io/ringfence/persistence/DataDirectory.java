@@ -83,8 +83,8 @@ public final class DataDirectory implements AutoCloseable {
      * @throws StartupException if a running process holds the lock, or it is not a data directory
      */
     public static DataDirectory reopen(Path directory) {
-        requirePart(directory, directory.resolve(IDENTITY));
-        requirePart(directory, postgresOf(directory));
+        requireExists(directory, directory.resolve(IDENTITY));
+        requireExists(directory, postgresOf(directory));
         return new DataDirectory(DirectoryLock.take(directory));
     }
 
@@ -96,8 +96,8 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory reopen(
             Path directory, String group, ReplicaId replica, boolean embedded) {
-        requirePart(directory, directory.resolve(IDENTITY));
-        if (embedded) requirePart(directory, postgresOf(directory));
+        requireExists(directory, directory.resolve(IDENTITY));
+        if (embedded) requireExists(directory, postgresOf(directory));
         return open(
                 directory, List.of(group, groupOf(directory)), replica, "name it with --replica");
     }
@@ -111,7 +111,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void requirePart(Path directory, Path part) {
+    private static void requireExists(Path directory, Path part) {
         if (Files.exists(part)) return;
         throw new StartupException(
                 directory

@@ -13,11 +13,11 @@ import org.slf4j.LoggerFactory;
 /** Waits until a starting node's database accepts writes. */
 public final class DatabaseReadiness {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseReadiness.class);
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PAUSE_MIN = Duration.ofMillis(250);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
     private static final int SERVER_VERSION_MIN = 120000;
-    private static final String ASK =
+    private static final String STATUS_QUERY =
             "SELECT current_setting('fsync'), current_setting('transaction_read_only'),"
                 + " current_setting('server_version_num')::int, current_setting('server_version')";
 
@@ -35,14 +35,13 @@ public final class DatabaseReadiness {
         Deadline deadline = Deadline.after(limit);
         Duration pause = PAUSE_MIN;
         while (true) {
-            Optional<String> hindrance = hindrance(database);
-            if (hindrance.isEmpty()) return;
+            Optional<String> reason = notReadyReason(database);
+            if (reason.isEmpty()) return;
             String waited = deadline.elapsed().toSeconds() + " s";
             if (deadline.passed()) {
-                throw new StartupException(
-                        hindrance.get() + ", and has not been ready for " + waited);
+                throw new StartupException(reason.get() + ", and has not been ready for " + waited);
             }
-            LOG.warn("{}; waiting for the database for {}", hindrance.get(), waited);
+            LOG.warn("{}; waiting for the database for {}", reason.get(), waited);
             Thread.sleep(min(pause, deadline.left()).toMillis());
             pause = min(pause.multipliedBy(2), PAUSE_MAX);
         }
@@ -53,21 +52,21 @@ public final class DatabaseReadiness {
     }
 
     /** Why the database is not ready; empty if it is. */
-    private static Optional<String> hindrance(Database database) throws InterruptedException {
-        try (Connection connection = database.connect(ANSWER_LIMIT);
+    private static Optional<String> notReadyReason(Database database) throws InterruptedException {
+        try (Connection connection = database.connect(QUERY_TIMEOUT);
                 Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(ASK)) {
+                ResultSet row = statement.executeQuery(STATUS_QUERY)) {
             row.next();
-            return hindrance(row, database);
+            return notReadyReason(row, database);
         } catch (SQLException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException("while connecting to " + database);
             }
-            return Optional.of(hindrance(e, database));
+            return Optional.of(notReadyReason(e, database));
         }
     }
 
-    private static Optional<String> hindrance(ResultSet row, Database database)
+    private static Optional<String> notReadyReason(ResultSet row, Database database)
             throws SQLException {
         if (row.getInt(3) < SERVER_VERSION_MIN) {
             throw new StartupException(
@@ -88,14 +87,14 @@ public final class DatabaseReadiness {
                 : Optional.empty();
     }
 
-    private static String hindrance(SQLException e, Database database) {
+    private static String notReadyReason(SQLException e, Database database) {
         String what = "the database " + database + " cannot be used: " + firstLine(e);
-        if (waitingHelps(Optional.ofNullable(e.getSQLState()).orElse(""))) return what;
+        if (isTransient(Optional.ofNullable(e.getSQLState()).orElse(""))) return what;
         throw new StartupException(what, e);
     }
 
     /** SQLSTATE 08: connection error; 53: insufficient resources; 57P: shutdown or crash. */
-    private static boolean waitingHelps(String sqlState) {
+    private static boolean isTransient(String sqlState) {
         return sqlState.isEmpty()
                 || sqlState.startsWith("08")
                 || sqlState.startsWith("53")

@@ -15,31 +15,31 @@ import java.util.function.Consumer;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** One actor's write request to the journal. Sends the responses to that actor. */
-record JournalWrite(WriteMessages asked, List<JournalInsert.Row> rows) {
+record JournalWrite(WriteMessages request, List<JournalInsert.Row> rows) {
     long bytes() {
         return rows.stream().mapToLong(row -> row.payload().length).sum();
     }
 
     void succeeded(ActorRef journal) {
-        ActorRef writer = asked.persistentActor();
+        ActorRef writer = request.persistentActor();
         writer.tell(WriteMessagesSuccessful$.MODULE$, journal);
         forEach(event -> writer.tell(new WriteMessageSuccess(event, id()), event.sender()));
     }
 
     /** The write failed, or its outcome is unknown. */
     void failed(Exception why, ActorRef journal) {
-        ActorRef writer = asked.persistentActor();
-        writer.tell(new WriteMessagesFailed(why, asked.messages().size()), journal);
+        ActorRef writer = request.persistentActor();
+        writer.tell(new WriteMessagesFailed(why, request.messages().size()), journal);
         forEach(event -> writer.tell(new WriteMessageFailure(event, why, id()), event.sender()));
     }
 
     private int id() {
-        return asked.actorInstanceId();
+        return request.actorInstanceId();
     }
 
-    private void forEach(Consumer<PersistentRepr> told) {
-        for (PersistentEnvelope envelope : CollectionConverters.asJava(asked.messages())) {
-            CollectionConverters.asJava(((AtomicWrite) envelope).payload()).forEach(told);
+    private void forEach(Consumer<PersistentRepr> action) {
+        for (PersistentEnvelope envelope : CollectionConverters.asJava(request.messages())) {
+            CollectionConverters.asJava(((AtomicWrite) envelope).payload()).forEach(action);
         }
     }
 }

@@ -43,7 +43,7 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaJournal.class);
 
     /** A larger batch would delay its first write. */
-    private static final long TOGETHER_BYTES_MAX = 1 << 20;
+    private static final long BATCH_BYTES_MAX = 1 << 20;
 
     /** SQLSTATE {@code lock_not_available}: another session held the row for too long. */
     private static final String LOCKED = "55P03";
@@ -147,45 +147,45 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
 
     private void flush() {
         while (!waiting.isEmpty()) {
-            List<JournalWrite> together = new ArrayList<>();
+            List<JournalWrite> batch = new ArrayList<>();
             int rows = 0;
             long bytes = 0;
             do {
                 JournalWrite next = waiting.remove();
-                together.add(next);
+                batch.add(next);
                 rows += next.rows().size();
                 bytes += next.bytes();
             } while (!waiting.isEmpty()
                     && rows + waiting.peek().rows().size() <= JournalInsert.ROWS_MAX
-                    && bytes + waiting.peek().bytes() <= TOGETHER_BYTES_MAX);
-            write(together);
+                    && bytes + waiting.peek().bytes() <= BATCH_BYTES_MAX);
+            write(batch);
         }
     }
 
-    private void write(List<JournalWrite> together) {
+    private void write(List<JournalWrite> batch) {
         try {
-            insert.write(connection, together.stream().flatMap(w -> w.rows().stream()).toList());
+            insert.write(connection, batch.stream().flatMap(w -> w.rows().stream()).toList());
         } catch (SQLException | RuntimeException e) {
-            letGo(e);
+            releaseConnection(e);
             // The batch was rolled back. Retry separately, so that only the faulty write fails.
-            boolean refused = e instanceof SQLException s && isRefusal(s);
-            if (refused && together.size() > 1) together.forEach(one -> write(List.of(one)));
-            else together.forEach(one -> one.failed(e, self()));
+            boolean rejected = e instanceof SQLException s && isRejection(s);
+            if (rejected && batch.size() > 1) batch.forEach(one -> write(List.of(one)));
+            else batch.forEach(one -> one.failed(e, self()));
             return;
         }
-        together.forEach(one -> one.succeeded(self()));
+        batch.forEach(one -> one.succeeded(self()));
     }
 
     /** SQLSTATE class 22 is an invalid value, and 23 a duplicate sequence number. */
-    private static boolean isRefusal(SQLException e) {
+    private static boolean isRejection(SQLException e) {
         String state = String.valueOf(e.getSQLState());
         return state.startsWith("22") || state.startsWith("23") || state.equals(LOCKED);
     }
 
     /** Returns the connection to the pool. The next write borrows one again. */
-    private void letGo(Exception why) {
+    private void releaseConnection(Exception why) {
         try {
-            connection.giveBack();
+            connection.release();
         } catch (SQLException e) {
             why.addSuppressed(e);
         }

@@ -4,7 +4,7 @@ package io.ringfence.persistence;
 public final class ReplicaTaken extends StartupException {
     private static final long serialVersionUID = 1L;
 
-    ReplicaTaken(String sentence) {
-        super(sentence);
+    ReplicaTaken(String message) {
+        super(message);
     }
 }

@@ -73,7 +73,7 @@ public final class Retention {
 
     /** Call it for each event that is applied, also during recovery. */
     public void onFolded(ReplicaState before) {
-        onFolded(everWritten(before.log()));
+        onFolded(totalBytesWritten(before.log()));
     }
 
     /** Takes the total bytes ever appended before the event, which drops if the log is reset. */
@@ -83,7 +83,7 @@ public final class Retention {
         sizeAtSnapshot = first ? written : Math.min(sizeAtSnapshot, written);
     }
 
-    private static long everWritten(Log log) {
+    private static long totalBytesWritten(Log log) {
         return log.totalBytes(log.lastId().index());
     }
 
@@ -112,14 +112,14 @@ public final class Retention {
                 event instanceof Event.SnapshotInstalled
                         || event instanceof Event.RebuildStarted
                         || event instanceof Event.Rebuilt;
-        boolean cuts = event instanceof Event.SnapshotTaken;
-        Log log = replaces || cuts ? before.apply(event).log() : before.log();
-        boolean shortened = replaces || requested || (cuts && isShort(log));
+        boolean compacts = event instanceof Event.SnapshotTaken;
+        Log log = replaces || compacts ? before.apply(event).log() : before.log();
+        boolean shortened = replaces || requested || (compacts && isShort(log));
         return isDue(shortened, log.size(), log.sizeBytes(), number);
     }
 
     private boolean isShort(Log log) {
-        return log.sizeBytes() <= (events == 0 ? 0 : everWritten(log) - sizeAtSnapshot);
+        return log.sizeBytes() <= (events == 0 ? 0 : totalBytesWritten(log) - sizeAtSnapshot);
     }
 
     private boolean fits(long bytes) {
@@ -164,7 +164,7 @@ public final class Retention {
         if (!isShort(log) || !fits(log.sizeBytes())) return;
         deletions(context).tell(new Deletions.Store(checkpoint, eventBytes()));
         events = newest - checkpoint.number() + 1;
-        sizeAtSnapshot = everWritten(log);
+        sizeAtSnapshot = totalBytesWritten(log);
     }
 
     /** The average size of the events since the state was last stored. */

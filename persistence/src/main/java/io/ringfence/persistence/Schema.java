@@ -19,10 +19,10 @@ import java.util.stream.Collectors;
 /** Creates, upgrades and validates the journal's tables. */
 public final class Schema {
     private static final int VERSION = 3;
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(60);
 
     /** How long another node may take to create the tables. */
-    private static final Duration LOCK_LIMIT = Duration.ofSeconds(30);
+    private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
 
     /** The advisory lock for schema changes: the first eight bytes of "ringfence". */
     private static final long LOCK = 0x72696e6766656e63L;
@@ -93,7 +93,7 @@ public final class Schema {
      *     created
      */
     public static void prepare(Database database) {
-        try (Connection connection = database.connect(ANSWER_LIMIT)) {
+        try (Connection connection = database.connect(QUERY_TIMEOUT)) {
             connection.setAutoCommit(false);
             prepare(connection, database);
             connection.commit();
@@ -109,7 +109,7 @@ public final class Schema {
 
     private static void prepare(Connection connection, Database database) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute("SET LOCAL lock_timeout = " + LOCK_LIMIT.toMillis());
+            statement.execute("SET LOCAL lock_timeout = " + LOCK_TIMEOUT.toMillis());
             statement.execute("SELECT pg_advisory_xact_lock(" + LOCK + ")");
             int version = version(statement);
             if (version > VERSION) {

@@ -32,17 +32,18 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
     private static final Logger LOG = LoggerFactory.getLogger(SessionLock.class);
     private static final String SECTION = "ringfence.session-lock";
 
-    private final String what;
+    private final String description;
     private final AdvisoryLockConnection session;
     private final long checkIntervalMillis;
     private final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
     private final CompletableFuture<String> lost = new CompletableFuture<>();
-    private volatile boolean givenUp;
+    private volatile boolean released;
 
-    private SessionLock(String what, AdvisoryLockConnection session, Duration look) {
-        this.what = what;
+    private SessionLock(
+            String description, AdvisoryLockConnection session, Duration checkInterval) {
+        this.description = description;
         this.session = session;
-        this.checkIntervalMillis = look.toMillis();
+        this.checkIntervalMillis = checkInterval.toMillis();
     }
 
     /**
@@ -70,7 +71,7 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
             throws InterruptedException {
         Config settings = config.getConfig(SECTION);
         List<String> sorted = groups.stream().sorted().toList();
-        String what =
+        String description =
                 "replica '%s' of %s '%s' in the database %s"
                         .formatted(
                                 replica,
@@ -81,12 +82,12 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
             AdvisoryLockConnection session =
                     AdvisoryLockConnection.open(
                             database, settings.getConfig("properties"), sorted, replica);
-            SessionLock lock = new SessionLock(what, session, settings.getDuration("look"));
+            SessionLock lock = new SessionLock(description, session, settings.getDuration("look"));
             lock.await(settings.getDuration("wait"));
             return lock;
         } catch (SQLException e) {
             throw new StartupException(
-                    "the lock on " + what + " cannot be taken: " + e.getMessage(), e);
+                    "the lock on " + description + " cannot be taken: " + e.getMessage(), e);
         }
     }
 
@@ -96,7 +97,11 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
             session.confirm();
             Optional<Holder> holder = attempt();
             holder.ifPresent(
-                    h -> LOG.warn("{} is in use by {}; waiting for that session to end", what, h));
+                    h ->
+                            LOG.warn(
+                                    "{} is in use by {}; waiting for that session to end",
+                                    description,
+                                    h));
             while (holder.isPresent()) {
                 if (deadline.passed()) throw taken(holder.get());
                 deadline.pause();
@@ -106,7 +111,7 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
             session.close();
             throw e;
         }
-        Thread thread = new Thread(this::serve, "ringfence-session-lock");
+        Thread thread = new Thread(this::confirmLoop, "ringfence-session-lock");
         thread.setDaemon(true);
         thread.start();
     }
@@ -123,7 +128,7 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
 
     private ReplicaTaken taken(Holder holder) {
         return new ReplicaTaken(
-                what
+                description
                         + " is in use by "
                         + holder
                         + ": only one process can run a replica. Stop that one. If it cannot "
@@ -134,16 +139,16 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
     }
 
     /** One round trip confirms the lock for all callbacks that were queued before it. */
-    private void serve() {
-        List<Runnable> asked = new ArrayList<>();
+    private void confirmLoop() {
+        List<Runnable> callbacks = new ArrayList<>();
         try {
             while (isHeld()) {
-                asked.clear();
+                callbacks.clear();
                 Optional.ofNullable(waiting.poll(checkIntervalMillis, TimeUnit.MILLISECONDS))
-                        .ifPresent(asked::add);
-                waiting.drainTo(asked);
+                        .ifPresent(callbacks::add);
+                waiting.drainTo(callbacks);
                 confirm();
-                asked.forEach(Runnable::run);
+                callbacks.forEach(Runnable::run);
             }
         } catch (SQLException | RuntimeException e) {
             lose(e.getMessage());
@@ -162,15 +167,15 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
     }
 
     private void lose(String why) {
-        if (givenUp) return;
+        if (released) return;
         session.close();
-        lost.complete("the lock on " + what + " is lost: " + why);
+        lost.complete("the lock on " + description + " is lost: " + why);
         waiting.clear();
     }
 
     /** False once the lock is released or known to be lost. */
     public boolean isHeld() {
-        return !givenUp && !lost.isDone();
+        return !released && !lost.isDone();
     }
 
     @Override
@@ -195,7 +200,7 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
                 return session.run(work);
             } catch (SQLException e) {
                 throw new ChunkFailure.Unavailable(
-                        doing + " of " + what + ": " + e.getMessage(), e);
+                        doing + " of " + description + ": " + e.getMessage(), e);
             }
         }
     }
@@ -203,7 +208,7 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
     /** Releases the lock. Call it after the actor system has terminated. */
     @Override
     public void close() {
-        givenUp = true;
+        released = true;
         session.close();
         waiting.clear();
     }

@@ -4,11 +4,11 @@ package io.ringfence.persistence;
 public class StartupException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    public StartupException(String sentence) {
-        super(sentence);
+    public StartupException(String message) {
+        super(message);
     }
 
-    public StartupException(String sentence, Throwable cause) {
-        super(sentence, cause);
+    public StartupException(String message, Throwable cause) {
+        super(message, cause);
     }
 }

@@ -39,12 +39,12 @@ final class ChildNode {
         Config config = Timeouts.GENEROUS.withFallback(ConfigFactory.load());
         ChunkStore store = DatabaseChunkStore.open(database, config, "g", replica);
         ChunkedSnapshot named =
-                ChunkScene.write(store, ChunkScene.OLD, ChunkScene.records(2000, 1));
+                ChunkFixture.write(store, ChunkFixture.OLD, ChunkFixture.records(2000, 1));
         CountDownLatch begun = new CountDownLatch(1000);
         Iterator<byte[]> endless =
                 Stream.generate(() -> new byte[10_000]).peek(any -> begun.countDown()).iterator();
         SnapshotWriter.write(
-                store, ChunkScene.NEW, ChunkScene.of(endless), ForkJoinPool.commonPool());
+                store, ChunkFixture.NEW, ChunkFixture.of(endless), ForkJoinPool.commonPool());
         begun.await();
         return named.contentKey();
     }

@@ -1,7 +1,7 @@
 package io.ringfence.persistence;
 
-import static io.ringfence.persistence.ChunkScene.OLD;
-import static io.ringfence.persistence.ChunkScene.done;
+import static io.ringfence.persistence.ChunkFixture.OLD;
+import static io.ringfence.persistence.ChunkFixture.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -30,20 +30,20 @@ class ChunkCrashTest {
         }
         assertThat(verdicts()).containsExactly(Verdict.WHOLE, Verdict.DRAFT);
         try (DataDirectory directory =
-                DataDirectory.open(temporary, ChunkScene.GROUP, ChunkScene.R1)) {
+                DataDirectory.open(temporary, ChunkFixture.GROUP, ChunkFixture.R1)) {
             EmbeddedPostgres server = EmbeddedPostgres.start(directory);
             try (ChunkStore store =
                     DatabaseChunkStore.open(
                             server.database(),
                             Timeouts.GENEROUS.withFallback(ConfigFactory.load()),
-                            ChunkScene.GROUP,
-                            ChunkScene.R1)) {
+                            ChunkFixture.GROUP,
+                            ChunkFixture.R1)) {
                 assertThat(done(store.list()))
                         .extracting(ChunkStore.Held::snapshot)
                         .containsExactly(named);
                 assertThat(done(store.removeAllBut(List.of(named)))).isPositive();
                 SnapshotReader.verify(store, named);
-                assertThat(ChunkScene.read(store, named)).hasSize(2000);
+                assertThat(ChunkFixture.read(store, named)).hasSize(2000);
             } finally {
                 server.stop();
             }
@@ -56,7 +56,7 @@ class ChunkCrashTest {
         try (JournalInspection inspection =
                 JournalInspection.ofDirectory(temporary, ConfigFactory.load())) {
             inspection.chunks(
-                    Journal.persistenceId(ChunkScene.GROUP, ChunkScene.R1),
+                    Journal.persistenceId(ChunkFixture.GROUP, ChunkFixture.R1),
                     finding -> verdicts.add(finding.verdict()));
         }
         return verdicts;

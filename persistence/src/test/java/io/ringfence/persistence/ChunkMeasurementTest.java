@@ -1,6 +1,6 @@
 package io.ringfence.persistence;
 
-import static io.ringfence.persistence.ChunkScene.done;
+import static io.ringfence.persistence.ChunkFixture.done;
 
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.persistence.jdbc.Deadline;
@@ -50,7 +50,7 @@ class ChunkMeasurementTest {
 
     @Test
     void measureSnapshotCost() throws Exception {
-        ChunkScene scene = ChunkScene.in(SERVER);
+        ChunkFixture scene = ChunkFixture.in(SERVER);
         database = scene.database;
         try (ChunkStore opened = scene.open(ConfigFactory.load())) {
             store = opened;
@@ -74,7 +74,7 @@ class ChunkMeasurementTest {
         Iterator<byte[]> state = state(number);
         long wal = wal();
         CompletableFuture<ChunkedSnapshot> writing =
-                SnapshotWriter.write(store, id, ChunkScene.of(state), executor);
+                SnapshotWriter.write(store, id, ChunkFixture.of(state), executor);
         beside("write", writing);
         ChunkedSnapshot snapshot = writing.join();
         System.out.printf(

@@ -1,8 +1,8 @@
 package io.ringfence.persistence;
 
-import static io.ringfence.persistence.ChunkScene.NEW;
-import static io.ringfence.persistence.ChunkScene.OLD;
-import static io.ringfence.persistence.ChunkScene.done;
+import static io.ringfence.persistence.ChunkFixture.NEW;
+import static io.ringfence.persistence.ChunkFixture.OLD;
+import static io.ringfence.persistence.ChunkFixture.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,20 +25,20 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 public class ChunkStoreTest {
     @RegisterExtension public static final SharedServer SERVER = new SharedServer();
 
-    public static final List<byte[]> STATE = ChunkScene.records(8, 1);
-    private static final List<byte[]> OTHER_STATE = ChunkScene.records(8, 2);
-    public static final List<Payload> CHUNKS = ChunkScene.chunks(STATE);
-    static final ChunkedSnapshot SNAPSHOT = ChunkScene.named(OLD, STATE);
+    public static final List<byte[]> STATE = ChunkFixture.records(8, 1);
+    private static final List<byte[]> OTHER_STATE = ChunkFixture.records(8, 2);
+    public static final List<Payload> CHUNKS = ChunkFixture.chunks(STATE);
+    static final ChunkedSnapshot SNAPSHOT = ChunkFixture.named(OLD, STATE);
 
-    public ChunkScene scene;
+    public ChunkFixture scene;
 
     @BeforeEach
     void prepareADatabase() throws Exception {
         scene = prepared();
     }
 
-    public ChunkScene prepared() throws Exception {
-        return ChunkScene.in(SERVER);
+    public ChunkFixture prepared() throws Exception {
+        return ChunkFixture.in(SERVER);
     }
 
     @Test
@@ -63,7 +63,7 @@ public class ChunkStoreTest {
             PresentChunks present = done(store.present(SNAPSHOT));
             assertThat(present.firstMissing()).isEqualTo(3);
             assertThat(present.whole()).isFalse();
-            assertThatThrownBy(() -> ChunkScene.read(store, SNAPSHOT))
+            assertThatThrownBy(() -> ChunkFixture.read(store, SNAPSHOT))
                     .isInstanceOf(ChunkFailure.Missing.class);
             for (int i = 3; i < CHUNKS.size(); i++) {
                 done(store.write(SNAPSHOT, i, CHUNKS.get(i)));
@@ -87,10 +87,10 @@ public class ChunkStoreTest {
     @Test
     @DisplayName("N6 contents that differ at one entry id never mix")
     void contentsThatDifferAtOneEntryIdNeverMix() {
-        ChunkedSnapshot other = ChunkScene.named(OLD, OTHER_STATE);
+        ChunkedSnapshot other = ChunkFixture.named(OLD, OTHER_STATE);
         try (ChunkStore store = scene.open()) {
             done(store.write(SNAPSHOT, 0, CHUNKS.get(0)));
-            done(store.write(other, 1, ChunkScene.chunks(OTHER_STATE).get(1)));
+            done(store.write(other, 1, ChunkFixture.chunks(OTHER_STATE).get(1)));
             assertThat(done(store.present(SNAPSHOT)).holds(1)).isFalse();
             assertThat(done(store.read(SNAPSHOT, 0))).isEqualTo(CHUNKS.get(0));
             assertThatThrownBy(() -> done(store.read(other, 0)))
@@ -113,7 +113,7 @@ public class ChunkStoreTest {
     @Test
     void snapshotsAreListedWithTheirStoredChunks() {
         try (ChunkStore store = scene.open()) {
-            ChunkedSnapshot whole = ChunkScene.write(store, NEW, OTHER_STATE);
+            ChunkedSnapshot whole = ChunkFixture.write(store, NEW, OTHER_STATE);
             done(store.write(SNAPSHOT, 0, CHUNKS.get(0)));
             assertThat(done(store.list()))
                     .containsExactly(
@@ -150,7 +150,7 @@ public class ChunkStoreTest {
         try (ChunkStore store = scene.open()) {
             done(store.write(SNAPSHOT, 0, CHUNKS.get(0)));
             done(store.write(SNAPSHOT, 1, withATurnedBit(CHUNKS.get(1))));
-            assertThat(ChunkScene.write(store, OLD, STATE)).isEqualTo(SNAPSHOT);
+            assertThat(ChunkFixture.write(store, OLD, STATE)).isEqualTo(SNAPSHOT);
             SnapshotReader.verify(store, SNAPSHOT);
         }
     }
@@ -183,8 +183,8 @@ public class ChunkStoreTest {
     @Test
     void removingASnapshotRemovesNoOther() throws Exception {
         try (ChunkStore store = scene.open()) {
-            ChunkedSnapshot old = ChunkScene.write(store, OLD, STATE);
-            ChunkedSnapshot kept = ChunkScene.write(store, NEW, OTHER_STATE);
+            ChunkedSnapshot old = ChunkFixture.write(store, OLD, STATE);
+            ChunkedSnapshot kept = ChunkFixture.write(store, NEW, OTHER_STATE);
             done(store.remove(old));
             assertThat(scene.keys()).containsExactly(kept.contentKey());
             SnapshotReader.verify(store, kept);
@@ -196,8 +196,8 @@ public class ChunkStoreTest {
     void garbageIsRemovedAtTheNextStart() throws Exception {
         ChunkedSnapshot named;
         try (ChunkStore store = scene.open()) {
-            named = ChunkScene.write(store, OLD, STATE);
-            ChunkScene.write(store, NEW, OTHER_STATE);
+            named = ChunkFixture.write(store, OLD, STATE);
+            ChunkFixture.write(store, NEW, OTHER_STATE);
             done(store.draft(NEW).write(0, CHUNKS.get(0)));
         }
         assertThat(scene.keys()).hasSize(3);
@@ -237,7 +237,7 @@ public class ChunkStoreTest {
             ChunkStore.Draft draft = stale.draft(OLD);
             for (int i = 0; i < CHUNKS.size(); i++) done(draft.write(i, CHUNKS.get(i)));
             try (ChunkStore current = scene.open()) {
-                ChunkedSnapshot newer = ChunkScene.write(current, NEW, OTHER_STATE);
+                ChunkedSnapshot newer = ChunkFixture.write(current, NEW, OTHER_STATE);
                 List.of(
                                 stale.write(SNAPSHOT, 0, CHUNKS.get(0)),
                                 stale.remove(newer),
@@ -262,7 +262,7 @@ public class ChunkStoreTest {
     void aLaterProcessWaitsForRunningStatements() throws Exception {
         try (ChunkStore stale = scene.open();
                 Connection writing = scene.database.connect(Duration.ofSeconds(10))) {
-            assertThat(stale.chunkBytes()).isEqualTo(ChunkScene.CHUNK_BYTES);
+            assertThat(stale.chunkBytes()).isEqualTo(ChunkFixture.CHUNK_BYTES);
             writing.setAutoCommit(false);
             ChunkSql sql = new ChunkSql("ringfence|g|r1", true);
             ChunkFiles.Placed placed = new ChunkFiles(Optional.empty()).place(CHUNKS.get(0));
@@ -282,7 +282,7 @@ public class ChunkStoreTest {
 
     @Test
     void aDatabaseOutageIsReportedAndTheStoreRecovers() throws Exception {
-        try (ChunkStore store = scene.openImpatient()) {
+        try (ChunkStore store = scene.openWithShortTimeout()) {
             SERVER.stop();
             try {
                 assertThatThrownBy(() -> done(store.write(SNAPSHOT, 0, CHUNKS.get(0))))

@@ -1,8 +1,8 @@
 package io.ringfence.persistence;
 
-import static io.ringfence.persistence.ChunkScene.NEW;
-import static io.ringfence.persistence.ChunkScene.OLD;
-import static io.ringfence.persistence.ChunkScene.done;
+import static io.ringfence.persistence.ChunkFixture.NEW;
+import static io.ringfence.persistence.ChunkFixture.OLD;
+import static io.ringfence.persistence.ChunkFixture.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +10,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.persistence.inspection.JournalInspection;
 import io.ringfence.persistence.snapshot.ChunksFinding;
-import io.ringfence.persistence.snapshot.RecordCutter;
+import io.ringfence.persistence.snapshot.RecordChunker;
 import io.ringfence.persistence.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -35,19 +35,19 @@ class DiskRotTest {
                             "ringfence.chunk-store { chunk-bytes = 20000, piece-chunks = 4 }")
                     .withFallback(ConfigFactory.load());
 
-    private static final List<byte[]> STATE = ChunkScene.records(100, 1);
-    private static final List<byte[]> OTHER_STATE = ChunkScene.records(100, 2);
+    private static final List<byte[]> STATE = ChunkFixture.records(100, 1);
+    private static final List<byte[]> OTHER_STATE = ChunkFixture.records(100, 2);
 
-    private ChunkScene scene;
+    private ChunkFixture scene;
     private ChunkedSnapshot old;
     private ChunkedSnapshot newer;
 
     @BeforeEach
     void writeTwoSnapshots() throws Exception {
-        scene = ChunkScene.in(SERVER);
+        scene = ChunkFixture.in(SERVER);
         try (ChunkStore store = scene.open(LARGE)) {
-            old = ChunkScene.write(store, OLD, OTHER_STATE);
-            newer = ChunkScene.write(store, NEW, STATE);
+            old = ChunkFixture.write(store, OLD, OTHER_STATE);
+            newer = ChunkFixture.write(store, NEW, STATE);
         }
     }
 
@@ -107,7 +107,7 @@ class DiskRotTest {
         try (ChunkStore store = scene.open(LARGE)) {
             done(store.remove(newer));
             assertThat(done(store.list())).extracting(ChunkStore.Held::snapshot).containsOnly(old);
-            assertThat(ChunkScene.write(store, NEW, STATE)).isEqualTo(newer);
+            assertThat(ChunkFixture.write(store, NEW, STATE)).isEqualTo(newer);
             SnapshotReader.verify(store, newer);
         }
         try (ChunkStore store = scene.open(LARGE)) {
@@ -130,7 +130,7 @@ class DiskRotTest {
         assertThat(found)
                 .extracting(ChunksFinding::verdict)
                 .containsExactly(ChunksFinding.Verdict.WHOLE, ChunksFinding.Verdict.CORRUPT);
-        assertThat(found.get(1).wrong()).singleElement().asString().contains("a damaged page");
+        assertThat(found.get(1).problems()).singleElement().asString().contains("a damaged page");
     }
 
     @Test
@@ -138,7 +138,8 @@ class DiskRotTest {
     void aChunkOnADamagedPageIsReplaced() throws Exception {
         rot();
         try (ChunkStore store = scene.open(LARGE)) {
-            RecordCutter cutter = new RecordCutter(ChunkScene.of(STATE.iterator()), CHUNK_BYTES);
+            RecordChunker cutter =
+                    new RecordChunker(ChunkFixture.of(STATE.iterator()), CHUNK_BYTES);
             for (int i = 0; i < newer.chunks(); i++) done(store.write(newer, i, cutter.next()));
             SnapshotReader.verify(store, newer);
         }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.persistence.codec.EntryCodec;
 import io.ringfence.persistence.proto.Proto;
-import io.ringfence.persistence.snapshot.RecordCutter;
+import io.ringfence.persistence.snapshot.RecordChunker;
 import io.ringfence.persistence.snapshot.SnapshotRecords;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
@@ -42,7 +42,7 @@ class EffectsFormatTest {
     }
 
     private static byte[] snapshot(PendingEffects effects) {
-        return new RecordCutter(
+        return new RecordChunker(
                         new SnapshotRecords(
                                 Sessions.NONE, effects, List.of(new byte[] {1}).iterator()),
                         4_096)

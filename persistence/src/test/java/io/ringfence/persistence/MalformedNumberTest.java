@@ -35,7 +35,7 @@ class MalformedNumberTest {
     private static final Map<String, Message> RECORDS = new TreeMap<>();
 
     /** A copy of a record with one corrupted number. */
-    private record Spoilt(String path, FieldDescriptor number, Message record) {}
+    private record Corrupted(String path, FieldDescriptor number, Message record) {}
 
     static Set<String> names() {
         return RECORDS.keySet();
@@ -45,8 +45,9 @@ class MalformedNumberTest {
     @MethodSource("names")
     @DisplayName("F9 a missing term or other number is never read as the default")
     void aMissingNumberIsRejected(String name) throws InvalidProtocolBufferException {
-        List<Spoilt> all = spoil(name, (record, number) -> record.toBuilder().clearField(number));
-        for (Spoilt s : all) {
+        List<Corrupted> all =
+                corrupt(name, (record, number) -> record.toBuilder().clearField(number));
+        for (Corrupted s : all) {
             assertThatThrownBy(() -> decode(s.record()))
                     .as(s.path())
                     .isInstanceOf(CorruptRecord.class)
@@ -58,15 +59,15 @@ class MalformedNumberTest {
     @MethodSource("names")
     @DisplayName("F9 a negative term is rejected, and so is one that overflows 63 bits")
     void aNegativeNumberIsRejected(String name) throws InvalidProtocolBufferException {
-        for (Spoilt s : spoil(name, set(-1))) refused(s);
-        for (Spoilt s : spoil(name, set(Long.MIN_VALUE))) refused(s);
+        for (Corrupted s : corrupt(name, set(-1))) refused(s);
+        for (Corrupted s : corrupt(name, set(Long.MIN_VALUE))) refused(s);
     }
 
     @ParameterizedTest
     @MethodSource("names")
     @DisplayName("F9 the largest term is rejected, because its successor would overflow")
     void theLargestNumberIsRejected(String name) throws InvalidProtocolBufferException {
-        for (Spoilt s : spoil(name, set(Long.MAX_VALUE))) {
+        for (Corrupted s : corrupt(name, set(Long.MAX_VALUE))) {
             boolean mayBeLargest = s.path().endsWith("stamp_millis") || isInt(s.number());
             if (!mayBeLargest) refused(s);
         }
@@ -77,8 +78,8 @@ class MalformedNumberTest {
     @DisplayName("F9 a term in another encoding, such as an overlong varint, is rejected")
     void aNumberInAnotherEncodingIsRejected(String name) throws InvalidProtocolBufferException {
         UnknownFieldSet.Field seven = UnknownFieldSet.Field.newBuilder().addVarint(7).build();
-        List<Spoilt> all =
-                spoil(
+        List<Corrupted> all =
+                corrupt(
                         name,
                         (record, number) ->
                                 record.toBuilder()
@@ -87,7 +88,7 @@ class MalformedNumberTest {
                                                 UnknownFieldSet.newBuilder()
                                                         .addField(number.getNumber(), seven)
                                                         .build()));
-        for (Spoilt s : all) {
+        for (Corrupted s : all) {
             assertThatThrownBy(() -> decode(s.record())).isInstanceOf(CorruptRecord.class);
         }
     }
@@ -120,11 +121,11 @@ class MalformedNumberTest {
     @Test
     void everySampleContainsANumber() throws InvalidProtocolBufferException {
         for (String name : names()) {
-            assertThat(spoil(name, set(-1)).size()).as(name).isPositive();
+            assertThat(corrupt(name, set(-1)).size()).as(name).isPositive();
         }
     }
 
-    private static void refused(Spoilt s) {
+    private static void refused(Corrupted s) {
         if (ANY_VALUE.contains(s.number().getName())) return;
         assertThatThrownBy(() -> decode(s.record())).as(s.path()).isInstanceOf(CorruptRecord.class);
     }
@@ -164,25 +165,25 @@ class MalformedNumberTest {
         return field.getJavaType() == FieldDescriptor.JavaType.INT;
     }
 
-    private static List<Spoilt> spoil(
+    private static List<Corrupted> corrupt(
             String name, BiFunction<Message, FieldDescriptor, Message.Builder> how)
             throws InvalidProtocolBufferException {
-        List<Spoilt> all = new ArrayList<>();
-        spoil(name, RECORDS.get(name), how, all::add);
+        List<Corrupted> all = new ArrayList<>();
+        corrupt(name, RECORDS.get(name), how, all::add);
         return all;
     }
 
     /** Emits one copy of the record for each number at any depth, with that number corrupted. */
-    private static void spoil(
+    private static void corrupt(
             String path,
             Message record,
             BiFunction<Message, FieldDescriptor, Message.Builder> how,
-            Consumer<Spoilt> onto)
+            Consumer<Corrupted> onto)
             throws InvalidProtocolBufferException {
         for (FieldDescriptor field : record.getAllFields().keySet()) {
             String deeper = path + "." + field.getName();
             if (isNumber(field)) {
-                onto.accept(new Spoilt(deeper, field, how.apply(record, field).build()));
+                onto.accept(new Corrupted(deeper, field, how.apply(record, field).build()));
                 continue;
             }
             int parts = field.isRepeated() ? record.getRepeatedFieldCount(field) : 1;
@@ -190,13 +191,13 @@ class MalformedNumberTest {
                 int part = i;
                 Message inner = inner(record, field, part);
                 if (inner == null) continue;
-                spoil(
+                corrupt(
                         deeper,
                         inner,
                         how,
                         s ->
                                 onto.accept(
-                                        new Spoilt(
+                                        new Corrupted(
                                                 s.path(),
                                                 s.number(),
                                                 with(record, field, part, s.record()))));

@@ -29,7 +29,7 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
@@ -468,7 +468,7 @@ public final class Samples {
                 new MembershipMessage.LeaderNodeLost(R1),
                 new MembershipMessage.LeaderResigned(L2),
                 new MembershipMessage.ChangeMembers(1, MemberChange.add("r4"), Optional.empty()),
-                new MachineMessage.StateTaken(EntryId.of(7, 42), StateAhead.COMMANDS),
+                new MachineMessage.StateTaken(EntryId.of(7, 42), SpeculativeState.COMMANDS),
                 new MachineMessage.Acknowledge(
                         1, new Acknowledgement("out", EventId.ZERO), Optional.empty()),
                 new MachineMessage.Halted(EntryId.of(7, 42), "it needs a later release"));

@@ -1,16 +1,16 @@
 package io.ringfence.persistence;
 
-import static io.ringfence.persistence.ChunkScene.HERE;
-import static io.ringfence.persistence.ChunkScene.NEW;
-import static io.ringfence.persistence.ChunkScene.OLD;
-import static io.ringfence.persistence.ChunkScene.done;
-import static io.ringfence.persistence.ChunkScene.of;
+import static io.ringfence.persistence.ChunkFixture.HERE;
+import static io.ringfence.persistence.ChunkFixture.NEW;
+import static io.ringfence.persistence.ChunkFixture.OLD;
+import static io.ringfence.persistence.ChunkFixture.done;
+import static io.ringfence.persistence.ChunkFixture.of;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.persistence.snapshot.DatabaseChunkStore;
-import io.ringfence.persistence.snapshot.RecordCutter;
+import io.ringfence.persistence.snapshot.RecordChunker;
 import io.ringfence.persistence.snapshot.RecordStream;
 import io.ringfence.persistence.snapshot.SnapshotReader;
 import io.ringfence.persistence.snapshot.SnapshotRecords;
@@ -36,29 +36,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SnapshotStreamTest {
     @RegisterExtension static final SharedServer SERVER = new SharedServer();
 
-    private static final List<byte[]> STATE = ChunkScene.records(8, 1);
+    private static final List<byte[]> STATE = ChunkFixture.records(8, 1);
 
-    private ChunkScene scene;
+    private ChunkFixture scene;
 
     @BeforeEach
     void prepareADatabase() throws Exception {
-        scene = ChunkScene.in(SERVER);
+        scene = ChunkFixture.in(SERVER);
     }
 
     @Test
     void recordsOfEverySizeSurviveARoundTrip() {
-        int word = RecordStream.WORD.length();
+        int word = RecordStream.HEADER.length();
         List<byte[]> edges =
                 Stream.of(0, 1, 1000 - word - 9, 996, 997, 1000, 0, 5000, 1)
                         .map(byte[]::new)
                         .toList();
         try (ChunkStore store = scene.open()) {
             for (List<byte[]> state : List.of(List.<byte[]>of(), edges, STATE)) {
-                ChunkedSnapshot snapshot = ChunkScene.write(store, OLD, state);
-                assertThat(ChunkScene.read(store, snapshot))
+                ChunkedSnapshot snapshot = ChunkFixture.write(store, OLD, state);
+                assertThat(ChunkFixture.read(store, snapshot))
                         .usingRecursiveComparison()
                         .isEqualTo(state);
-                assertThat(snapshot).isEqualTo(ChunkScene.named(OLD, state));
+                assertThat(snapshot).isEqualTo(ChunkFixture.named(OLD, state));
                 SnapshotReader.verify(store, snapshot);
             }
         }
@@ -79,20 +79,20 @@ class SnapshotStreamTest {
                                         HERE));
                 SnapshotReader.verify(store, with);
                 assertThat(SnapshotReader.of(store, with).sessions()).isEqualTo(sessions);
-                assertThat(ChunkScene.read(store, with))
+                assertThat(ChunkFixture.read(store, with))
                         .usingRecursiveComparison()
                         .isEqualTo(state);
-                assertThat(with.digest()).isNotEqualTo(ChunkScene.named(NEW, state).digest());
+                assertThat(with.digest()).isNotEqualTo(ChunkFixture.named(NEW, state).digest());
             }
         }
     }
 
     @Test
     void theEncodingOfSessionsIsStable() {
-        RecordCutter cutter =
-                new RecordCutter(
+        RecordChunker cutter =
+                new RecordChunker(
                         new SnapshotRecords(Samples.sessions(), List.<byte[]>of().iterator()),
-                        ChunkScene.CHUNK_BYTES);
+                        ChunkFixture.CHUNK_BYTES);
         assertThat(HexFormat.of().formatHex(cutter.next().toByteArray()))
                 .isEqualTo(
                         "72696e6766656e636520736e617073686f7420320a000000050d020000000000"
@@ -109,13 +109,13 @@ class SnapshotStreamTest {
     @Test
     void equalStatesHaveEqualDigestsWhateverTheChunkSize() {
         try (ChunkStore small = scene.open()) {
-            ChunkedSnapshot cut = ChunkScene.write(small, OLD, STATE);
+            ChunkedSnapshot cut = ChunkFixture.write(small, OLD, STATE);
             try (ChunkStore large = scene.open(ConfigFactory.load())) {
-                ChunkedSnapshot whole = ChunkScene.write(large, OLD, STATE);
+                ChunkedSnapshot whole = ChunkFixture.write(large, OLD, STATE);
                 assertThat(whole.digest()).isEqualTo(cut.digest());
                 assertThat(whole.chunks()).isEqualTo(1);
-                assertThat(ChunkScene.read(large, whole)).hasSize(STATE.size());
-                assertThat(ChunkScene.read(large, cut)).hasSize(STATE.size());
+                assertThat(ChunkFixture.read(large, whole)).hasSize(STATE.size());
+                assertThat(ChunkFixture.read(large, cut)).hasSize(STATE.size());
             }
         }
     }
@@ -123,8 +123,8 @@ class SnapshotStreamTest {
     @Test
     void aSnapshotThatIsWrittenAgainIsTheSame() throws Exception {
         try (ChunkStore store = scene.open()) {
-            ChunkedSnapshot once = ChunkScene.write(store, OLD, STATE);
-            assertThat(ChunkScene.write(store, OLD, STATE)).isEqualTo(once);
+            ChunkedSnapshot once = ChunkFixture.write(store, OLD, STATE);
+            assertThat(ChunkFixture.write(store, OLD, STATE)).isEqualTo(once);
             assertThat(scene.keys()).containsExactly(once.contentKey());
             SnapshotReader.verify(store, once);
         }
@@ -134,7 +134,7 @@ class SnapshotStreamTest {
     @DisplayName("N9 a flipped byte at any position is rejected with the reason")
     void aFlippedByteAtAnyPositionIsRejected() throws Exception {
         try (ChunkStore store = scene.open()) {
-            ChunkedSnapshot snapshot = ChunkScene.write(store, OLD, STATE);
+            ChunkedSnapshot snapshot = ChunkFixture.write(store, OLD, STATE);
             for (int number = 0; number < snapshot.chunks(); number++) {
                 for (int at : List.of(0, 3, snapshot.sizeOf(number) - 1)) {
                     flip(number, at);
@@ -150,7 +150,7 @@ class SnapshotStreamTest {
     @DisplayName("N9 intact chunks from different snapshots fail the digest check")
     void chunksFromDifferentSnapshotsAreRejected() throws Exception {
         try (ChunkStore store = scene.open()) {
-            ChunkedSnapshot snapshot = ChunkScene.write(store, OLD, STATE);
+            ChunkedSnapshot snapshot = ChunkFixture.write(store, OLD, STATE);
             SharedServer.run(
                     scene.database,
                     "UPDATE ringfence_chunk SET number = -1 WHERE number = 1",
@@ -168,7 +168,7 @@ class SnapshotStreamTest {
     @DisplayName("N9 a chunk that is too short is rejected")
     void aChunkThatIsTooShortIsRejected() throws Exception {
         try (ChunkStore store = scene.open()) {
-            ChunkedSnapshot snapshot = ChunkScene.write(store, OLD, STATE);
+            ChunkedSnapshot snapshot = ChunkFixture.write(store, OLD, STATE);
             SharedServer.run(
                     scene.database,
                     "UPDATE ringfence_chunk SET payload = substr(payload, 2) WHERE number = 3");
@@ -179,7 +179,7 @@ class SnapshotStreamTest {
     @Test
     void aFailedReaderKeepsFailing() throws Exception {
         try (ChunkStore store = scene.open()) {
-            ChunkedSnapshot snapshot = ChunkScene.write(store, OLD, STATE);
+            ChunkedSnapshot snapshot = ChunkFixture.write(store, OLD, STATE);
             flip(1, 7);
             Iterator<byte[]> reader = SnapshotReader.of(store, snapshot);
             for (int i = 0; i < 2; i++) {
@@ -254,7 +254,7 @@ class SnapshotStreamTest {
                 Stream.generate(
                                 () -> {
                                     if (left[0]-- == 0) ended.close();
-                                    return new byte[ChunkScene.CHUNK_BYTES];
+                                    return new byte[ChunkFixture.CHUNK_BYTES];
                                 })
                         .iterator();
         // Not on a thread of the store: closing waits for those.
@@ -277,7 +277,7 @@ class SnapshotStreamTest {
     }
 
     private static void assertRefused(ChunkStore store, ChunkedSnapshot snapshot, String... why) {
-        assertThatThrownBy(() -> ChunkScene.read(store, snapshot))
+        assertThatThrownBy(() -> ChunkFixture.read(store, snapshot))
                 .isInstanceOf(ChunkFailure.Corrupt.class)
                 .hasMessageContainingAll(why);
     }

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderLines;
-import io.ringfence.protocol.leader.LeaderScene;
+import io.ringfence.protocol.leader.LeaderFixture;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -149,7 +149,7 @@ class DescribeTest {
         ReplicaState voter = Replicas.voter(R2, 7, Optional.of(L1), "1/1 1/2", 1);
         assertThat(ReplicaLines.replica(voter, VolatileState.NONE))
                 .isEqualTo("r2 term=7 vote=L1 last=1/2 commit=1");
-        VolatileState knowing = VolatileState.NONE.heard(Index.of(2));
+        VolatileState knowing = VolatileState.NONE.leaderContact(Index.of(2));
         assertThat(ReplicaLines.replica(voter, knowing)).endsWith("commit=2");
         assertThat(ReplicaLines.replica(Replicas.recovering(R2, 7), VolatileState.NONE))
                 .isEqualTo("r2 term=7 vote=- last=0/0 commit=0 recovering");
@@ -159,9 +159,9 @@ class DescribeTest {
 
     @Test
     void theLineOfALeaderShowsItsPhaseAndItsLogOnceItHasOne() {
-        LeaderState probing = LeaderScene.probing().state();
+        LeaderState probing = LeaderFixture.probing().state();
         assertThat(LeaderLines.leader(probing)).isEqualTo(probing.id() + " phase=probing term=0");
-        LeaderState serving = LeaderScene.serving("1/1").state();
+        LeaderState serving = LeaderFixture.serving("1/1").state();
         assertThat(LeaderLines.leader(serving))
                 .isEqualTo(serving.id() + " phase=serving term=5 last=5/2 commit=2");
     }

@@ -3,8 +3,8 @@ package io.ringfence.protocol;
 import static io.ringfence.protocol.Replicas.FOUNDING;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
-import static io.ringfence.protocol.Replicas.life;
-import static io.ringfence.protocol.Replicas.secondLife;
+import static io.ringfence.protocol.Replicas.incarnation;
+import static io.ringfence.protocol.Replicas.secondIncarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -80,10 +80,10 @@ class NamesTest {
 
     @Test
     void aFoundingNamesOneIncarnationOfEachVoter() {
-        assertThat(FOUNDING.names(R1, life(R1))).isTrue();
-        assertThat(FOUNDING.names(R1, secondLife(R1))).isFalse();
-        assertThat(FOUNDING.names(R1, life(R2))).isFalse();
-        assertThat(FOUNDING.names(ReplicaId.of("r9"), life(R1))).isFalse();
+        assertThat(FOUNDING.names(R1, incarnation(R1))).isTrue();
+        assertThat(FOUNDING.names(R1, secondIncarnation(R1))).isFalse();
+        assertThat(FOUNDING.names(R1, incarnation(R2))).isFalse();
+        assertThat(FOUNDING.names(ReplicaId.of("r9"), incarnation(R1))).isFalse();
     }
 
     @Test
@@ -100,7 +100,7 @@ class NamesTest {
         TreeMap<ReplicaId, Incarnation> voters = new TreeMap<>(FOUNDING.voters());
         Founding founding = new Founding(new GroupId("g", "1"), Term.of(1), voters);
         voters.remove(R1);
-        assertThat(founding.names(R1, life(R1))).isTrue();
+        assertThat(founding.names(R1, incarnation(R1))).isTrue();
         assertThatThrownBy(() -> founding.voters().remove(R1))
                 .isInstanceOf(UnsupportedOperationException.class);
     }

@@ -30,12 +30,12 @@ public final class Replicas {
     private Replicas() {}
 
     /** The first incarnation of a replica. */
-    public static Incarnation life(ReplicaId replica) {
+    public static Incarnation incarnation(ReplicaId replica) {
         return Incarnation.first(replica + "i1");
     }
 
     /** A replica's incarnation after a wipe. */
-    public static Incarnation secondLife(ReplicaId replica) {
+    public static Incarnation secondIncarnation(ReplicaId replica) {
         return Incarnation.first(replica + "i2");
     }
 
@@ -45,7 +45,7 @@ public final class Replicas {
 
     public static Founding foundingOf(String nonce, long term, ReplicaId... replicas) {
         TreeMap<ReplicaId, Incarnation> voters = new TreeMap<>();
-        for (ReplicaId each : replicas) voters.put(each, life(each));
+        for (ReplicaId each : replicas) voters.put(each, incarnation(each));
         return new Founding(new GroupId("g", nonce), Term.of(term), voters);
     }
 
@@ -108,7 +108,7 @@ public final class Replicas {
 
     /** A replica that was started, and is in no group. */
     public static ReplicaState unfounded(ReplicaId replica) {
-        return ReplicaState.blank(replica).apply(new Event.Started(life(replica)));
+        return ReplicaState.blank(replica).apply(new Event.Started(incarnation(replica)));
     }
 
     /** A voter, at that term with no vote in it. */
@@ -120,9 +120,9 @@ public final class Replicas {
             ReplicaId replica, long term, Optional<LeaderId> vote, String log, long commit) {
         return new ReplicaState(
                 replica,
-                Optional.of(life(replica)),
+                Optional.of(incarnation(replica)),
                 Optional.of(FOUNDING),
-                Optional.of(life(replica)),
+                Optional.of(incarnation(replica)),
                 ReplicaState.Recovery.NONE,
                 Term.of(term),
                 vote,
@@ -134,26 +134,26 @@ public final class Replicas {
     /** A wiped replica whose rebuild has started: a second incarnation with an empty log. */
     public static ReplicaState recovering(ReplicaId replica, long term) {
         return ReplicaState.blank(replica)
-                .apply(new Event.Started(secondLife(replica)))
+                .apply(new Event.Started(secondIncarnation(replica)))
                 .apply(new Event.VoteGranted(Term.of(term), L1))
                 .apply(new Event.RebuildStarted(FOUNDING));
     }
 
     public static Standing asVoter(ReplicaId replica) {
-        return new Standing(replica, life(replica), Standing.Kind.VOTER);
+        return new Standing(replica, incarnation(replica), Standing.Kind.VOTER);
     }
 
     public static Standing asUnfounded(ReplicaId replica) {
-        return new Standing(replica, life(replica), Standing.Kind.UNFOUNDED);
+        return new Standing(replica, incarnation(replica), Standing.Kind.UNFOUNDED);
     }
 
     /** A replica that was wiped. */
-    public static Standing asPatient(ReplicaId replica) {
-        return new Standing(replica, secondLife(replica), Standing.Kind.RECOVERING);
+    public static Standing asRecovering(ReplicaId replica) {
+        return new Standing(replica, secondIncarnation(replica), Standing.Kind.RECOVERING);
     }
 
     /** That replica, once it was readmitted. */
     public static Standing asReadmitted(ReplicaId replica) {
-        return new Standing(replica, secondLife(replica), Standing.Kind.VOTER);
+        return new Standing(replica, secondIncarnation(replica), Standing.Kind.VOTER);
     }
 }

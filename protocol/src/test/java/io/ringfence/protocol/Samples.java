@@ -11,14 +11,14 @@ import static io.ringfence.protocol.Replicas.entries;
 import static io.ringfence.protocol.Replicas.entry;
 import static io.ringfence.protocol.Replicas.id;
 import static io.ringfence.protocol.Replicas.ids;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
@@ -57,7 +57,8 @@ public final class Samples {
         return List.of(
                 new Message.RequestVote(term, leader, Replicas.ROSTER),
                 new Message.Found(term, leader, FOUNDING),
-                new Message.FetchLog(term, leader, life(R2), id("1/2"), id("1/1"), 10, 10_000),
+                new Message.FetchLog(
+                        term, leader, incarnation(R2), id("1/2"), id("1/1"), 10, 10_000),
                 new Message.OpenStream(term, leader, STREAM, FOUNDING),
                 new Message.Append(
                         term, leader, STREAM, id("1/2"), entries("1/3"), Index.of(2), ROUND),
@@ -119,7 +120,7 @@ public final class Samples {
         messages.add(new Local.Propose(1, Payload.utf8("x")));
         messages.add(new Local.OpenSession(9, new SessionLimits(1_000, 2, 3, 4)));
         messages.add(new Local.CloseSession(9, EntryId.of(1, 2)));
-        messages.add(new MachineMessage.StateTaken(id("1/2"), StateAhead.COMMANDS));
+        messages.add(new MachineMessage.StateTaken(id("1/2"), SpeculativeState.COMMANDS));
         messages.add(new MachineMessage.Halted(id("1/2"), "it needs a later release"));
         messages.add(
                 new MachineMessage.Acknowledge(
@@ -154,7 +155,7 @@ public final class Samples {
 
     static List<Event> events() {
         return List.of(
-                new Event.Started(life(R2)),
+                new Event.Started(incarnation(R2)),
                 new Event.TermAdvanced(TERM),
                 new Event.VoteGranted(TERM, L1),
                 new Event.GroupFounded(FOUNDING),
@@ -166,7 +167,7 @@ public final class Samples {
                 new Event.SnapshotTaken(SNAPSHOT, id("1/1")),
                 new Event.SnapshotInstalled(SNAPSHOT),
                 new Event.SnapshotRefused(SNAPSHOT.id(), "chunk 1 is gone"),
-                new Event.SetApart(FOUNDING.group(), Replicas.secondLife(R2), Term.of(7)));
+                new Event.SetApart(FOUNDING.group(), Replicas.secondIncarnation(R2), Term.of(7)));
     }
 
     private static SnapshotChunkMessage.FetchChunk ask() {
@@ -188,7 +189,7 @@ public final class Samples {
                 new Action.DropChunks(Index.of(2), List.of(SNAPSHOT.id())),
                 new Action.DropSnapshot(SNAPSHOT.id()),
                 new Action.FindChunks(SNAPSHOT),
-                new Action.SendPiece(R3, ask()),
+                new Action.SendChunkMessage(R3, ask()),
                 new Action.SendChunk(ask()),
                 new Action.StoreChunk(SNAPSHOT.id(), 1, Payload.utf8("x")),
                 new Action.CheckSnapshot(SNAPSHOT));
@@ -200,9 +201,9 @@ public final class Samples {
                 new LeaderAction.Publish(new ServingState.Serving(TERM)),
                 new LeaderAction.Accept(3, id("5/6")),
                 new LeaderAction.Reject(4, new Rejection.NotServing("starting")),
-                new LeaderAction.AnswerRead(5, Index.of(6)),
-                new LeaderAction.AnswerMembers(6, Members.of(FOUNDING), id("5/6")),
-                new LeaderAction.Doubt(7, "superseded"),
+                new LeaderAction.AllowRead(5, Index.of(6)),
+                new LeaderAction.RespondMembers(6, Members.of(FOUNDING), id("5/6")),
+                new LeaderAction.RespondUnknown(7, "superseded"),
                 new LeaderAction.Abandon(Index.of(7), "superseded"),
                 new LeaderAction.HandOver("no voter"),
                 new LeaderAction.End("r1 hears another"),
@@ -242,7 +243,7 @@ public final class Samples {
                         Optional.empty(),
                         Optional.empty()),
                 new Content.VersionRaised(2),
-                new Content.Readmitted(R2, Replicas.secondLife(R2)),
+                new Content.Readmitted(R2, Replicas.secondIncarnation(R2)),
                 new Content.MembersChanged(Members.of(FOUNDING)));
     }
 }

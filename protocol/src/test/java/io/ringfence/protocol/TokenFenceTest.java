@@ -66,7 +66,7 @@ class TokenFenceTest {
     /**
      * One holder pauses before its write; its lease expires, and another acquires it and writes.
      */
-    private static List<EntryId> storyOfAPause(GuardedFile file) {
+    private static List<EntryId> pauseScenario(GuardedFile file) {
         EntryId first = EntryId.of(1, 10);
         EntryId second = EntryId.of(2, 12);
         file.write(first);
@@ -80,7 +80,7 @@ class TokenFenceTest {
     @Test
     @DisplayName("C9 a resource that checks tokens never accepts the older after the newer")
     void theResourceRejectsThePausedHolder() {
-        assertThat(storyOfAPause(new GuardedFile(true)))
+        assertThat(pauseScenario(new GuardedFile(true)))
                 .isSorted()
                 .containsExactly(EntryId.of(1, 10), EntryId.of(2, 12), EntryId.of(2, 12));
     }
@@ -88,7 +88,7 @@ class TokenFenceTest {
     @Test
     @DisplayName("C9 the same resource without the check accepts the older after the newer")
     void withoutTheCheckThePausedHolderWrites() {
-        assertThat(storyOfAPause(new GuardedFile(false)))
+        assertThat(pauseScenario(new GuardedFile(false)))
                 .containsExactly(
                         EntryId.of(1, 10), EntryId.of(2, 12), EntryId.of(1, 10), EntryId.of(2, 12));
     }

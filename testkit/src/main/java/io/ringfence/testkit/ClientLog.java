@@ -11,9 +11,9 @@ import java.util.List;
  *
  * @param version the latest state machine version
  */
-record ClientLog<C>(Clients<C> clients, Codec<C, ?> codec, int version) {
+record ClientLog<C>(Generators<C> clients, Codec<C, ?> codec, int version) {
     private static final int HISTORY_ENTRIES = 100;
-    private static final long HISTORY_BEGINS_MILLIS = 1_767_225_600_000L;
+    private static final long HISTORY_START_MILLIS = 1_767_225_600_000L;
 
     /** The entry for the command with that number, together with its query. */
     LogEntry entry(long seed, long number, Context context) {
@@ -31,7 +31,7 @@ record ClientLog<C>(Clients<C> clients, Codec<C, ?> codec, int version) {
     /** The same entries on every call, at the latest version, 1 ms to about an hour apart. */
     List<LogEntry> history() {
         List<LogEntry> log = new ArrayList<>();
-        long millis = HISTORY_BEGINS_MILLIS;
+        long millis = HISTORY_START_MILLIS;
         for (int i = 1; i <= HISTORY_ENTRIES; i++) {
             millis += 1L << 7 * i % 23;
             log.add(entry(0, i, new Context(EntryId.of(1, i), millis, version)));

@@ -21,57 +21,57 @@ final class EntryCheck<S, C, R> {
     }
 
     /** Checks the entry, and applies it to the replica, which must have the preceding state. */
-    Result check(Copy<S, C, R> copy, LogEntry entry) {
+    Result check(MachineReplica<S, C, R> copy, LogEntry entry) {
         S before = copy.state();
         C command = subject.originals().apply(entry);
         RoundTrip.ofCommands(codec).require(entry, command);
-        steady(before, entry);
-        kept(before, entry);
+        requireStableSnapshot(before, entry);
+        requireNoMutation(before, entry);
         Result first = fresh(before).apply(entry);
         Result again = fresh(before).apply(entry);
         require(first, again, before, new Suspicion(Property.REPEATABLE, entry, "again"));
-        Result unwritten = fresh(before).apply(entry, () -> command);
+        Result withoutCodec = fresh(before).apply(entry, () -> command);
         String how = "without the codec";
-        require(first, unwritten, before, new Suspicion(Property.COMMANDS_SURVIVE, entry, how));
+        require(first, withoutCodec, before, new Suspicion(Property.COMMANDS_SURVIVE, entry, how));
         Result applied = copy.apply(entry);
         how = "on a reused state machine instance";
         require(first, applied, before, new Suspicion(Property.STATE_IS_ALL, entry, how));
         RoundTrip.ofStates(machine.snapshots(), machine.version()).require(entry, copy.state());
         boolean same = copy.restored().digest().equals(copy.digest());
-        if (!same) requireSteady(copy.state(), entry);
+        if (!same) requireStableSnapshots(copy.state(), entry);
         require(same, Property.SNAPSHOTS_RESTORE, entry, copy.state());
         return applied;
     }
 
-    private Copy<S, C, R> fresh(S state) {
-        return new Copy<>(subject.source().machine(), state);
+    private MachineReplica<S, C, R> fresh(S state) {
+        return new MachineReplica<>(subject.source().machine(), state);
     }
 
     /**
      * Rules out nondeterministic snapshots, before a different digest is blamed on anything else.
      */
-    private void requireSteady(S state, LogEntry entry) {
-        for (int i = 0; i < TRIES; i++) steady(state, entry);
+    private void requireStableSnapshots(S state, LogEntry entry) {
+        for (int i = 0; i < TRIES; i++) requireStableSnapshot(state, entry);
     }
 
-    private void steady(S state, LogEntry entry) {
+    private void requireStableSnapshot(S state, LogEntry entry) {
         String digest = fresh(state).digest();
-        boolean steady = digest.equals(fresh(state).digest());
-        require(steady, Property.SNAPSHOTS_ARE_STEADY, entry, state);
+        boolean stable = digest.equals(fresh(state).digest());
+        require(stable, Property.SNAPSHOTS_ARE_STEADY, entry, state);
     }
 
     /** The entry must not mutate the previous state, which a replica may be writing to disk. */
-    private void kept(S state, LogEntry entry) {
+    private void requireNoMutation(S state, LogEntry entry) {
         Given<S> given = given(state, entry);
         Optional<Applied<S, R>> applied = applied(state, entry);
-        requireKept(
+        requireUnchanged(
                 given,
                 applied.isPresent() ? Property.STATE_IS_KEPT : Property.EXCEPTIONS_CHANGE_NOTHING);
         applied.map(Applied::reply).ifPresent(r -> RoundTrip.ofReplies(codec).require(entry, r));
         if (entry.query().length == 0) return;
         C query = codec.decodeCommand(entry.query().clone());
         new Call(codec, entry, query).query(() -> machine.query(state, query));
-        requireKept(given, Property.QUERIES_CHANGE_NOTHING);
+        requireUnchanged(given, Property.QUERIES_CHANGE_NOTHING);
     }
 
     /** A state that is passed to the state machine, with its digest and text before the call. */
@@ -81,10 +81,10 @@ final class EntryCheck<S, C, R> {
         return new Given<>(state, entry, fresh(state).digest(), Result.text(state));
     }
 
-    void requireKept(Given<S> given, Property property) {
+    void requireUnchanged(Given<S> given, Property property) {
         S state = given.state;
         boolean same = given.digest.equals(fresh(state).digest());
-        if (!same) requireSteady(state, given.entry);
+        if (!same) requireStableSnapshots(state, given.entry);
         require(same, property, given.entry, given.text, state);
     }
 
@@ -101,9 +101,9 @@ final class EntryCheck<S, C, R> {
     private void require(Result first, Result other, S before, Suspicion suspicion) {
         if (first.same(other)) return;
         LogEntry entry = suspicion.entry;
-        Copy<S, C, R> after = fresh(before);
+        MachineReplica<S, C, R> after = fresh(before);
         after.apply(entry);
-        requireSteady(after.state(), entry);
+        requireStableSnapshots(after.state(), entry);
         if (agreesWithinAMillisecond(before, entry)) {
             Result later = fresh(before).apply(entry);
             first.requireSame(later, Property.CLOCKLESS, entry, "some milliseconds later");

@@ -17,9 +17,9 @@ import java.util.Map;
 final class GroupCheck<S, C, R> {
     private final Subject<S, C, R> subject;
     private final Map<EntryId, List<LogEntry>> entries;
-    private final Map<ReplicaId, Copy<S, C, R>> replicas = new HashMap<>();
+    private final Map<ReplicaId, MachineReplica<S, C, R>> replicas = new HashMap<>();
     private final Map<LogEntry, Result> results = new HashMap<>();
-    private final Map<EntryId, Copy<S, C, R>> snapshots = new HashMap<>();
+    private final Map<EntryId, MachineReplica<S, C, R>> snapshots = new HashMap<>();
 
     GroupCheck(Subject<S, C, R> subject, Map<EntryId, List<LogEntry>> entries) {
         this.subject = subject;
@@ -28,22 +28,22 @@ final class GroupCheck<S, C, R> {
 
     void check(Iterable<Step> steps) {
         for (Step step : steps) {
-            Copy<S, C, R> copy =
+            MachineReplica<S, C, R> copy =
                     replicas.computeIfAbsent(step.replica(), replica -> subject.copy());
             if (step instanceof Apply) {
                 apply(copy, step);
             } else if (step instanceof Take) {
                 // A snapshot is written while the replica continues, and later entries must not
                 // change it.
-                snapshots.put(step.at(), new Copy<>(copy.machine(), copy.state()));
+                snapshots.put(step.at(), new MachineReplica<>(copy.machine(), copy.state()));
             } else if (step instanceof Restore) {
-                copy.become(snapshots.get(step.at()).restored().state());
+                copy.setState(snapshots.get(step.at()).restored().state());
             }
         }
     }
 
-    private void apply(Copy<S, C, R> copy, Step step) {
-        if (step.at().index().value() == 1) copy.become(copy.machine().empty());
+    private void apply(MachineReplica<S, C, R> copy, Step step) {
+        if (step.at().index().value() == 1) copy.setState(copy.machine().empty());
         for (LogEntry entry : entries.getOrDefault(step.at(), List.of())) {
             Result result = copy.apply(entry);
             Result first = results.putIfAbsent(entry, result);

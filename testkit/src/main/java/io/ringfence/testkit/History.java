@@ -59,15 +59,15 @@ final class History<S, C, R> {
     }
 
     private Set<String> names(byte[] command) {
-        return InUse.names(machine.codec().decodeCommand(command.clone()));
+        return UsedFields.names(machine.codec().decodeCommand(command.clone()));
     }
 
     private void write(List<LogEntry> log) {
         List<String> lines = new ArrayList<>(file.lines());
         if (!lines.isEmpty()) lines.add("");
-        Stretch<S, C, R> stretch = stretch(DataFormat.CURRENT);
-        String state = stretch.begin().state();
-        Map<String, String> first = stretch.begin().values();
+        HistorySegment<S, C, R> segment = segment(DataFormat.CURRENT);
+        String state = segment.initial().state();
+        Map<String, String> first = segment.initial().values();
         first.put(FORMAT, String.valueOf(DataFormat.CURRENT));
         lines.add(JsonText.object(first));
         for (LogEntry entry : log) {
@@ -75,11 +75,11 @@ final class History<S, C, R> {
             long millis = entry.context().timeMillis();
             if (millis > 0) line.put(MILLIS, String.valueOf(millis));
             line.put(file.kind().content(), JsonText.of(entry.command()));
-            Stretch.Came came = stretch.apply(entry);
-            line.putAll(came.values());
+            HistorySegment.EntryResult result = segment.apply(entry);
+            line.putAll(result.values());
             // Omit an unchanged state, so that readers see which entries had no effect.
-            if (came.state().equals(state)) line.remove(Stretch.STATE);
-            state = came.state();
+            if (result.state().equals(state)) line.remove(HistorySegment.STATE);
+            state = result.state();
             lines.add(JsonText.object(line));
         }
         file.write(lines);
@@ -88,7 +88,7 @@ final class History<S, C, R> {
     /** Returns the names of the types and fields that the file's entries use. */
     Set<String> replay() {
         Set<String> names = new TreeSet<>();
-        Stretch<S, C, R> stretch = null;
+        HistorySegment<S, C, R> segment = null;
         List<String> lines = file.lines();
         int entry = 0;
         for (int i = 0; i < lines.size(); i++) {
@@ -96,15 +96,15 @@ final class History<S, C, R> {
                 entry = 0;
             } else {
                 Line line = new Line(i + 1, entry++, lines.get(i));
-                if (line.entry == 0) stretch = stretch(format(line));
-                names.addAll(replay(stretch, line));
+                if (line.entry == 0) segment = segment(format(line));
+                names.addAll(replay(segment, line));
             }
         }
         return names;
     }
 
-    private Stretch<S, C, R> stretch(int format) {
-        return new Stretch<>(machine, file.version(), format, readers.apply(format));
+    private HistorySegment<S, C, R> segment(int format) {
+        return new HistorySegment<>(machine, file.version(), format, readers.apply(format));
     }
 
     private int format(Line line) {
@@ -117,28 +117,29 @@ final class History<S, C, R> {
     }
 
     private AssertionError unreadable(Line line, RuntimeException e) {
-        String sentence = "the codec no longer reads " + name(line) + ": " + e.getMessage();
-        return new AssertionError(told(sentence, line), e);
+        String summary = "the codec no longer reads " + name(line) + ": " + e.getMessage();
+        return new AssertionError(failureMessage(summary, line), e);
     }
 
     /** A line of the file. {@code entry} counts from the empty state, which is 0. */
     private record Line(int number, int entry, String text) {}
 
-    private Set<String> replay(Stretch<S, C, R> stretch, Line line) {
+    private Set<String> replay(HistorySegment<S, C, R> segment, Line line) {
         Map<String, String> values;
         Set<String> names;
-        Stretch.Came before;
+        HistorySegment.EntryResult before;
         try {
             values = JsonText.values(line.text);
-            names = line.entry == 0 ? Set.of() : InUse.names(stretch.command(content(values)));
-            before = stretch.recorded(values);
+            names = line.entry == 0 ? Set.of() : UsedFields.names(segment.command(content(values)));
+            before = segment.recorded(values);
         } catch (RuntimeException e) {
             throw unreadable(line, e);
         }
-        Stretch.Came now =
-                line.entry == 0 ? stretch.begin() : stretch.apply(entry(line.entry, values));
-        if (stretch.same(before, now)) return names;
-        throw new AssertionError(told(sentence(line, before, now), line, difference(before, now)));
+        HistorySegment.EntryResult now =
+                line.entry == 0 ? segment.initial() : segment.apply(entry(line.entry, values));
+        if (segment.same(before, now)) return names;
+        throw new AssertionError(
+                failureMessage(summary(line, before, now), line, difference(before, now)));
     }
 
     private byte[] content(Map<String, String> values) {
@@ -153,7 +154,8 @@ final class History<S, C, R> {
 
     // Failure messages.
 
-    private String sentence(Line line, Stretch.Came before, Stretch.Came now) {
+    private String summary(
+            Line line, HistorySegment.EntryResult before, HistorySegment.EntryResult now) {
         if (line.entry == 0) {
             return "the empty state differs from that of the previous release. Keep it unchanged."
                     + " In old snapshots a new field is null, 0 or false: if it should be"
@@ -172,8 +174,8 @@ final class History<S, C, R> {
     }
 
     /** The complete failure message. */
-    private String told(String sentence, Line line, String... details) {
-        List<String> lines = new ArrayList<>(List.of(sentence));
+    private String failureMessage(String summary, Line line, String... details) {
+        List<String> lines = new ArrayList<>(List.of(summary));
         lines.add(file.path() + ":" + line.number + ": " + Result.text(line.text));
         lines.addAll(List.of(details));
         lines.add(file.kind().exception());
@@ -181,7 +183,8 @@ final class History<S, C, R> {
     }
 
     /** Both results, starting shortly before their first difference. */
-    private static String[] difference(Stretch.Came before, Stretch.Came now) {
+    private static String[] difference(
+            HistorySegment.EntryResult before, HistorySegment.EntryResult now) {
         String then = JsonText.object(before.values());
         String today = JsonText.object(now.values());
         int same = Arrays.mismatch(then.toCharArray(), today.toCharArray());

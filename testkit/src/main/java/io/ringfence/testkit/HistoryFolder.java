@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 record HistoryFolder(Path path, boolean mayWrite) {
     /** Nothing is written on a build server, where the file would never be committed. */
     static HistoryFolder of(Path path) {
-        boolean served = Stream.of("CI", "TF_BUILD").anyMatch(HistoryFolder::isSet);
-        return new HistoryFolder(path, !served && isWritable(path.toAbsolutePath()));
+        boolean buildServer = Stream.of("CI", "TF_BUILD").anyMatch(HistoryFolder::isSet);
+        return new HistoryFolder(path, !buildServer && isWritable(path.toAbsolutePath()));
     }
 
     private static boolean isSet(String variable) {

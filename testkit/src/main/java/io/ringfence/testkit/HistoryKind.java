@@ -13,7 +13,7 @@ enum HistoryKind {
     private static final String UNRELEASED =
             "If no release has that yet, delete this part of the file, up to the next empty line:"
                     + " the next run writes it again";
-    private static final String OUTLIVED =
+    private static final String OBSOLETE =
             "If no replica has such commands any more, delete the file and the old rule";
 
     private final String remedy;
@@ -29,7 +29,7 @@ enum HistoryKind {
 
     /** Explains in which case the change is acceptable. */
     String exception() {
-        return this == COMMANDS || this == EVENTS ? UNRELEASED : OUTLIVED;
+        return this == COMMANDS || this == EVENTS ? UNRELEASED : OBSOLETE;
     }
 
     /** The name of the JSON field with the entry's payload. */

@@ -21,18 +21,18 @@ final class JvmCheck<S, C, R> {
     void check(List<Result> here) {
         List<OtherJvm> started = new ArrayList<>();
         try {
-            for (List<Setting> abroad : Setting.ABROAD) {
-                started.add(OtherJvm.start(remoteCheck, abroad));
+            for (List<JvmSetting> environment : JvmSetting.ENVIRONMENTS) {
+                started.add(OtherJvm.start(remoteCheck, environment));
             }
             for (int i = 0; i < started.size(); i++) {
-                compare(here, started.get(i).results(), Setting.ABROAD.get(i));
+                compare(here, started.get(i).results(), JvmSetting.ENVIRONMENTS.get(i));
             }
         } finally {
             started.forEach(OtherJvm::close);
         }
     }
 
-    private void compare(List<Result> here, List<Result> there, List<Setting> settings) {
+    private void compare(List<Result> here, List<Result> there, List<JvmSetting> settings) {
         for (int i = 0; i < log.size(); i++) {
             if (here.get(i).same(there.get(i))) continue;
             here.get(i)
@@ -42,14 +42,15 @@ final class JvmCheck<S, C, R> {
     }
 
     /** Finds the setting that causes the difference on its own. */
-    private String why(List<Result> here, List<Setting> settings) {
+    private String why(List<Result> here, List<JvmSetting> settings) {
         if (!othersAgree(here)) {
             return "in any other JVM, where Set.of, Map.of and hash codes have another order";
         }
-        for (Setting each : settings) {
+        for (JvmSetting each : settings) {
             if (!agrees(here, List.of(each))) return "in a JVM with " + each.name();
         }
-        return "in a JVM with " + String.join(", ", settings.stream().map(Setting::name).toList());
+        return "in a JVM with "
+                + String.join(", ", settings.stream().map(JvmSetting::name).toList());
     }
 
     /** Uses several JVMs, because one may iterate a set in this JVM's order by chance. */
@@ -57,7 +58,7 @@ final class JvmCheck<S, C, R> {
         return IntStream.range(0, PLAIN_JVMS).allMatch(i -> agrees(here, List.of()));
     }
 
-    private boolean agrees(List<Result> here, List<Setting> settings) {
+    private boolean agrees(List<Result> here, List<JvmSetting> settings) {
         try (OtherJvm other = OtherJvm.start(remoteCheck, settings)) {
             List<Result> there = other.results();
             for (int i = 0; i < log.size(); i++) {

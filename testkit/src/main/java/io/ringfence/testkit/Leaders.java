@@ -36,12 +36,12 @@ final class Leaders<S, C, E, R> {
 
     private final EventSourced<S, C, E, R> rules;
     private final Codec<C, R> codec;
-    private final Clients<C> clients;
+    private final Generators<C> clients;
     private final Map<LogEntry, E> decided = new HashMap<>();
     private final Subject<S, E, String> replicas;
     private final EntryCheck<S, E, String> states;
 
-    Leaders(EventSourcedSource<S, C, E, R> source, Clients<C> clients) {
+    Leaders(EventSourcedSource<S, C, E, R> source, Generators<C> clients) {
         this.rules = source.machine();
         this.codec = rules.codec();
         this.clients = clients;
@@ -54,10 +54,10 @@ final class Leaders<S, C, E, R> {
      *
      * @param aheadMillis how far its clock was advanced to reach timers
      */
-    private record Ahead<S>(S state, PendingEffects timers, long aheadMillis) {}
+    private record Speculative<S>(S state, PendingEffects timers, long aheadMillis) {}
 
-    private Ahead<S> start(S state) {
-        return new Ahead<>(state, PendingEffects.NONE, 0);
+    private Speculative<S> start(S state) {
+        return new Speculative<>(state, PendingEffects.NONE, 0);
     }
 
     /** The state machine as the followers run it, with the events that were decided here. */
@@ -66,21 +66,21 @@ final class Leaders<S, C, E, R> {
     }
 
     /** Returns the scenario with each command replaced by its events. */
-    Scenario decide(Scenario said) {
+    Scenario decide(Scenario input) {
         Map<EntryId, List<LogEntry>> events = new HashMap<>();
-        Map<EntryId, Ahead<S>> after = new HashMap<>();
+        Map<EntryId, Speculative<S>> after = new HashMap<>();
         Map<ReplicaId, EntryId> applied = new HashMap<>();
-        for (Step step : said.steps()) {
+        for (Step step : input.steps()) {
             EntryId last = applied.put(step.replica(), step.at());
             if (!(step instanceof Apply) || after.containsKey(step.at())) continue;
-            Ahead<S> before =
+            Speculative<S> before =
                     step.at().index().value() == 1 ? start(rules.empty()) : after.get(last);
-            List<LogEntry> commands = said.entries().getOrDefault(step.at(), List.of());
+            List<LogEntry> commands = input.entries().getOrDefault(step.at(), List.of());
             List<LogEntry> log = new ArrayList<>();
             after.put(step.at(), decide(before, commands, log));
             events.put(step.at(), log);
         }
-        return said.with(events);
+        return input.with(events);
     }
 
     /** Returns the state after these commands, and appends one entry per event to the log. */
@@ -88,42 +88,43 @@ final class Leaders<S, C, E, R> {
         return decide(start(before), commands, log).state();
     }
 
-    private Ahead<S> decide(Ahead<S> before, List<LogEntry> commands, List<LogEntry> log) {
-        Ahead<S> ahead = before;
+    private Speculative<S> decide(
+            Speculative<S> before, List<LogEntry> commands, List<LogEntry> log) {
+        Speculative<S> ahead = before;
         for (LogEntry command : commands) {
             ahead = decide(fire(jump(ahead, command), command, log), command, log);
         }
         return ahead;
     }
 
-    private Ahead<S> jump(Ahead<S> ahead, LogEntry said) {
-        long until = ahead.timers().nextTimerMillis() - context(ahead, said).timeMillis();
-        if (said.number() % JUMP_EVERY != 0 || until <= 0 || until > JUMP_MILLIS_MAX) return ahead;
-        return new Ahead<>(ahead.state(), ahead.timers(), ahead.aheadMillis() + until);
+    private Speculative<S> jump(Speculative<S> ahead, LogEntry input) {
+        long until = ahead.timers().nextTimerMillis() - context(ahead, input).timeMillis();
+        if (input.number() % JUMP_EVERY != 0 || until <= 0 || until > JUMP_MILLIS_MAX) return ahead;
+        return new Speculative<>(ahead.state(), ahead.timers(), ahead.aheadMillis() + until);
     }
 
-    private static Context context(Ahead<?> ahead, LogEntry said) {
-        Context given = said.context();
+    private static Context context(Speculative<?> ahead, LogEntry input) {
+        Context given = input.context();
         return new Context(
                 given.entryId(), given.timeMillis() + ahead.aheadMillis(), given.version());
     }
 
     /** Fires the timers that are due before that command. */
-    private Ahead<S> fire(Ahead<S> before, LogEntry said, List<LogEntry> log) {
-        Ahead<S> ahead = before;
-        Context context = context(ahead, said);
+    private Speculative<S> fire(Speculative<S> before, LogEntry input, List<LogEntry> log) {
+        Speculative<S> ahead = before;
+        Context context = context(ahead, input);
         for (int i = 0;
                 i < FIRINGS_MAX && ahead.timers().nextTimerMillis() <= context.timeMillis();
                 i++) {
             S state = ahead.state();
             String key = ahead.timers().timers().first().key();
-            EntryCheck.Given<S> given = states.given(state, said);
+            EntryCheck.Given<S> given = states.given(state, input);
             Decision<E, R> decision =
-                    Call.onTimer(said, key, () -> rules.onTimer(state, context, key));
-            states.requireKept(given, Property.DECIDING_CHANGES_NOTHING);
-            List<LogEntry> entries = decision.events().stream().map(e -> entry(said, e)).toList();
-            S after = Call.onTimer(said, key, () -> fold(state, entries));
-            states.requireKept(given, Property.STATE_IS_KEPT);
+                    Call.onTimer(input, key, () -> rules.onTimer(state, context, key));
+            states.requireUnchanged(given, Property.DECIDING_CHANGES_NOTHING);
+            List<LogEntry> entries = decision.events().stream().map(e -> entry(input, e)).toList();
+            S after = Call.onTimer(input, key, () -> fold(state, entries));
+            states.requireUnchanged(given, Property.STATE_IS_KEPT);
             log.addAll(entries);
             ahead =
                     after(
@@ -143,30 +144,31 @@ final class Leaders<S, C, E, R> {
     }
 
     /** Omits the events, so that no outbox fills up. */
-    private Ahead<S> after(Ahead<S> before, S state, EntryEffects effects) {
-        return new Ahead<>(
+    private Speculative<S> after(Speculative<S> before, S state, EntryEffects effects) {
+        return new Speculative<>(
                 state,
                 before.timers().after(EntryId.ZERO, 0, List.of(), effects),
                 before.aheadMillis());
     }
 
-    private Ahead<S> decide(Ahead<S> ahead, LogEntry said, List<LogEntry> log) {
+    private Speculative<S> decide(Speculative<S> ahead, LogEntry input, List<LogEntry> log) {
         S state = ahead.state();
-        C original = clients.command(said.seed(), said.number());
-        C command = RoundTrip.ofCommands(codec).require(said, original);
-        EntryCheck.Given<S> given = states.given(state, said);
-        ask(given);
+        C original = clients.command(input.seed(), input.number());
+        C command = RoundTrip.ofCommands(codec).require(input, original);
+        EntryCheck.Given<S> given = states.given(state, input);
+        checkQuery(given);
 
-        Call call = new Call(codec, said, command);
+        Call call = new Call(codec, input, command);
         Optional<Decision<E, R>> decision =
-                call.decide(() -> rules.decide(state, context(ahead, said), command));
-        states.requireKept(given, Property.DECIDING_CHANGES_NOTHING);
+                call.decide(() -> rules.decide(state, context(ahead, input), command));
+        states.requireUnchanged(given, Property.DECIDING_CHANGES_NOTHING);
         if (decision.isEmpty()) return ahead;
         R reply = decision.get().reply();
-        if (reply != null) RoundTrip.ofReplies(codec).require(said, reply);
-        List<LogEntry> entries = decision.get().events().stream().map(e -> entry(said, e)).toList();
+        if (reply != null) RoundTrip.ofReplies(codec).require(input, reply);
+        List<LogEntry> entries =
+                decision.get().events().stream().map(e -> entry(input, e)).toList();
         Optional<S> after = call.fold(rules, state, entries.stream().map(decided::get).toList());
-        states.requireKept(
+        states.requireUnchanged(
                 given,
                 after.isPresent() ? Property.STATE_IS_KEPT : Property.EXCEPTIONS_CHANGE_NOTHING);
         if (after.isEmpty()) return ahead;
@@ -175,26 +177,26 @@ final class Leaders<S, C, E, R> {
     }
 
     /** Query results are not compared: like decisions, they may depend on a clock. */
-    private void ask(EntryCheck.Given<S> given) {
-        LogEntry said = given.entry();
-        if (said.query().length == 0) return;
-        C query = codec.decodeCommand(said.query().clone());
+    private void checkQuery(EntryCheck.Given<S> given) {
+        LogEntry input = given.entry();
+        if (input.query().length == 0) return;
+        C query = codec.decodeCommand(input.query().clone());
         Optional<R> answer =
-                new Call(codec, said, query)
-                        .query(() -> rules.query(given.state(), said.context(), query));
-        states.requireKept(given, Property.QUERIES_CHANGE_NOTHING);
-        answer.ifPresent(reply -> RoundTrip.ofReplies(codec).require(said, reply));
+                new Call(codec, input, query)
+                        .query(() -> rules.query(given.state(), input.context(), query));
+        states.requireUnchanged(given, Property.QUERIES_CHANGE_NOTHING);
+        answer.ifPresent(reply -> RoundTrip.ofReplies(codec).require(input, reply));
     }
 
     /** The leader applies the decoded event, as every other replica does. */
-    private LogEntry entry(LogEntry said, E event) {
+    private LogEntry entry(LogEntry input, E event) {
         // Applying an event has no access to the time.
-        Context context = new Context(said.context().entryId(), 0, said.context().version());
+        Context context = new Context(input.context().entryId(), 0, input.context().version());
         RoundTrip<E, byte[]> events = RoundTrip.ofEvents(rules.events());
-        byte[] bytes = events.encode(said, event);
+        byte[] bytes = events.encode(input, event);
         LogEntry entry =
-                new LogEntry(said.seed(), said.number(), context, bytes, LogEntry.NO_BYTES);
-        decided.put(entry, events.decode(said, event, bytes.clone()));
+                new LogEntry(input.seed(), input.number(), context, bytes, LogEntry.NO_BYTES);
+        decided.put(entry, events.decode(input, event, bytes.clone()));
         return entry;
     }
 }

@@ -68,16 +68,16 @@ public final class MachineCheck<S, C, R> {
     /** The system property with the number of seeds to run. */
     static final String SEEDS = "ringfence.seeds";
 
-    private static final int SEEDS_USUALLY = 10;
+    private static final int DEFAULT_SEEDS = 10;
 
-    private final Function<Clients<C>, Trial<C>> machine;
-    private final Clients<C> clients;
+    private final Function<Generators<C>, CheckSuite<C>> machine;
+    private final Generators<C> clients;
     private final int seeds;
     private final Optional<HistoryFolder> history;
 
     private MachineCheck(
-            Function<Clients<C>, Trial<C>> machine,
-            Clients<C> clients,
+            Function<Generators<C>, CheckSuite<C>> machine,
+            Generators<C> clients,
             int seeds,
             Optional<HistoryFolder> history) {
         this.machine = machine;
@@ -93,7 +93,7 @@ public final class MachineCheck<S, C, R> {
      *     call it too
      */
     public static <S, C, R> Draft<S, C, R> of(MachineSource<S, C, R> source) {
-        return draft(clients -> new CommandTrial<>(source, clients));
+        return draft(clients -> new CommandCheckSuite<>(source, clients));
     }
 
     /**
@@ -108,15 +108,15 @@ public final class MachineCheck<S, C, R> {
     public static <S, C, E, R> Draft<S, C, R> of(EventSourcedSource<S, C, E, R>... source) {
         if (source.length != 1) throw new IllegalArgumentException("one state machine at a time");
         EventSourcedSource<S, C, E, R> only = source[0];
-        return draft(clients -> new EventTrial<>(only, clients));
+        return draft(clients -> new EventCheckSuite<>(only, clients));
     }
 
-    private static <S, C, R> Draft<S, C, R> draft(Function<Clients<C>, Trial<C>> machine) {
+    private static <S, C, R> Draft<S, C, R> draft(Function<Generators<C>, CheckSuite<C>> machine) {
         return commands ->
                 new MachineCheck<>(
                         machine,
-                        new Clients<>(commands, Optional.empty()),
-                        SEEDS_USUALLY,
+                        new Generators<>(commands, Optional.empty()),
+                        DEFAULT_SEEDS,
                         Optional.empty());
     }
 
@@ -137,7 +137,10 @@ public final class MachineCheck<S, C, R> {
      */
     public MachineCheck<S, C, R> queries(Function<RandomGenerator, C> queries) {
         return new MachineCheck<>(
-                machine, new Clients<>(clients.commands(), Optional.of(queries)), seeds, history);
+                machine,
+                new Generators<>(clients.commands(), Optional.of(queries)),
+                seeds,
+                history);
     }
 
     /** Returns a check with this many simulation runs. The default is 10. */
@@ -189,7 +192,7 @@ public final class MachineCheck<S, C, R> {
         try {
             check();
         } catch (Violation e) {
-            throw new AssertionError(e.told(test), e);
+            throw new AssertionError(e.failureMessage(test), e);
         }
     }
 
@@ -197,14 +200,14 @@ public final class MachineCheck<S, C, R> {
         long only = Long.getLong(SEED, 0);
         long last = only > 0 ? only : Long.getLong(SEEDS, seeds);
         long first = only > 0 ? only : 1;
-        Trial<C> trial = machine.apply(clients);
-        List<String> problems = TypeCheck.problems(trial.machine());
+        CheckSuite<C> suite = machine.apply(clients);
+        List<String> problems = TypeCheck.problems(suite.machine());
         if (!problems.isEmpty()) throw Violation.ofTypes(problems);
-        for (long seed = first; seed <= last; seed++) trial.check(seed);
+        for (long seed = first; seed <= last; seed++) suite.check(seed);
         for (long seed = first; seed <= last; seed++) {
-            Watchdog.DEFAULT.run(new VariedCheck<>(trial.machine(), clients, seed));
+            Watchdog.DEFAULT.run(new VariedCheck<>(suite.machine(), clients, seed));
         }
-        trial.checkJvms();
-        history.ifPresent(trial::checkHistory);
+        suite.checkJvms();
+        history.ifPresent(suite::checkHistory);
     }
 }

@@ -38,7 +38,7 @@ final class OtherJvm implements AutoCloseable {
     }
 
     /** Starts a JVM that differs from this one in the given settings. */
-    static OtherJvm start(RemoteCheck remoteCheck, List<Setting> settings) {
+    static OtherJvm start(RemoteCheck remoteCheck, List<JvmSetting> settings) {
         try {
             Path directory = Files.createTempDirectory("ringfence-testkit");
             try (DataOutputStream out = out(directory.resolve("log"))) {
@@ -56,14 +56,14 @@ final class OtherJvm implements AutoCloseable {
         }
     }
 
-    private static List<String> command(List<Setting> settings) {
+    private static List<String> command(List<JvmSetting> settings) {
         List<String> words = new ArrayList<>(List.of(JAVA.toString()));
         // Options that open modules or enable previews are needed there too.
         for (String option : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
             if (option.startsWith("--")) words.add(option);
         }
         words.addAll(OPTIONS);
-        Setting.home().forEach(each -> words.addAll(each.options()));
+        JvmSetting.current().forEach(each -> words.addAll(each.options()));
         settings.forEach(each -> words.addAll(each.options()));
         return words;
     }

@@ -22,8 +22,8 @@ final class OtherMain {
             remoteCheck = RemoteCheck.read(in);
         }
         // Wait for the next second, so that even a coarse clock differs from the parent's.
-        long began = Files.getLastModifiedTime(log).toMillis() / 1000;
-        while (System.currentTimeMillis() / 1000 == began) Thread.sleep(PAUSE_MILLIS);
+        long startSecond = Files.getLastModifiedTime(log).toMillis() / 1000;
+        while (System.currentTimeMillis() / 1000 == startSecond) Thread.sleep(PAUSE_MILLIS);
         try (DataOutputStream out = OtherJvm.out(directory.resolve("results"))) {
             for (Result each : remoteCheck.run()) {
                 out.writeUTF(each.stateDigest());

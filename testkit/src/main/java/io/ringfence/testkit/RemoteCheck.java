@@ -80,10 +80,10 @@ record RemoteCheck(byte[] source, List<LogEntry> log) {
             made = (MachineSource<?, ?, ?>) in.readObject();
         }
         List<Result> results = new ArrayList<>(log.size());
-        Copy<?, ?, ?> copy = null;
+        MachineReplica<?, ?, ?> copy = null;
         long seed = 0;
         for (LogEntry each : log) {
-            if (copy == null || each.seed() != seed) copy = new Copy<>(made.machine());
+            if (copy == null || each.seed() != seed) copy = new MachineReplica<>(made.machine());
             seed = each.seed();
             results.add(copy.apply(each));
         }

@@ -26,7 +26,7 @@ record Scenario(
     private static final int COMMANDS_EACH = 8;
 
     /** Shorter than a log, so that each log spans several state machine versions. */
-    private static final int COMMANDS_OF_A_VERSION = 50;
+    private static final int COMMANDS_PER_VERSION = 50;
 
     static Scenario of(long seed, ClientLog<?> commands) {
         List<Step> steps = SimulatedGroup.run(seed);
@@ -50,7 +50,7 @@ record Scenario(
         for (int i = 1; i <= COMMANDS_EACH; i++) {
             EntryId id = EntryId.of(step.at().epoch().value(), before + i);
             long version =
-                    Math.min(commands.version(), 1 + id.index().value() / COMMANDS_OF_A_VERSION);
+                    Math.min(commands.version(), 1 + id.index().value() / COMMANDS_PER_VERSION);
             Context context = new Context(id, step.entry().stampMillis(), (int) version);
             entries.add(commands.entry(seed, number + i, context));
         }

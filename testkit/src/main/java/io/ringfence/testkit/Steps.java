@@ -64,12 +64,12 @@ final class Steps<S, C, R> {
     void query(Replicas<S> state, LogEntry at, C query) {
         Call call = new Call(machine.codec(), at, query);
         sent(call, commands, query)
-                .flatMap(received -> call.query(() -> ask(state.live, at, received)))
+                .flatMap(received -> call.query(() -> runQuery(state.live, at, received)))
                 .ifPresent(reply -> sent(call, replies, reply));
-        requireKept(state, call, Property.QUERIES_CHANGE_NOTHING);
+        requireUnchanged(state, call, Property.QUERIES_CHANGE_NOTHING);
     }
 
-    private R ask(S state, LogEntry at, C query) {
+    private R runQuery(S state, LogEntry at, C query) {
         return machine instanceof EventSourcedMachine<S, C, ?, R> sourced
                 ? sourced.rules().query(state, at.context(), query)
                 : machine.query(state, query);
@@ -80,7 +80,7 @@ final class Steps<S, C, R> {
         EventSourced<S, C, E, R> rules = sourced.rules();
         Optional<Decision<E, R>> decision =
                 call.decide(() -> rules.decide(before.live, call.at().context(), command));
-        requireKept(before, call, Property.DECIDING_CHANGES_NOTHING);
+        requireUnchanged(before, call, Property.DECIDING_CHANGES_NOTHING);
         if (decision.isEmpty()) return before;
         List<E> events = new ArrayList<>();
         for (E event : decision.get().events()) {
@@ -114,7 +114,7 @@ final class Steps<S, C, R> {
     private Replicas<S> replicate(
             Replicas<S> before, Call call, Function<S, Optional<Applied<S, R>>> entry) {
         Optional<Applied<S, R>> live = entry.apply(before.live);
-        requireKept(
+        requireUnchanged(
                 before,
                 call,
                 live.isPresent() ? Property.STATE_IS_KEPT : Property.EXCEPTIONS_CHANGE_NOTHING);
@@ -162,7 +162,7 @@ final class Steps<S, C, R> {
                 + Difference.between(one, other).orElse("in the bytes of " + both);
     }
 
-    private void requireKept(Replicas<S> state, Call call, Property property) {
+    private void requireUnchanged(Replicas<S> state, Call call, Property property) {
         if (digest(call, state.live).equals(state.digest)) return;
         throw new Violation(
                 property,

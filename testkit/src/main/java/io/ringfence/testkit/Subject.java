@@ -8,7 +8,7 @@ import java.util.function.Function;
  * @param originals returns the value that an entry was encoded from, an equal one on every call
  */
 record Subject<S, C, R>(MachineSource<S, C, R> source, Function<LogEntry, C> originals) {
-    Copy<S, C, R> copy() {
-        return new Copy<>(source.machine());
+    MachineReplica<S, C, R> copy() {
+        return new MachineReplica<>(source.machine());
     }
 }

@@ -17,7 +17,8 @@ record Variant(Object value, String path, Object field, boolean colliding) {
 
     /** This variant as a part of an enclosing value; empty when that value rejects the part. */
     Optional<Variant> within(String step, Function<Object, Optional<Object>> enclose) {
-        return enclose.apply(value).map(whole -> new Variant(whole, step + path, field, colliding));
+        return enclose.apply(value)
+                .map(enclosing -> new Variant(enclosing, step + path, field, colliding));
     }
 
     /** For messages: {@code Add.item = ""}. */

@@ -119,7 +119,7 @@ final class Variants {
         List<Variant> parts = ofPart(first, declared.getContentType(), depth + 1);
         List<Object> several = several(first, parts);
         List<Variant> variants =
-                wholes(
+                asVariants(
                         Stream.of(
                                 Containers.of(raw, List.of()),
                                 Containers.of(raw, several),
@@ -144,7 +144,7 @@ final class Variants {
         List<Variant> keys = ofPart(key, declared.getKeyType(), depth + 1);
         List<Object> several = several(key, keys);
         List<Variant> variants =
-                wholes(
+                asVariants(
                         Stream.of(
                                 Containers.of(raw, Map.of()),
                                 Containers.of(raw, map(several, value)),
@@ -174,7 +174,7 @@ final class Variants {
         return map;
     }
 
-    private static List<Variant> wholes(Stream<Optional<Object>> containers) {
+    private static List<Variant> asVariants(Stream<Optional<Object>> containers) {
         return new ArrayList<>(containers.flatMap(Optional::stream).map(Variant::of).toList());
     }
 

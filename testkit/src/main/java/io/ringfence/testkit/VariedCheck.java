@@ -35,7 +35,7 @@ final class VariedCheck<S, C, R> {
     private static final long START_MILLIS = 1_767_225_600_000L;
 
     private final StateMachine<S, C, R> machine;
-    private final Clients<C> clients;
+    private final Generators<C> clients;
     private final long seed;
     private final Steps<S, C, R> steps;
     private final JavaType commandType;
@@ -48,7 +48,7 @@ final class VariedCheck<S, C, R> {
     /** The current entry, and a description of the current input for messages. */
     record Progress(LogEntry at, String input) {}
 
-    VariedCheck(StateMachine<S, C, R> machine, Clients<C> clients, long seed) {
+    VariedCheck(StateMachine<S, C, R> machine, Generators<C> clients, long seed) {
         this.machine = machine;
         this.clients = clients;
         this.seed = seed;

@@ -45,7 +45,7 @@ final class Violation extends RuntimeException {
     }
 
     /** The complete failure message. */
-    String told(Class<?> test) {
+    String failureMessage(Class<?> test) {
         String advice = property.advice().isEmpty() ? "" : "\n  " + property.advice();
         String message = "does not hold: " + printable(getMessage()) + advice;
         if (property == Property.TYPES_WORK) return message;

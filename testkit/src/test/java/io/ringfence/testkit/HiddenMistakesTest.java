@@ -417,7 +417,8 @@ class HiddenMistakesTest {
     @Test
     @Tag("ci")
     void aCommandThatNeverFinishesIsFound() {
-        Clients<Command> clients = new Clients<>(random -> new Add("tea", 1), Optional.empty());
+        Generators<Command> clients =
+                new Generators<>(random -> new Add("tea", 1), Optional.empty());
         var check =
                 new VariedCheck<>(new EventSourcedMachine<>(new LoopsOnAnEmptyItem()), clients, 1);
         assertThatThrownBy(() -> new Watchdog(Duration.ofSeconds(2)).run(check))

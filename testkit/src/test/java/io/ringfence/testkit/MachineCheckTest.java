@@ -32,7 +32,7 @@ class MachineCheckTest {
                         Property.EXCEPTIONS_CHANGE_NOTHING),
                 found(WrongMachines.ChangesItsStateWhenAsked::new, Property.QUERIES_CHANGE_NOTHING),
                 found(WrongMachines.ShufflesItsSnapshots::new, Property.SNAPSHOTS_ARE_STEADY),
-                found(WrongMachines.TurnsASnapshotNowAndThen::new, Property.SNAPSHOTS_ARE_STEADY),
+                found(WrongMachines.SometimesReordersASnapshot::new, Property.SNAPSHOTS_ARE_STEADY),
                 found(WrongMachines.LosesTheLastInSnapshots::new, Property.SNAPSHOTS_RESTORE),
                 found(WrongMachines.LosesWhatItCannotCompare::new, Property.RESTORED_GOES_ON),
                 found(WrongMachines.LosesTheCommandsPlayer::new, Property.COMMANDS_SURVIVE),

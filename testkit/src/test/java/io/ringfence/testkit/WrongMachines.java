@@ -262,7 +262,7 @@ final class WrongMachines {
     }
 
     /** Two consecutive snapshots may be equal, while a later one of the same state differs. */
-    static final class TurnsASnapshotNowAndThen extends Scores {
+    static final class SometimesReordersASnapshot extends Scores {
         private static final AtomicInteger TAKEN = new AtomicInteger();
 
         @Override

@@ -37,14 +37,14 @@ import org.slf4j.LoggerFactory;
  */
 final class KeptLease<R> {
     /** The pause before a failed request is retried. */
-    static final Duration PAUSE = Duration.ofMillis(50);
+    static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
     private static final Logger LOG = LoggerFactory.getLogger(RingfenceLease.class);
 
     private final String name;
     private final Duration timeout;
     private final Duration interval;
-    private final Duration patience;
+    private final Duration operationTimeout;
     private final LeaseHolder<R> holder;
     private final LeaseClock clock;
 
@@ -66,7 +66,7 @@ final class KeptLease<R> {
         /** Completes when the lease is lost: with a cause, unless the group fenced the holder. */
         private final CompletableFuture<Optional<Throwable>> loss = new CompletableFuture<>();
 
-        private boolean kept;
+        private boolean renewing;
     }
 
     /**
@@ -80,7 +80,7 @@ final class KeptLease<R> {
             LeaseClock clock) {
         this.name = settings.leaseName();
         this.interval = settings.timeoutSettings().getHeartbeatInterval();
-        this.patience = settings.timeoutSettings().getOperationTimeout();
+        this.operationTimeout = settings.timeoutSettings().getOperationTimeout();
         this.clock = clock;
         this.timeout = settings.timeoutSettings().getHeartbeatTimeout();
         long timeoutMillis = timeout.toMillis();
@@ -110,27 +110,27 @@ final class KeptLease<R> {
      * callback.
      */
     CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> lost) {
-        CompletableFuture<Boolean> told = new CompletableFuture<>();
-        inOrder(this::heldOrTaken)
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        inOrder(this::acquireUnlessHeld)
                 .whenComplete(
                         (taken, failure) -> {
-                            if (failure == null) told.complete(taken.isPresent());
-                            else told.completeExceptionally(cause(failure));
+                            if (failure == null) result.complete(taken.isPresent());
+                            else result.completeExceptionally(cause(failure));
                             // Only after completion: a loss must not be reported before the grant.
-                            if (failure == null) taken.ifPresent(held -> keep(held, lost));
+                            if (failure == null) taken.ifPresent(held -> keepAlive(held, lost));
                         });
-        return told;
+        return result;
     }
 
-    private synchronized CompletionStage<Optional<Holding>> heldOrTaken() {
-        return token().isPresent() ? settled(holding) : take();
+    private synchronized CompletionStage<Optional<Holding>> acquireUnlessHeld() {
+        return token().isPresent() ? completed(holding) : acquireFromGroup();
     }
 
-    private CompletionStage<Optional<Holding>> take() {
-        return ask().thenApply(granted -> granted ? begin() : Optional.empty());
+    private CompletionStage<Optional<Holding>> acquireFromGroup() {
+        return requestGrant().thenApply(granted -> granted ? startHolding() : Optional.empty());
     }
 
-    private synchronized Optional<Holding> begin() {
+    private synchronized Optional<Holding> startHolding() {
         if (!isInTime()) {
             throw new LeaseTimeoutException(
                     name + " was granted, but the response came too late to use the lease");
@@ -140,9 +140,9 @@ final class KeptLease<R> {
     }
 
     /** Completes with true if the group granted a token, false if another owner has the lease. */
-    private CompletionStage<Boolean> ask() {
+    private CompletionStage<Boolean> requestGrant() {
         claim(Claim.UNKNOWN);
-        return persist(holder::acquire).thenApply(this::granted);
+        return withRetries(holder::acquire).thenApply(this::granted);
     }
 
     private boolean granted(Outcome<R> outcome) {
@@ -163,32 +163,34 @@ final class KeptLease<R> {
 
     /** The token is withdrawn at once, before the group responds. */
     CompletionStage<Boolean> release() {
-        end();
-        CompletableFuture<Boolean> told = new CompletableFuture<>();
-        inOrder(this::giveBack)
+        stopHolding();
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        inOrder(this::releaseClaim)
                 .whenComplete(
                         (done, failure) -> {
-                            if (failure == null) told.complete(done);
-                            else told.completeExceptionally(cause(failure));
+                            if (failure == null) result.complete(done);
+                            else result.completeExceptionally(cause(failure));
                         });
-        return told;
+        return result;
     }
 
-    private synchronized Claim end() {
+    private synchronized Claim stopHolding() {
         holding = Optional.empty();
         return claim;
     }
 
     /** A release needs the token, so a holder that never received it acquires the lease again. */
-    private CompletionStage<Boolean> giveBack() {
-        return switch (end()) {
-            case NONE -> settled(true);
-            case UNKNOWN -> ask().thenCompose(granted -> granted ? giveBack() : settled(true));
-            case GRANTED -> persist(holder::release).thenApply(this::givenBack);
+    private CompletionStage<Boolean> releaseClaim() {
+        return switch (stopHolding()) {
+            case NONE -> completed(true);
+            case UNKNOWN ->
+                    requestGrant()
+                            .thenCompose(granted -> granted ? releaseClaim() : completed(true));
+            case GRANTED -> withRetries(holder::release).thenApply(this::onReleaseOutcome);
         };
     }
 
-    private boolean givenBack(Outcome<R> outcome) {
+    private boolean onReleaseOutcome(Outcome<R> outcome) {
         Object reply = reply(outcome);
         if (reply instanceof Released || reply instanceof Fenced) {
             claim(Claim.NONE);
@@ -204,7 +206,7 @@ final class KeptLease<R> {
     }
 
     /** Starts the renewals and the expiry timer, once for each holding. */
-    private void keep(Holding held, Consumer<Optional<Throwable>> lost) {
+    private void keepAlive(Holding held, Consumer<Optional<Throwable>> lost) {
         held.loss
                 .thenAccept(lost)
                 .exceptionally(
@@ -213,42 +215,42 @@ final class KeptLease<R> {
                             return null;
                         });
         synchronized (this) {
-            if (held.kept) return;
-            held.kept = true;
+            if (held.renewing) return;
+            held.renewing = true;
         }
         // The lease has already aged while the response was in flight.
         Duration age = timeout.minus(holder.remaining());
-        clock.after(atLeast(interval.minus(age)), () -> renew(held));
-        watch(held);
+        clock.after(atLeastOneMilli(interval.minus(age)), () -> renew(held));
+        checkExpiry(held);
     }
 
     private void renew(Holding held) {
         long sentNanos = clock.nanos();
-        CompletionStage<Outcome<R>> answer;
+        CompletionStage<Outcome<R>> response;
         synchronized (this) {
             if (!isCurrent(held)) return;
-            answer = holder.renew(interval);
+            response = holder.renew(interval);
         }
-        answer.thenAccept(
+        response.thenAccept(
                 outcome -> {
                     Object reply = reply(outcome);
                     Duration since = Duration.ofNanos(clock.nanos() - sentNanos);
                     if (reply instanceof Fenced) lose(held, Optional.empty());
                     else if (reply instanceof Granted) {
-                        clock.after(atLeast(interval.minus(since)), () -> renew(held));
-                    } else clock.after(PAUSE, () -> renew(held));
+                        clock.after(atLeastOneMilli(interval.minus(since)), () -> renew(held));
+                    } else clock.after(RETRY_DELAY, () -> renew(held));
                 });
     }
 
-    private void watch(Holding held) {
+    private void checkExpiry(Holding held) {
         Duration left = holder.remaining().minus(interval);
         if (left.isNegative() || left.isZero()) {
             String why = name + " could not be renewed in time: the group did not answer";
             lose(held, Optional.of(new LeaseTimeoutException(why)));
-        } else if (isCurrent(held)) clock.after(atLeast(left), () -> watch(held));
+        } else if (isCurrent(held)) clock.after(atLeastOneMilli(left), () -> checkExpiry(held));
     }
 
-    private static Duration atLeast(Duration delay) {
+    private static Duration atLeastOneMilli(Duration delay) {
         return delay.toMillis() < 1 ? Duration.ofMillis(1) : delay;
     }
 
@@ -270,32 +272,34 @@ final class KeptLease<R> {
         held.loss.complete(cause);
     }
 
-    private CompletionStage<Outcome<R>> persist(
-            Function<Duration, CompletionStage<Outcome<R>>> ask) {
-        return persist(ask, clock.nanos() + patience.toNanos());
+    private CompletionStage<Outcome<R>> withRetries(
+            Function<Duration, CompletionStage<Outcome<R>>> attempt) {
+        return withRetries(attempt, clock.nanos() + operationTimeout.toNanos());
     }
 
     /** Retries until the deadline while the outcome is unknown or the rejection is transient. */
-    private CompletionStage<Outcome<R>> persist(
-            Function<Duration, CompletionStage<Outcome<R>>> ask, long endNanos) {
-        return ask.apply(Duration.ofNanos(endNanos - clock.nanos()))
+    private CompletionStage<Outcome<R>> withRetries(
+            Function<Duration, CompletionStage<Outcome<R>>> attempt, long endNanos) {
+        return attempt.apply(Duration.ofNanos(endNanos - clock.nanos()))
                 .thenCompose(
                         outcome -> {
-                            long left = endNanos - clock.nanos() - PAUSE.toNanos();
-                            if (left <= 0 || isFinal(outcome)) return settled(outcome);
+                            long left = endNanos - clock.nanos() - RETRY_DELAY.toNanos();
+                            if (left <= 0 || isFinal(outcome)) return completed(outcome);
                             CompletableFuture<Outcome<R>> later = new CompletableFuture<>();
                             Runnable again =
                                     () ->
-                                            persist(ask, endNanos)
+                                            withRetries(attempt, endNanos)
                                                     .thenAccept(
-                                                            o -> later.complete(both(outcome, o)));
-                            clock.after(PAUSE, again);
+                                                            o ->
+                                                                    later.complete(
+                                                                            combine(outcome, o)));
+                            clock.after(RETRY_DELAY, again);
                             return later;
                         });
     }
 
     /** Stays unknown if an earlier attempt may have been applied, and the last one was rejected. */
-    private static <R> Outcome<R> both(Outcome<R> earlier, Outcome<R> last) {
+    private static <R> Outcome<R> combine(Outcome<R> earlier, Outcome<R> last) {
         boolean unknown = earlier instanceof Outcome.Unknown<R>;
         return unknown && last instanceof Outcome.Rejected<R> ? earlier : last;
     }
@@ -313,7 +317,7 @@ final class KeptLease<R> {
         return next;
     }
 
-    private static <T> CompletionStage<T> settled(T value) {
+    private static <T> CompletionStage<T> completed(T value) {
         return CompletableFuture.completedFuture(value);
     }
 

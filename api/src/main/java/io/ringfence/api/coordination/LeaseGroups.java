@@ -77,7 +77,7 @@ final class LeaseGroups implements Extension {
                         codec,
                         bytesMax,
                         system,
-                        request -> actor.tell(new ClientActor.Take(request)));
+                        request -> actor.tell(new ClientActor.Send(request)));
         return (command, within) -> requester.request(ClientRequest.Kind.COMMAND, command, within);
     }
 

@@ -42,13 +42,13 @@ public final class RingfenceLease extends Lease {
                 typed.settings()
                         .setup()
                         .get(LeaseGroupSetup.class)
-                        .orElseGet(() -> here(settings, typed))
+                        .orElseGet(() -> inOwnCluster(settings, typed))
                         .keep(settings, LeaseClock.of(system));
         FencingTokens.get(typed).add(this);
     }
 
     /** A group in the actor system's own cluster. This node need not host a replica. */
-    private static LeaseGroupSetup here(LeaseSettings settings, ActorSystem<?> system) {
+    private static LeaseGroupSetup inOwnCluster(LeaseSettings settings, ActorSystem<?> system) {
         MajorityLease.danger(system.settings().config())
                 .ifPresent(
                         reason -> {

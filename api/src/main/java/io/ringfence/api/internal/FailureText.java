@@ -47,20 +47,20 @@ public final class FailureText {
 
     /** The message of a deliberate rejection; the class and the message of a programming error. */
     public static String of(Throwable thrown) {
-        return cut(uncut(thrown), CHARS_MAX);
+        return truncate(untruncated(thrown), CHARS_MAX);
     }
 
     /** Like {@link #of}, but short enough to be part of a sentence. */
     public static String part(Throwable thrown) {
-        return cut(uncut(thrown), PART_CHARS_MAX);
+        return truncate(untruncated(thrown), PART_CHARS_MAX);
     }
 
     /** The class and the message, short enough to be a part of a sentence. */
     public static String withClass(Throwable thrown) {
-        return cut(classAndMessage(thrown), PART_CHARS_MAX);
+        return truncate(classAndMessage(thrown), PART_CHARS_MAX);
     }
 
-    private static String uncut(Throwable thrown) {
+    private static String untruncated(Throwable thrown) {
         return isProgrammingError(thrown) ? ERROR + classAndMessage(thrown) : message(thrown);
     }
 
@@ -86,11 +86,11 @@ public final class FailureText {
     }
 
     /** At most {@link #CHARS_MAX} characters. A longer text ends with its original length. */
-    public static String cut(String text) {
-        return cut(text, CHARS_MAX);
+    public static String truncate(String text) {
+        return truncate(text, CHARS_MAX);
     }
 
-    private static String cut(String text, int charsMax) {
+    private static String truncate(String text, int charsMax) {
         if (text.length() <= charsMax) return text;
         String note = "... (" + text.length() + " characters)";
         int end = charsMax - note.length();

@@ -12,7 +12,7 @@ import java.util.Map;
  * loses defaults unless its build merges these files.
  */
 public final class LibraryDefaults {
-    private static final ConfigResolveOptions PARTLY =
+    private static final ConfigResolveOptions ALLOW_UNRESOLVED =
             ConfigResolveOptions.defaults().setAllowUnresolved(true);
 
     private LibraryDefaults() {}
@@ -36,7 +36,7 @@ public final class LibraryDefaults {
      * @throws ConfigException if the defaults of a library are missing
      */
     public static void check(Config config, Map<String, String> libraries) {
-        Config known = config.resolve(PARTLY);
+        Config known = config.resolve(ALLOW_UNRESOLVED);
         List<String> lost =
                 libraries.keySet().stream()
                         .filter(library -> !known.hasPath(libraries.get(library)))

@@ -24,12 +24,12 @@ public final class MachineFormats {
     /** Null for a user's own codec. */
     static <C, R> JsonCommands<C, R> json(Codec<C, R> codec) {
         if (codec instanceof JsonCodec<C, R> plain)
-            return JsonCommands.of(plain.commands(), plain.replies());
+            { return JsonCommands.of(plain.commands(), plain.replies()); }
         return codec instanceof JsonCommands<C, R> json ? json : null;
     }
 
     /** The newest data format that this build knows for that state machine. */
-    public static int known(StateMachine<?, ?, ?> machine) {
+    public static int highestSupported(StateMachine<?, ?, ?> machine) {
         return machine instanceof EventSourcedMachine ? EntryEffects.FORMAT : DataFormat.CURRENT;
     }
 }

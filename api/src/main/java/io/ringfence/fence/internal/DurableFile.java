@@ -28,7 +28,7 @@ public final class DurableFile {
      */
     public static void write(Path named, String content, FileAttribute<?>... attributes)
             throws IOException {
-        Path file = behindLinks(named);
+        Path file = resolveLinks(named);
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(fresh);
         try (FileChannel channel = FileChannel.open(fresh, Set.of(CREATE_NEW, WRITE), attributes)) {
@@ -40,7 +40,7 @@ public final class DurableFile {
     }
 
     /** Follows symbolic links, whether or not the target exists. */
-    public static Path behindLinks(Path named) throws IOException {
+    public static Path resolveLinks(Path named) throws IOException {
         Path file = named;
         for (int links = 0; Files.isSymbolicLink(file); links++) {
             if (links == LINKS_MAX) throw new FileSystemLoopException(named.toString());

@@ -81,12 +81,12 @@ public record FenceTable(DataSource database, String table, String columns, Stri
             connection.commit();
             return result;
         } catch (SQLException | RuntimeException | Error e) {
-            undo(connection, e);
+            rollBack(connection, e);
             throw e;
         }
     }
 
-    private static void undo(Connection connection, Throwable cause) {
+    private static void rollBack(Connection connection, Throwable cause) {
         try {
             connection.rollback();
         } catch (SQLException e) {

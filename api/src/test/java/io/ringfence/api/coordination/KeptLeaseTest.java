@@ -85,9 +85,9 @@ class KeptLeaseTest {
     void anUnknownOutcomeFailsTheAcquire(Way way) {
         group.way(way);
         CompletableFuture<Boolean> acquired = acquire(a);
-        clock.pass(OPERATION.minus(KeptLease.PAUSE.multipliedBy(2)));
+        clock.pass(OPERATION.minus(KeptLease.RETRY_DELAY.multipliedBy(2)));
         assertThat(acquired).isNotDone();
-        clock.pass(KeptLease.PAUSE.multipliedBy(2));
+        clock.pass(KeptLease.RETRY_DELAY.multipliedBy(2));
         assertFails(acquired);
         assertThat(a.token()).isEmpty();
     }
@@ -100,7 +100,7 @@ class KeptLeaseTest {
         CompletableFuture<Boolean> acquired = acquire(a);
         assertThat(a.token()).isEmpty();
         group.way(Way.GOOD);
-        clock.pass(KeptLease.PAUSE);
+        clock.pass(KeptLease.RETRY_DELAY);
         assertThat(now(acquired)).isTrue();
         assertThat(a.token()).isPresent();
     }

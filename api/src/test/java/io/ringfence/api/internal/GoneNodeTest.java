@@ -20,20 +20,20 @@ class GoneNodeTest {
             TestProbe<ClientWire.ToNode> first = member.gateway();
             TestProbe<ClientWire.ToNode> second = member.gateway();
             ClientWire.Connected here = new ClientWire.Connected(first.getRef(), true, true);
-            ActorRef<ClientWire.ToService> ears = member.connecting().replyTo();
-            ears.tell(here);
+            ActorRef<ClientWire.ToService> service = member.connecting().replyTo();
+            service.tell(here);
             CompletableFuture<Outcome<Payload>> lost = member.ask(ClientRequest.Kind.COMMAND);
             first.expectMessageClass(ClientWire.PlainRequest.class);
             first.stop();
             // The service has noticed.
             assertThat(lost.join()).isInstanceOf(Outcome.Unknown.class);
             CompletableFuture<Outcome<Payload>> outcome = member.ask(ClientRequest.Kind.COMMAND);
-            ears.tell(here);
-            ears.tell(new ClientWire.Connected(second.getRef(), true, true));
+            service.tell(here);
+            service.tell(new ClientWire.Connected(second.getRef(), true, true));
 
             long id = second.expectMessageClass(ClientWire.PlainRequest.class).id();
             Outcome<Payload> done = new Outcome.Done<>(Payload.EMPTY, EntryId.of(3, 7));
-            ears.tell(new ClientWire.Answered(id, done));
+            service.tell(new ClientWire.Response(id, done));
             assertThat(outcome.join()).isEqualTo(done);
         }
     }

@@ -86,7 +86,7 @@ final class HostingMember implements AutoCloseable {
     CompletableFuture<Outcome<Payload>> ask(ClientRequest.Kind kind) {
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
         service.tell(
-                new ClientActor.Take(
+                new ClientActor.Send(
                         new ClientRequest(
                                 kind, Payload.EMPTY, Duration.ofDays(1), outcome::complete)));
         return outcome;

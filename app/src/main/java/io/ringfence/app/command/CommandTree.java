@@ -89,22 +89,22 @@ final class CommandTree {
             Map.of("del", "delete", "found-anew", "recover-group");
 
     /** Commands that describe all other commands, and so need the complete tree. */
-    private static final Set<String> OF_ALL = Set.of("completion", "help");
+    private static final Set<String> NEED_ALL_COMMANDS = Set.of("completion", "help");
 
     private CommandTree() {}
 
     /** Adds the subcommands that these arguments can need. */
-    static void grow(CommandLine root, String... args) {
+    static void addSubcommands(CommandLine root, String... args) {
         List<String> words = Stream.of(args).map(arg -> ALIASES.getOrDefault(arg, arg)).toList();
         String first = words.isEmpty() ? "" : words.get(0);
         String second = words.size() < 2 ? "" : first + " " + words.get(1);
         for (String name : NAMES) {
-            boolean isBelow = name.indexOf(' ') > 0;
-            if (isBelow && NAMES.contains(second) && !name.equals(second)) continue;
-            boolean isAlone = NAMES.contains(first) && !OF_ALL.contains(first);
-            if (isAlone && !name.equals(first) && !name.startsWith(first + " ")) continue;
+            boolean isNested = name.indexOf(' ') > 0;
+            if (isNested && NAMES.contains(second) && !name.equals(second)) continue;
+            boolean isSelected = NAMES.contains(first) && !NEED_ALL_COMMANDS.contains(first);
+            if (isSelected && !name.equals(first) && !name.startsWith(first + " ")) continue;
             CommandLine parent =
-                    isBelow ? root.getSubcommands().get(name.replaceFirst(" .*", "")) : root;
+                    isNested ? root.getSubcommands().get(name.replaceFirst(" .*", "")) : root;
             parent.addSubcommand(new CommandLine(type(name), root.getFactory()));
         }
     }
@@ -164,10 +164,10 @@ final class CommandTree {
 
     /** Creates commands, and injects the console and the settings. */
     static IFactory factory(Console console, LoadedSettings settings) {
-        return new Creation(List.of(console, settings));
+        return new Factory(List.of(console, settings));
     }
 
-    private record Creation(List<Object> given) implements IFactory {
+    private record Factory(List<Object> given) implements IFactory {
         @Override
         public <K> K create(Class<K> type) throws Exception {
             if (!Callable.class.isAssignableFrom(type)) {

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 public record Console(PrintStream out, PrintStream err) {
     /** Whether the reader of the output has exited, as with {@code | head}. */
     public boolean isUnread() {
-        return out.checkError() || Reader.isGone();
+        return out.checkError() || OutputPipe.isGone();
     }
 
     /** Creates a progress report for a long operation. */
@@ -42,7 +42,7 @@ public record Console(PrintStream out, PrintStream err) {
      * error there only means that the reader has exited, as with {@code | head}.
      */
     @SuppressWarnings("resource") // standard output stays open
-    static boolean isReadAtOnce() {
+    static boolean isPipeOrTerminal() {
         try {
             new FileOutputStream(FileDescriptor.out).getChannel().position();
             return false;
@@ -58,7 +58,7 @@ public record Console(PrintStream out, PrintStream err) {
      * set. Without it, and on Windows, which polls only sockets, a closed pipe is noticed at the
      * next write.
      */
-    private static final class Reader {
+    private static final class OutputPipe {
         /** The read end of the pipe is closed. Linux and macOS use the same value. */
         private static final int POLLERR = 8;
 
@@ -100,7 +100,7 @@ public record Console(PrintStream out, PrintStream err) {
         private final String what;
         private final long total;
         private final LongSupplier nanos;
-        private long told;
+        private long lastPrintNanos;
 
         /** {@code what} is the unit, such as "MB saved", and {@code nanos} a monotonic clock. */
         Progress(PrintStream out, String what, long total, LongSupplier nanos) {
@@ -108,14 +108,14 @@ public record Console(PrintStream out, PrintStream err) {
             this.what = what;
             this.total = total;
             this.nanos = nanos;
-            this.told = nanos.getAsLong();
+            this.lastPrintNanos = nanos.getAsLong();
         }
 
         /** Reports the amount that is done so far. Not thread-safe. */
         public void at(long done) {
             long now = nanos.getAsLong();
-            if (done < total && now - told < EVERY_NANOS) return;
-            told = now;
+            if (done < total && now - lastPrintNanos < EVERY_NANOS) return;
+            lastPrintNanos = now;
             out.println(String.format("%,d of %,d %s", done, total, what));
         }
     }

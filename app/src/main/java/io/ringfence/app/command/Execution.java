@@ -28,17 +28,17 @@ public final class Execution {
             int exit = run(console, text.environment(System.getenv()), typed);
             // The output of a node is its log, not a result.
             boolean log = typed.length > 0 && typed[0].equals("node");
-            return log ? exit : written(console, exit);
+            return log ? exit : checkOutput(console, exit);
         } catch (CommandFailure e) {
-            return told(console, e);
+            return report(console, e);
         }
     }
 
     /** Turns success into {@link Exit#UNKNOWN} if the output could not be written to its file. */
-    private static int written(Console console, int exit) {
-        if (!console.out().checkError() || Console.isReadAtOnce()) return exit;
+    private static int checkOutput(Console console, int exit) {
+        if (!console.out().checkError() || Console.isPipeOrTerminal()) return exit;
         String line = "the output could not be written completely: is its disk full?";
-        int lost = told(console, new CommandFailure(Exit.UNKNOWN, line));
+        int lost = report(console, new CommandFailure(Exit.UNKNOWN, line));
         return exit == Exit.OK ? lost : exit;
     }
 
@@ -51,11 +51,11 @@ public final class Execution {
             UnknownSettings.warnings(console, settings, command).forEach(console.err()::println);
             return RingfenceCommand.execute(console, new Defaults(settings, variables), args);
         } catch (CommandFailure e) {
-            return told(console, e);
+            return report(console, e);
         }
     }
 
-    private static int told(Console console, CommandFailure e) {
+    private static int report(Console console, CommandFailure e) {
         console.err().println(e.line());
         return e.exit();
     }

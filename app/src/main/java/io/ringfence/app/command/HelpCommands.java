@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 
 /** The commands {@code help}, {@code version} and {@code completion}, and the help's layout. */
 final class HelpCommands {
-    private static final Set<String> OF_CONNECTION =
+    private static final Set<String> CONNECTION_OPTIONS =
             Set.of(
                     "--url",
                     "--timeout",
@@ -45,7 +45,7 @@ final class HelpCommands {
         if (!isClient) return help.optionList();
         Map<Boolean, List<OptionSpec>> options =
                 help.commandSpec().options().stream()
-                        .collect(partitioningBy(o -> OF_CONNECTION.contains(o.longestName())));
+                        .collect(partitioningBy(o -> CONNECTION_OPTIONS.contains(o.longestName())));
         return help.optionListExcludingGroups(options.get(false))
                 + help.optionListGroupSections()
                 + help.createHeading("%nConnection:%n")

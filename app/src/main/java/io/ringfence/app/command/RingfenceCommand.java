@@ -82,7 +82,7 @@ public final class RingfenceCommand {
         CommandLine line =
                 new CommandLine(
                         new RingfenceCommand(), CommandTree.factory(console, defaults.settings()));
-        CommandTree.grow(line, args);
+        CommandTree.addSubcommands(line, args);
         // A value that begins with @ is a value, not the name of a file with more arguments.
         line.setExpandAtFiles(false);
         line.registerConverter(Path.class, RingfenceCommand::path);
@@ -127,13 +127,13 @@ public final class RingfenceCommand {
     private static int wrongUsage(CommandLine.ParameterException e, String[] args) {
         CommandLine line = e.getCommandLine();
         line.getErr().println(new CommandFailure(Exit.USAGE, e.getMessage()).line());
-        String hint = meant(e).map(name -> "Did you mean " + name + "? ").orElse("");
+        String hint = suggestion(e).map(name -> "Did you mean " + name + "? ").orElse("");
         line.getErr().println(hint + "See " + line.getCommandSpec().qualifiedName() + " --help");
         return Exit.USAGE;
     }
 
     /** The command or option that was misspelled, if one was. */
-    private static Optional<String> meant(CommandLine.ParameterException e) {
+    private static Optional<String> suggestion(CommandLine.ParameterException e) {
         if (!(e instanceof UnmatchedArgumentException unmatched)) return Optional.empty();
         CommandLine line = e.getCommandLine();
         Set<String> known = new TreeSet<>(line.getSubcommands().keySet());

@@ -19,11 +19,11 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Finds settings below {@code ringfence} that nothing reads. Most are misspelled. */
 final class UnknownSettings {
-    private static final String ALL = "ringfence";
+    private static final String ROOT = "ringfence";
     private static final String CLIENT = "ringfence.client";
 
     /** Sections with arbitrary keys: other libraries' settings, groups, profiles and plugins. */
-    private static final Set<String> OPEN =
+    private static final Set<String> FREE_FORM =
             Set.of(
                     "actor-system",
                     "actor-systems",
@@ -42,7 +42,7 @@ final class UnknownSettings {
      * Common client settings. Collecting all known settings takes longer than most commands, so
      * clients skip the check if they set only these.
      */
-    private static final Set<String> USUAL =
+    private static final Set<String> COMMON =
             Set.of(
                     "consistency",
                     "http-token",
@@ -63,39 +63,41 @@ final class UnknownSettings {
     static List<String> warnings(Console console, LoadedSettings loaded, String command) {
         if (loaded.path().isEmpty()) return List.of();
         boolean runsNodes = command.equals("node") || command.equals("demo");
-        if (!runsNodes && isUsual(loaded.options())) return List.of();
+        if (!runsNodes && hasOnlyCommonSettings(loaded.options())) return List.of();
         Defaults defaults = new Defaults(loaded, Map.of());
         Set<String> known = known(RingfenceCommand.commandLine(console, defaults));
-        return paths(loaded.all(), runsNodes ? ALL : CLIENT).stream()
+        return paths(loaded.all(), runsNodes ? ROOT : CLIENT).stream()
                 .filter(path -> !known.contains(path))
-                .filter(path -> ConfigUtil.splitPath(path).stream().noneMatch(OPEN::contains))
+                .filter(path -> ConfigUtil.splitPath(path).stream().noneMatch(FREE_FORM::contains))
                 .map(path -> warning(loaded, path, known))
                 .toList();
     }
 
     private static String warning(LoadedSettings loaded, String path, Set<String> known) {
         String hint =
-                nearest(ownPart(path), known.stream().map(UnknownSettings::ownPart).toList())
-                        .map(near -> "; did you mean " + ALL + "." + near + "?")
+                nearest(
+                                relativePath(path),
+                                known.stream().map(UnknownSettings::relativePath).toList())
+                        .map(near -> "; did you mean " + ROOT + "." + near + "?")
                         .orElse("");
         return "ringfence: warning: nothing reads %s in %s%s"
                 .formatted(Table.plain(path), loaded.path().orElseThrow(), hint);
     }
 
-    private static String ownPart(String path) {
-        return path.substring(ALL.length() + 1);
+    private static String relativePath(String path) {
+        return path.substring(ROOT.length() + 1);
     }
 
-    private static boolean isUsual(Config options) {
+    private static boolean hasOnlyCommonSettings(Config options) {
         return !options.hasPath(CLIENT)
-                || USUAL.containsAll(options.getConfig(CLIENT).root().keySet());
+                || COMMON.containsAll(options.getConfig(CLIENT).root().keySet());
     }
 
     /** The paths of the reference configuration, the profiles, and all commands' options. */
     private static Set<String> known(CommandLine commands) {
         Config reference = ConfigFactory.defaultReference();
-        Set<String> known = paths(reference, ALL);
-        known.addAll(paths(reference.getConfig("ringfence.profiles.default"), ALL));
+        Set<String> known = paths(reference, ROOT);
+        known.addAll(paths(reference.getConfig("ringfence.profiles.default"), ROOT));
         add(commands, known);
         return known;
     }

@@ -21,11 +21,11 @@ import java.util.stream.Stream;
  * <p>{@code java -cp ringfence.jar io.ringfence.app.demo.ClassArchive FILE}
  */
 public final class ClassArchive {
-    private static final Duration START = Duration.ofMinutes(4);
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** Long, because the JVM writes the archive when it exits. */
-    private static final Duration STOP = Duration.ofMinutes(3);
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
 
     private ClassArchive() {}
 
@@ -37,7 +37,7 @@ public final class ClassArchive {
             System.exit(2);
         }
         try {
-            write(DurableFile.behindLinks(Path.of(arguments[0]).toAbsolutePath()));
+            write(DurableFile.resolveLinks(Path.of(arguments[0]).toAbsolutePath()));
         } catch (DemoException e) {
             System.err.println(e.getMessage());
             System.exit(1);
@@ -86,13 +86,13 @@ public final class ClassArchive {
             nodes.forEach(DemoNode::start);
             NodeProbe probe = new NodeProbe();
             for (DemoNode next : List.of(recorded, other, recorded)) {
-                await(nodes, () -> probe.transfers(recorded, next) && probe.isUsed(recorded));
+                await(nodes, () -> probe.transfer(recorded, next) && probe.exercise(recorded));
             }
         } finally {
             // The recorded node stops last, so that it records the handling of a node's exit.
             for (DemoNode node : nodes) {
-                node.askToStop();
-                node.awaitStop(STOP);
+                node.requestStop();
+                node.awaitStop(STOP_TIMEOUT);
             }
         }
         if (!Files.exists(archive)) {
@@ -103,16 +103,16 @@ public final class ClassArchive {
 
     private static void await(List<DemoNode> nodes, BooleanSupplier served)
             throws InterruptedException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (!served.getAsBoolean()) {
-            boolean late = System.nanoTime() - begun > START.toNanos();
+            boolean late = System.nanoTime() - startNanos > START_TIMEOUT.toNanos();
             for (DemoNode node : nodes) {
                 if (late || !node.alive()) {
                     throw new DemoException(
                             "a node is not serving; its last log line: " + node.lastLine());
                 }
             }
-            Thread.sleep(LOOK.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
 

@@ -20,16 +20,16 @@ import java.util.concurrent.TimeUnit;
  * killed, and leaves nothing running.
  */
 public final class Demo {
-    private static final Duration START = Duration.ofMinutes(3);
-    private static final Duration LOOK = Duration.ofMillis(500);
-    private static final Duration STOP = Duration.ofSeconds(40);
-    private static final int AGAIN_SECONDS = 5;
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(40);
+    private static final int RESTART_SECONDS = 5;
 
     private final DemoSettings settings;
     private final DemoOutput out;
     private final List<DemoNode> nodes;
     private final NodeProbe probe = new NodeProbe();
-    private final CountDownLatch stopAsked = new CountDownLatch(1);
+    private final CountDownLatch stopRequested = new CountDownLatch(1);
     private boolean stopped;
 
     /** The single thread that handles everything after the start. */
@@ -53,7 +53,7 @@ public final class Demo {
         Runtime.getRuntime().addShutdownHook(new Thread(demo::stop, "demo-stop"));
         try {
             demo.start();
-            demo.stopAsked.await();
+            demo.stopRequested.await();
         } finally {
             demo.stop();
         }
@@ -61,36 +61,36 @@ public final class Demo {
 
     private void start() throws InterruptedException {
         String directory = settings.directory().toString();
-        out.tell(
+        out.print(
                 "starting",
                 Map.of("directory", directory),
                 "starting %d nodes, data in %s".formatted(nodes.size(), directory));
         nodes.forEach(this::start);
         awaitReady();
-        if (stopAsked.getCount() == 0) return;
+        if (stopRequested.getCount() == 0) return;
         nodes.forEach(this::watch);
         DemoAddresses.write(settings.directory(), nodes.stream().map(DemoNode::url).toList());
-        leadership = seen();
+        leadership = currentLeadership();
         DemoGuide guide = new DemoGuide(settings, nodes, leadership);
-        out.tell("ready", guide.details(), guide.words());
+        out.print("ready", guide.details(), guide.text());
         events.scheduleWithFixedDelay(this::observe, 1, 1, TimeUnit.SECONDS);
     }
 
     private synchronized void start(DemoNode node) {
-        if (stopAsked.getCount() > 0) node.start();
+        if (stopRequested.getCount() > 0) node.start();
     }
 
     private void awaitReady() throws InterruptedException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         String shown = "";
         boolean ready = false;
-        while (!ready && stopAsked.getCount() > 0) {
+        while (!ready && stopRequested.getCount() > 0) {
             List<Readiness> all = new ArrayList<>();
             for (DemoNode node : nodes) all.add(probe.readiness(node));
-            long seconds = Duration.ofNanos(System.nanoTime() - begun).toSeconds();
-            String words = words(all);
+            long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
+            String words = describe(all);
             if (!words.equals(shown)) {
-                out.tell(
+                out.print(
                         "waiting",
                         Map.of("seconds", seconds, "for", words),
                         "%4d s  %s".formatted(seconds, words));
@@ -98,23 +98,23 @@ public final class Demo {
             shown = words;
             ready = all.stream().allMatch(Readiness::ready);
             nodes.forEach(this::requireAlive);
-            if (seconds > START.toSeconds()) {
+            if (seconds > START_TIMEOUT.toSeconds()) {
                 throw new DemoException("not ready yet; each node's node.log has the reason");
             }
-            stopAsked.await(LOOK.toMillis(), TimeUnit.MILLISECONDS);
+            stopRequested.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
-    private String words(List<Readiness> all) {
+    private String describe(List<Readiness> all) {
         List<String> words = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
-            words.add(nodes.get(i).replica() + " " + all.get(i).words());
+            words.add(nodes.get(i).replica() + " " + all.get(i).description());
         }
         return String.join(", ", words);
     }
 
     private void requireAlive(DemoNode node) {
-        if (node.alive() || stopAsked.getCount() == 0) return;
+        if (node.alive() || stopRequested.getCount() == 0) return;
         throw new DemoException(
                 node.replica()
                         + " exited; its last log line: "
@@ -125,23 +125,24 @@ public final class Demo {
     }
 
     private void watch(DemoNode node) {
-        node.onExit().thenRunAsync(() -> ended(node), events);
+        node.onExit().thenRunAsync(() -> onNodeExit(node), events);
     }
 
-    private void ended(DemoNode node) {
-        if (stopAsked.getCount() == 0) return;
-        say(
+    private void onNodeExit(DemoNode node) {
+        if (stopRequested.getCount() == 0) return;
+        printWithTime(
                 "ended",
                 details(node),
                 "%s (pid %d) ended %s; it is started again in %d s"
-                        .formatted(node.replica(), node.pid(), node.describeExit(), AGAIN_SECONDS));
-        events.schedule(() -> restart(node), AGAIN_SECONDS, TimeUnit.SECONDS);
+                        .formatted(
+                                node.replica(), node.pid(), node.describeExit(), RESTART_SECONDS));
+        events.schedule(() -> restart(node), RESTART_SECONDS, TimeUnit.SECONDS);
     }
 
     private void restart(DemoNode node) {
         start(node);
         if (!node.alive()) return;
-        say(
+        printWithTime(
                 "restarted",
                 details(node),
                 "%s is started again, pid %d".formatted(node.replica(), node.pid()));
@@ -151,12 +152,12 @@ public final class Demo {
     /** Reports a leader change. */
     private void observe() {
         try {
-            Optional<Leadership> now = seen();
+            Optional<Leadership> now = currentLeadership();
             if (now.isEmpty() || now.equals(leadership)) return;
             leadership = now;
             String leader = now.get().replica();
             long epoch = now.get().epoch();
-            say(
+            printWithTime(
                     "leader",
                     Map.of("replica", leader, "epoch", epoch),
                     "%s leads now, in epoch %d".formatted(leader, epoch));
@@ -166,12 +167,12 @@ public final class Demo {
     }
 
     /** The leader with the highest epoch that any node reports. An isolated node may be stale. */
-    private Optional<Leadership> seen() throws InterruptedException {
+    private Optional<Leadership> currentLeadership() throws InterruptedException {
         Optional<Leadership> newest = Optional.empty();
         for (DemoNode node : nodes) {
-            Optional<Leadership> told = probe.leadership(node);
+            Optional<Leadership> reported = probe.leadership(node);
             long epoch = newest.map(Leadership::epoch).orElse(-1L);
-            if (told.isPresent() && told.get().epoch() > epoch) newest = told;
+            if (reported.isPresent() && reported.get().epoch() > epoch) newest = reported;
         }
         return newest;
     }
@@ -180,22 +181,22 @@ public final class Demo {
         return Map.of("replica", node.replica(), "pid", node.pid());
     }
 
-    private void say(String event, Map<String, ?> details, String words) {
+    private void printWithTime(String event, Map<String, ?> details, String words) {
         String now =
                 LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS).toString();
-        out.tell(event, details, now + "  " + words);
+        out.print(event, details, now + "  " + words);
     }
 
     /** Stops every node and every database. The first caller does it, and the others wait. */
     private synchronized void stop() {
         if (stopped) return;
         stopped = true;
-        stopAsked.countDown();
+        stopRequested.countDown();
         events.shutdownNow();
-        out.tell("stopping", Map.of(), "stopping");
-        nodes.forEach(DemoNode::askToStop);
-        for (DemoNode node : nodes) node.awaitStop(STOP);
+        out.print("stopping", Map.of(), "stopping");
+        nodes.forEach(DemoNode::requestStop);
+        for (DemoNode node : nodes) node.awaitStop(STOP_TIMEOUT);
         DemoAddresses.remove(settings.directory());
-        out.tell("stopped", Map.of(), "all stopped");
+        out.print("stopped", Map.of(), "all stopped");
     }
 }

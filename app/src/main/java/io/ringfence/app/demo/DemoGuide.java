@@ -43,7 +43,7 @@ final class DemoGuide {
     }
 
     /** The guide as text. */
-    String words() {
+    String text() {
         StringBuilder words = new StringBuilder("\n");
         for (DemoNode node : nodes) {
             words.append(

@@ -124,7 +124,7 @@ final class DemoNode {
     }
 
     /** Sends SIGTERM, and returns at once. */
-    void askToStop() {
+    void requestStop() {
         if (alive()) process.destroy();
     }
 

@@ -15,9 +15,9 @@ public record DemoOutput(PrintStream out, boolean json) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Prints an event: its details in JSON mode, and otherwise the text. */
-    void tell(String event, Map<String, ?> details, String words) {
+    void print(String event, Map<String, ?> details, String text) {
         if (!json) {
-            out.println(words);
+            out.println(text);
             return;
         }
         Map<String, Object> all = new LinkedHashMap<>();

@@ -14,29 +14,29 @@ import java.util.Optional;
 /** Polls demo nodes over HTTP. */
 final class NodeProbe {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Connections connections = new Connections(Optional.empty());
 
     record Leadership(String replica, long epoch) {}
 
     /** Whether a node can serve linearizable requests, with a description of its state. */
-    record Readiness(boolean ready, String words) {}
+    record Readiness(boolean ready, String description) {}
 
     Readiness readiness(DemoNode node) {
         if (!node.alive()) return new Readiness(false, "is not running");
-        Optional<HttpResponse> answer = get(node, "/health/ready");
-        if (answer.isEmpty()) return new Readiness(false, "starts");
-        if (answer.get().isOk()) return new Readiness(true, "is ready");
-        String reason = json(answer.get()).path("detail").asText("not ready");
+        Optional<HttpResponse> response = get(node, "/health/ready");
+        if (response.isEmpty()) return new Readiness(false, "starts");
+        if (response.get().isOk()) return new Readiness(true, "is ready");
+        String reason = json(response.get()).path("detail").asText("not ready");
         return new Readiness(false, "waits: " + reason);
     }
 
     /** The leader as the node knows it; empty if the group is not serving, or the node is down. */
     Optional<Leadership> leadership(DemoNode node) {
-        Optional<HttpResponse> answer = get(node, "/v1/status").filter(HttpResponse::isOk);
-        if (answer.isEmpty()) return Optional.empty();
-        JsonNode status = json(answer.get());
+        Optional<HttpResponse> response = get(node, "/v1/status").filter(HttpResponse::isOk);
+        if (response.isEmpty()) return Optional.empty();
+        JsonNode status = json(response.get());
         JsonNode serving = status.path("serving");
         String leader = status.path("leader").asText("");
         boolean serves = serving.path("state").asText().equals("serving") && !leader.isEmpty();
@@ -46,7 +46,7 @@ final class NodeProbe {
     }
 
     /** Exercises the common routes, and returns false if the group is not serving yet. */
-    boolean isUsed(DemoNode node) {
+    boolean exercise(DemoNode node) {
         HttpRequest write = HttpRequest.get("/v1/registry/a").as("PUT");
         boolean written =
                 send(node, write.body("b".getBytes(StandardCharsets.UTF_8)))
@@ -57,11 +57,11 @@ final class NodeProbe {
     }
 
     /** Requests a leadership transfer, and returns whether it completed. */
-    boolean transfers(DemoNode asked, DemoNode to) {
-        if (!readiness(asked).ready()) return false;
+    boolean transfer(DemoNode via, DemoNode to) {
+        if (!readiness(via).ready()) return false;
         String body = JSON.createObjectNode().put("to", to.replica()).toString();
         HttpRequest transfer = HttpRequest.get("/v1/leader/transfer").as("POST");
-        return send(asked, transfer.body(body.getBytes(StandardCharsets.UTF_8)))
+        return send(via, transfer.body(body.getBytes(StandardCharsets.UTF_8)))
                 .filter(HttpResponse::isOk)
                 .isPresent();
     }
@@ -72,15 +72,15 @@ final class NodeProbe {
 
     private Optional<HttpResponse> send(DemoNode node, HttpRequest request) {
         try {
-            return Optional.of(connections.send(node.url(), request, LIMIT));
+            return Optional.of(connections.send(node.url(), request, TIMEOUT));
         } catch (IOException e) {
             return Optional.empty();
         }
     }
 
-    private static JsonNode json(HttpResponse answer) {
+    private static JsonNode json(HttpResponse response) {
         try {
-            return JSON.readTree(answer.body());
+            return JSON.readTree(response.body());
         } catch (IOException e) {
             return JSON.createObjectNode();
         }

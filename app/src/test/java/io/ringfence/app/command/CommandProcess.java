@@ -16,7 +16,7 @@ public record CommandProcess(
             List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
     /** The exit code and the complete output. */
-    record Ended(int exit, String said) {}
+    record Ended(int exit, String output) {}
 
     Ended run(String... args) throws IOException, InterruptedException {
         return runIn("", args);

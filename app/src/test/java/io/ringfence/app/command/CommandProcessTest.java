@@ -40,7 +40,7 @@ class CommandProcessTest extends ServedCommands {
         assertThat(c.run("put", "слон", "б").exit()).isZero();
         assertThat(c.run("get", "ключ")).isEqualTo(new CommandProcess.Ended(0, "а"));
 
-        assertThat(c.run("list", "кл").said()).contains("ключ").doesNotContain("слон");
+        assertThat(c.run("list", "кл").output()).contains("ключ").doesNotContain("слон");
     }
 
     /** The JVM cannot open such a file, however its name is passed. */
@@ -50,7 +50,7 @@ class CommandProcessTest extends ServedCommands {
         for (String[] line : new String[][] {{"import", "ключ"}, {"backup", "ключ"}}) {
             CommandProcess.Ended ended = c.run(line);
             assertThat(ended.exit()).isEqualTo(Exit.USAGE);
-            assertThat(ended.said()).contains("locale does not have: set LC_ALL=C.UTF-8");
+            assertThat(ended.output()).contains("locale does not have: set LC_ALL=C.UTF-8");
         }
     }
 
@@ -73,7 +73,7 @@ class CommandProcessTest extends ServedCommands {
         Path get = directory.resolve("get.json");
         Files.writeString(get, "{\"then\":[{\"get\":\"kept\"}]}");
         CommandProcess.Ended ended = c.runIn("<" + get + " >/dev/full", command.split(" "));
-        assertThat(ended.said())
+        assertThat(ended.output())
                 .isEqualTo(
                         "ringfence: the output could not be written completely: is its disk"
                                 + " full?\n");
@@ -119,7 +119,7 @@ class CommandProcessTest extends ServedCommands {
         CommandProcess.Ended ended =
                 egypt.run(
                         "bench", "write", "--seconds", "1", "--outstanding", "1", "--keys", "1000");
-        assertThat(ended.said()).contains("1,000").doesNotContainPattern("[\\u0660-\\u0669]");
+        assertThat(ended.output()).contains("1,000").doesNotContainPattern("[\\u0660-\\u0669]");
         assertThat(ended.exit()).isZero();
     }
 
@@ -155,8 +155,8 @@ class CommandProcessTest extends ServedCommands {
                             put("jobs/1");
                             assertThat(watch).isDone();
                         });
-        assertThat(watch.join().said().lines()).singleElement().asString().contains("jobs/1");
-        assertThat(behindHead(c, "status", "--watch").said()).contains("REPLICA");
+        assertThat(watch.join().output().lines()).singleElement().asString().contains("jobs/1");
+        assertThat(behindHead(c, "status", "--watch").output()).contains("REPLICA");
     }
 
     /** With the launcher's JVM options, the command notices the closed pipe without a write. */
@@ -166,7 +166,7 @@ class CommandProcessTest extends ServedCommands {
         assertThat(run("put", "once/1", "b", "--json")).isZero();
         String index = Json.read(terminal.out()).required("index").asText();
         CommandProcess.Ended ended = behindHead(c, "watch", "once/", "--from", index);
-        assertThat(ended.said().lines()).singleElement().asString().contains("once/1");
+        assertThat(ended.output().lines()).singleElement().asString().contains("once/1");
     }
 
     private static CommandProcess.Ended behindHead(CommandProcess c, String... args) {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Operator commands against an application with two groups of its own. */
 class OperatorHttpTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final Group<Long, CounterCommand, CounterReply> ORDERS =
             Group.of("orders", AtomicCounter.machine()).withVoters("r1");
@@ -76,7 +76,7 @@ class OperatorHttpTest {
         http = OperatorHttp.start(host, "127.0.0.1", 0);
         Outcome<CounterReply> added =
                 host.group(ORDERS)
-                        .submit(new CounterCommand.Add(3), PATIENCE)
+                        .submit(new CounterCommand.Add(3), TIMEOUT)
                         .toCompletableFuture()
                         .join();
         assertThat(added).isInstanceOf(Outcome.Done.class);
@@ -137,7 +137,7 @@ class OperatorHttpTest {
     void aClientGoesToItsOwnGroupAtOtherNodes() {
         try (RegistryClient client = RegistryClient.connect(url("/groups/stock"))) {
             client.put("chair", "3 legs").orElseThrow();
-            long end = System.nanoTime() + PATIENCE.toNanos();
+            long end = System.nanoTime() + TIMEOUT.toNanos();
             while (client.nodes().size() < 2 && System.nanoTime() - end < 0) {
                 LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
             }

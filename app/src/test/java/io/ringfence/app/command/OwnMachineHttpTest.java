@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An application's own state machine over HTTP: its watch, and its outboxes. */
 class OwnMachineHttpTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final PrometheusMeterRegistry METERS =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -137,7 +137,7 @@ class OwnMachineHttpTest {
     }
 
     private static long write(String note) {
-        return ((Outcome.Done<String>) notes.submit(note, PATIENCE).toCompletableFuture().join())
+        return ((Outcome.Done<String>) notes.submit(note, TIMEOUT).toCompletableFuture().join())
                 .at()
                 .index()
                 .value();
@@ -234,7 +234,7 @@ class OwnMachineHttpTest {
         write("mail");
         TestProbe.create(host.system())
                 .awaitAssert(
-                        PATIENCE,
+                        TIMEOUT,
                         () -> {
                             assertThat(run("status")).isZero();
                             return assertThat(terminal.out())

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A restored group never reissues an index, token or timestamp that clients may hold. */
 @Tag("ci")
 class RestoredGroupTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir private Path root;
 
@@ -76,16 +76,16 @@ class RestoredGroupTest {
     private static void assertNothingHeldIsMistaken(GroupHandle<SuiteCommand, SuiteReply> group) {
         SuiteCommand get = new RegistryCommand.Get("k");
         assertThat(put(group, "other", "new").index().value()).isGreaterThan(64);
-        assertThat(rejection(group.changes(get, Index.of(65), PATIENCE)))
+        assertThat(rejection(group.changes(get, Index.of(65), TIMEOUT)))
                 .isInstanceOf(Rejection.ChangesGone.class);
-        assertThat(rejection(group.query(get, Consistency.atLeast(64), PATIENCE)))
+        assertThat(rejection(group.query(get, Consistency.atLeast(64), TIMEOUT)))
                 .isInstanceOf(Rejection.BadRequest.class);
-        assertThat(done(group.query(get, Consistency.atLeast(24), PATIENCE)).result())
+        assertThat(done(group.query(get, Consistency.atLeast(24), TIMEOUT)).result())
                 .isEqualTo(new RegistryReply.Value(Index.of(24), Payload.utf8("24")));
         for (int i = 25; i <= 64; i++) put(group, "k", "new");
         var ifLost = new RegistryCommand.Condition.IfVersion(Index.of(64));
         var put = new RegistryCommand.Put("k", Payload.utf8("mine"), ifLost);
-        assertThat(done(group.submit(put, PATIENCE)).result())
+        assertThat(done(group.submit(put, TIMEOUT)).result())
                 .isInstanceOf(RegistryReply.ConditionFailed.class);
     }
 
@@ -131,7 +131,7 @@ class RestoredGroupTest {
         var put =
                 new RegistryCommand.Put(
                         key, Payload.utf8(value), new RegistryCommand.Condition.None());
-        return done(group.submit(put, PATIENCE)).at();
+        return done(group.submit(put, TIMEOUT)).at();
     }
 
     /** Writes until the log ends at that index, with an entry that stores its own index. */
@@ -144,7 +144,7 @@ class RestoredGroupTest {
 
     private static void save(ReplicaHost<SuiteCommand, SuiteReply> host, Path file)
             throws Exception {
-        GroupBackup backup = done(handle(host).backup(PATIENCE)).result();
+        GroupBackup backup = done(handle(host).backup(TIMEOUT)).result();
         try (OutputStream out = Files.newOutputStream(file)) {
             Optional<Payload> part = backup.next().toCompletableFuture().join();
             while (part.isPresent()) {
@@ -170,10 +170,10 @@ class RestoredGroupTest {
 
     private static Given give(ReplicaHost<SuiteCommand, SuiteReply> host) {
         var acquire = new LeaseCommand.Acquire("jobs", "me", 60_000);
-        var granted = (LeaseReply.Granted) done(host.submit(acquire, PATIENCE)).result();
+        var granted = (LeaseReply.Granted) done(host.submit(acquire, TIMEOUT)).result();
         var taken =
                 (TimestampReply.Taken)
-                        done(host.submit(new TimestampCommand.Take(1), PATIENCE)).result();
+                        done(host.submit(new TimestampCommand.Take(1), TIMEOUT)).result();
         return new Given(granted.token(), taken.first());
     }
 }

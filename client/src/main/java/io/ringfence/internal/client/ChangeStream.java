@@ -18,13 +18,13 @@ public final class ChangeStream implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     /** The minimum connect timeout, even if the caller's timeout is shorter. */
-    private static final Duration OPENING_MIN = Duration.ofSeconds(1);
+    private static final Duration CONNECT_TIMEOUT_MIN = Duration.ofSeconds(1);
 
     /** The maximum connect timeout, because a paused node never responds. */
-    private static final Duration OPENING_MAX = Duration.ofSeconds(5);
+    private static final Duration CONNECT_TIMEOUT_MAX = Duration.ofSeconds(5);
 
     /** Transient statuses: the node is unavailable or overloaded, and may recover. */
-    private static final Set<Integer> PASSING = Set.of(429, 500, 503, 504);
+    private static final Set<Integer> TRANSIENT_STATUSES = Set.of(429, 500, 503, 504);
 
     /** A node has rejected the watch, and so would every other. */
     public static final class Rejected extends Exception {
@@ -90,19 +90,22 @@ public final class ChangeStream implements AutoCloseable {
         URI node = nodes.current();
         HttpRequest from =
                 position.isEmpty() ? request : request.query("from=" + position.getAsLong());
-        long nanos = Math.max(OPENING_MIN.toNanos(), left(endNanos).toNanos());
+        long nanos = Math.max(CONNECT_TIMEOUT_MIN.toNanos(), left(endNanos).toNanos());
         try {
             HttpStream stream =
-                    http.open(node, from, Duration.ofNanos(Math.min(nanos, OPENING_MAX.toNanos())));
-            if (stream.refusal().isEmpty()) {
+                    http.open(
+                            node,
+                            from,
+                            Duration.ofNanos(Math.min(nanos, CONNECT_TIMEOUT_MAX.toNanos())));
+            if (stream.errorResponse().isEmpty()) {
                 started = true;
                 open = Optional.of(new Open(node, new EventStream(stream)));
                 if (closed) stream.close();
                 return;
             }
-            HttpResponse refusal = stream.refusal().get();
-            if (!PASSING.contains(refusal.status())) throw new Rejected(refusal);
-            leave(node, "HTTP status " + refusal.status(), Optional.of(refusal.text()));
+            HttpResponse error = stream.errorResponse().get();
+            if (!TRANSIENT_STATUSES.contains(error.status())) throw new Rejected(error);
+            leave(node, "HTTP status " + error.status(), Optional.of(error.text()));
         } catch (IOException e) {
             leave(node, NodeHttp.describe(node, e), Optional.empty());
         }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class EventStream implements AutoCloseable {
     /** A node sends a heartbeat every 10 s by default, and at least every 30 s. */
-    private static final Duration SILENCE = Duration.ofSeconds(40);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
 
     /** Data that has already arrived is read even with a zero timeout. */
     private static final long READ_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -61,8 +61,8 @@ public final class EventStream implements AutoCloseable {
 
     /** Keeps a partial line on timeout. */
     private Optional<String> line(long untilNanos) {
-        long silentNanos = readNanos + SILENCE.toNanos();
-        stream.readUntil(untilNanos - silentNanos < 0 ? untilNanos : silentNanos);
+        long idleDeadlineNanos = readNanos + IDLE_TIMEOUT.toNanos();
+        stream.readUntil(untilNanos - idleDeadlineNanos < 0 ? untilNanos : idleDeadlineNanos);
         try {
             for (int next = stream.read(); next != '\n'; next = stream.read()) {
                 over = next < 0;
@@ -70,16 +70,16 @@ public final class EventStream implements AutoCloseable {
                 line.write(next);
             }
         } catch (SocketTimeoutException e) {
-            over = silentNanos - System.nanoTime() <= 0;
+            over = idleDeadlineNanos - System.nanoTime() <= 0;
             return Optional.empty();
         } catch (IOException e) {
             over = true;
             return Optional.empty();
         }
         readNanos = System.nanoTime();
-        String whole = line.toString(StandardCharsets.UTF_8);
+        String text = line.toString(StandardCharsets.UTF_8);
         line.reset();
-        return Optional.of(whole);
+        return Optional.of(text);
     }
 
     private Optional<Event> add(String field) {

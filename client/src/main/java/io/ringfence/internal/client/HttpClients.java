@@ -62,10 +62,12 @@ final class HttpClients {
     /** Created for each connection, so that a plain client never loads TLS. */
     private static TlsSocketStrategy strategy(Optional<SSLContext> tls) {
         return new DefaultClientTlsStrategy(
-                tls.orElseGet(HttpClients::ofTheJvm), HostnameVerificationPolicy.BUILTIN, null);
+                tls.orElseGet(HttpClients::defaultContext),
+                HostnameVerificationPolicy.BUILTIN,
+                null);
     }
 
-    private static SSLContext ofTheJvm() {
+    private static SSLContext defaultContext() {
         try {
             return SSLContext.getDefault();
         } catch (NoSuchAlgorithmException e) {

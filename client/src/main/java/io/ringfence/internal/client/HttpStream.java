@@ -34,13 +34,13 @@ public final class HttpStream implements AutoCloseable {
     }
 
     /** The complete response if its status is not 200; otherwise empty. */
-    public Optional<HttpResponse> refusal() {
+    public Optional<HttpResponse> errorResponse() {
         return head.isOk() ? Optional.empty() : Optional.of(head);
     }
 
     /** The body. A read that exceeds the timeout throws {@link SocketTimeoutException}. */
-    public InputStream body(Duration silence) {
-        return new TimedInput(Optional.of(silence));
+    public InputStream body(Duration idleTimeout) {
+        return new TimedInput(Optional.of(idleTimeout));
     }
 
     /** The next byte; negative at the end. A read that has timed out can be repeated. */
@@ -58,10 +58,10 @@ public final class HttpStream implements AutoCloseable {
     }
 
     private final class TimedInput extends InputStream {
-        private final Optional<Duration> silence;
+        private final Optional<Duration> idleTimeout;
 
-        TimedInput(Optional<Duration> silence) {
-            this.silence = silence;
+        TimedInput(Optional<Duration> idleTimeout) {
+            this.idleTimeout = idleTimeout;
         }
 
         @Override
@@ -72,7 +72,7 @@ public final class HttpStream implements AutoCloseable {
 
         @Override
         public int read(byte[] to, int offset, int length) throws IOException {
-            long nanos = silence.map(Duration::toNanos).orElse(untilNanos - System.nanoTime());
+            long nanos = idleTimeout.map(Duration::toNanos).orElse(untilNanos - System.nanoTime());
             long millis = Math.min(TimeUnit.NANOSECONDS.toMillis(nanos), Integer.MAX_VALUE);
             if (millis <= 0) throw new SocketTimeoutException("request timed out");
             try {

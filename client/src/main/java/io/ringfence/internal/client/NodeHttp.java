@@ -57,22 +57,22 @@ public final class NodeHttp implements AutoCloseable {
      * @throws ForeignResponse if something other than a node has responded
      */
     public HttpResponse send(URI node, HttpRequest request, Duration within) throws IOException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         HttpRequest sent = prepared(request);
         if (needsOverride(node, request)) {
             HttpRequest post = sent.as("POST").header(METHOD, request.method());
             HttpResponse response = exchange(node, () -> connections.send(node, post, within));
-            if (!rejectsOverride(response)) return ofNode(node, response);
-            withoutOverride.put(node, begun);
+            if (!rejectsOverride(response)) return requireFromNode(node, response);
+            withoutOverride.put(node, startNanos);
         }
-        Duration left = within.minusNanos(System.nanoTime() - begun);
-        return ofNode(node, exchange(node, () -> connections.send(node, sent, left)));
+        Duration left = within.minusNanos(System.nanoTime() - startNanos);
+        return requireFromNode(node, exchange(node, () -> connections.send(node, sent, left)));
     }
 
     /** Like {@link #send} for a read with a streaming response. */
     public HttpStream open(URI node, HttpRequest request, Duration within) throws IOException {
         HttpStream stream = exchange(node, () -> connections.open(node, prepared(request), within));
-        if (isOfNode(stream.head())) return stream;
+        if (isFromNode(stream.head())) return stream;
         stream.close();
         throw new ForeignResponse(node, stream.head());
     }
@@ -133,13 +133,14 @@ public final class NodeHttp implements AutoCloseable {
         }
     }
 
-    private static HttpResponse ofNode(URI node, HttpResponse response) throws ForeignResponse {
-        if (isOfNode(response)) return response;
+    private static HttpResponse requireFromNode(URI node, HttpResponse response)
+            throws ForeignResponse {
+        if (isFromNode(response)) return response;
         throw new ForeignResponse(node, response);
     }
 
     /** Earlier releases lack the header, and some proxies drop it, so other signs count too. */
-    private static boolean isOfNode(HttpResponse response) {
+    private static boolean isFromNode(HttpResponse response) {
         if (response.header(API).or(() -> response.header("Ringfence-Index")).isPresent()) {
             return true;
         }

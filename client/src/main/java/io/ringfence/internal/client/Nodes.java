@@ -58,9 +58,9 @@ public final class Nodes {
         current = all.get((all.indexOf(node) + 1) % all.size());
     }
 
-    public synchronized void learn(List<URI> told) {
+    public synchronized void learn(List<URI> discovered) {
         Set<URI> known = new LinkedHashSet<>(given);
-        known.addAll(told);
+        known.addAll(discovered);
         known.add(current);
         all = List.copyOf(known);
     }

@@ -23,7 +23,7 @@ record Identity(List<X509Certificate> chain, PrivateKey key) {
         Identity read =
                 new Identity(Pem.certificates(files.certificate()), Pem.privateKey(files.key()));
         requireValid(files.certificate(), read.certificate());
-        if (!read.belongsTogether()) {
+        if (!read.keyMatchesCertificate()) {
             throw new TlsException(
                     "the key in "
                             + files.key()
@@ -49,7 +49,7 @@ record Identity(List<X509Certificate> chain, PrivateKey key) {
         return chain.get(0);
     }
 
-    private boolean belongsTogether() {
+    private boolean keyMatchesCertificate() {
         try {
             byte[] words = {1, 2, 3};
             Signature signing = Signature.getInstance(signature());

@@ -94,7 +94,7 @@ class OverloadIT {
         // Compare each client's outcome with the replica's state.
         flood.verify(client.listAll("flood/"), key -> value(client, key));
         calm.verify(client.listAll("calm/"), key -> value(client, key));
-        assertThat(node.process().complaints()).noneMatch(line -> line.contains("OutOfMemory"));
+        assertThat(node.process().errorOutput()).noneMatch(line -> line.contains("OutOfMemory"));
     }
 
     /** The rate of requests sent, whether or not they got a response. */

@@ -101,10 +101,10 @@ class ServiceIT {
             assertThat(failed.key()).isEqualTo("garbled/c11");
             assertThat(failed.answer().toString()).contains("Rejected", "Failed");
         }
-        ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView before = cluster.awaitConverged(TestCluster.FORMING);
         cluster.killAll();
         cluster.startAll();
-        ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
         NodeClient client = cluster.node(after.replica()).client();
         assertThat(client.get("c11/after").isDone()).isTrue();
         assertThat(client.get("garbled/c11").isRejected(404)).isTrue();

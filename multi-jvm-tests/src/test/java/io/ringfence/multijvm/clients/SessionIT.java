@@ -55,7 +55,7 @@ class SessionIT {
 
         cluster.killAndWipe("r3");
         cluster.start("r3");
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         startAgain(cluster, "-Dringfence.clock-offset=10 minutes");
         cluster.awaitLeaderAt("r3");
         assertThat(again(cluster, repeated).done()).isEqualTo(repeated.getValue().written());
@@ -122,6 +122,6 @@ class SessionIT {
             ClusterPlan.patientSettings().forEach(setting -> words.add("-D" + setting));
             node.start(cluster.arguments(node), words);
         }
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
     }
 }

@@ -38,7 +38,7 @@ class WatchIT {
         String prefix = "watched-" + from;
         try (WatchJvm watch = WatchJvm.start(cluster, serving, prefix + "/", from);
                 WriteLoad load = WriteLoad.start(cluster, prefix, 2, 50)) {
-            cluster.await("the watch is told something", TOLD, () -> !watch.told().isEmpty());
+            cluster.await("the watch is told something", TOLD, () -> !watch.changes().isEmpty());
             cluster.kill(leader.replica());
             load.awaitAcknowledgedAbove(leader.servingEpoch(), TestCluster.FAILOVER);
             cluster.start(leader.replica());
@@ -54,11 +54,11 @@ class WatchIT {
             cluster.await(
                     "the watch is told of each key that is there, once and in order",
                     TOLD,
-                    () -> watch.told().equals(kept(left, prefix)));
-            Report.line("a watch over two kills: %d changes, %s", watch.told().size(), tally);
-            assertThat(watch.told())
+                    () -> watch.changes().equals(kept(left, prefix)));
+            Report.line("a watch over two kills: %d changes, %s", watch.changes().size(), tally);
+            assertThat(watch.changes())
                     .containsAll(tally.acknowledged().stream().map(WatchIT::change).toList());
-            assertThat(watch.complaints())
+            assertThat(watch.errorOutput())
                     .anyMatch(line -> line.contains("retrying at another node"));
         }
     }

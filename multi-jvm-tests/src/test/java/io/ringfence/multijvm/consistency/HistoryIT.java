@@ -7,10 +7,10 @@ import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.TestCluster;
-import io.ringfence.multijvm.harness.load.Door;
+import io.ringfence.multijvm.harness.load.Gateway;
 import io.ringfence.multijvm.harness.load.HistoryLoad;
-import io.ringfence.multijvm.harness.load.HttpDoor;
-import io.ringfence.multijvm.harness.load.Judgement;
+import io.ringfence.multijvm.harness.load.HttpGateway;
+import io.ringfence.multijvm.harness.load.HistoryCheck;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.time.Duration;
@@ -36,20 +36,20 @@ class HistoryIT {
             "C5 F12 kills, pauses and partitions of the leader, including two leader actors at"
                     + " once: the history is linearizable")
     void theHistoryIsLinearizable(TestCluster cluster) {
-        List<Door> gateways = HttpDoor.several(cluster, CLIENTS, STUBBORN);
+        List<Gateway> gateways = HttpGateway.several(cluster, CLIENTS, STUBBORN);
         try (HistoryLoad load = HistoryLoad.start(cluster, "c5", gateways);
                 WriteLoad writes = WriteLoad.start(cluster, "c5-writes", 2, 20)) {
             LeaderFaults faults = new LeaderFaults(cluster, load);
             faults.kill();
             faults.pause();
             faults.cutOff();
-            Judgement.of(load.stop(), "HistoryIT");
+            HistoryCheck.of(load.stop(), "HistoryIT");
             verify(cluster, writes.stop());
         }
     }
 
     private static void verify(TestCluster cluster, Tally tally) {
-        ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
         tally.verify(cluster.node(leader.replica()).client());
         tally.verifyEpochsDoNotOverlap();
     }
@@ -59,7 +59,7 @@ class HistoryIT {
     @DisplayName("L13 the leader is paused for 30 s: no stale append, and no stale read")
     void aLongPauseLeavesNothingStale(TestCluster cluster) {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
-        List<Door> gateways = HttpDoor.several(cluster, CLIENTS, STUBBORN);
+        List<Gateway> gateways = HttpGateway.several(cluster, CLIENTS, STUBBORN);
         try (HistoryLoad load = HistoryLoad.start(cluster, "l13", gateways);
                 WriteLoad writes = WriteLoad.start(cluster, "l13-writes", 2, 20)) {
             cluster.pause(old.replica());
@@ -71,7 +71,7 @@ class HistoryIT {
                     "the pause is over", PAUSE.multipliedBy(2), () -> System.nanoTime() - end >= 0);
             cluster.resume(old.replica());
             load.awaitMore(ANSWERS_AFTER, TestCluster.FAILOVER);
-            Judgement.of(load.stop(), "HistoryIT-L13");
+            HistoryCheck.of(load.stop(), "HistoryIT-L13");
             verify(cluster, writes.stop());
             assertThat(cluster.views()).allMatch(view -> view.snapshotIndex() >= at);
         }

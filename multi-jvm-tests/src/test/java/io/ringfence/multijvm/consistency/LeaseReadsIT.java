@@ -12,10 +12,10 @@ import io.ringfence.multijvm.harness.Registry.Value;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.TestCluster;
-import io.ringfence.multijvm.harness.load.Door;
+import io.ringfence.multijvm.harness.load.Gateway;
 import io.ringfence.multijvm.harness.load.HistoryLoad;
-import io.ringfence.multijvm.harness.load.HttpDoor;
-import io.ringfence.multijvm.harness.load.Judgement;
+import io.ringfence.multijvm.harness.load.HttpGateway;
+import io.ringfence.multijvm.harness.load.HistoryCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +33,7 @@ class LeaseReadsIT {
     private static final int ASKED_WHILE_PAUSED = 10;
 
     /** The timeout of requests to the paused node, which outlasts the pause. */
-    private static final Duration PATIENCE = Duration.ofSeconds(25);
+    private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
     @RegisterExtension
     static final ClusterExtension CLUSTER =
@@ -75,12 +75,12 @@ class LeaseReadsIT {
                 assertThat(read.join().isRejected(404)).isFalse();
             }
         }
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         assertThat(home.client().get("fresh", LEASE).done().text()).isEqualTo("new");
     }
 
     private static List<CompletableFuture<Answer<Value>>> readAtTheDoor(Node home) {
-        NodeClient client = home.client().within(PATIENCE);
+        NodeClient client = home.client().within(TIMEOUT);
         return IntStream.range(0, ASKED_WHILE_PAUSED)
                 .mapToObj(i -> CompletableFuture.supplyAsync(() -> client.get("fresh", LEASE)))
                 .toList();
@@ -95,12 +95,12 @@ class LeaseReadsIT {
     @Test
     @DisplayName("C5 lease reads are linearizable through a kill and a pause of the leader")
     void theHistoryIsLinearizable(TestCluster cluster) {
-        List<Door> gateways = HttpDoor.several(cluster, CLIENTS, STUBBORN, LEASE);
+        List<Gateway> gateways = HttpGateway.several(cluster, CLIENTS, STUBBORN, LEASE);
         try (HistoryLoad load = HistoryLoad.start(cluster, "c5-lease", gateways)) {
             LeaderFaults faults = new LeaderFaults(cluster, load);
             faults.pause();
             faults.kill();
-            Judgement.of(load.stop(), "LeaseReadsIT");
+            HistoryCheck.of(load.stop(), "LeaseReadsIT");
         }
     }
 }

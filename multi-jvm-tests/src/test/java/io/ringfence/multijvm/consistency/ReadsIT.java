@@ -86,7 +86,7 @@ class ReadsIT {
         for (int i = 0; i < WRITES; i++) trueAge(asked, known);
 
         // The last node has no leader but still responds, from a state that only grows older.
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         long fresh = System.nanoTime();
         // After a start the node knows only the time of its last entry, until it has polled.
         cluster.await(

@@ -7,11 +7,11 @@ import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.history.History;
-import io.ringfence.multijvm.harness.load.Door;
+import io.ringfence.multijvm.harness.load.Gateway;
 import io.ringfence.multijvm.harness.load.HistoryLoad;
-import io.ringfence.multijvm.harness.load.HttpDoor;
-import io.ringfence.multijvm.harness.load.Judgement;
-import io.ringfence.multijvm.harness.load.ServiceDoor;
+import io.ringfence.multijvm.harness.load.HttpGateway;
+import io.ringfence.multijvm.harness.load.HistoryCheck;
+import io.ringfence.multijvm.harness.load.ServiceGateway;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
@@ -34,11 +34,12 @@ class ServiceHistoryIT {
     @Test
     @DisplayName("C5 a service's requests by the actor API and others over HTTP are linearizable")
     void theHistoryIsLinearizable(TestCluster cluster) {
-        Door http = new HttpDoor(cluster, new Random(1), false);
-        Door more = new HttpDoor(cluster, new Random(2), false);
-        Door stubborn = new HttpDoor(cluster, new Random(3), true);
-        try (ServiceDoor service = ServiceDoor.open(cluster)) {
-            List<Door> gateways = List.of(http, stubborn, service, service, service, more, service);
+        Gateway http = new HttpGateway(cluster, new Random(1), false);
+        Gateway more = new HttpGateway(cluster, new Random(2), false);
+        Gateway stubborn = new HttpGateway(cluster, new Random(3), true);
+        try (ServiceGateway service = ServiceGateway.open(cluster)) {
+            List<Gateway> gateways =
+                    List.of(http, stubborn, service, service, service, more, service);
             try (HistoryLoad load = HistoryLoad.start(cluster, "c5-service", gateways)) {
                 LeaderFaults faults = new LeaderFaults(cluster, load);
                 faults.kill();
@@ -46,7 +47,7 @@ class ServiceHistoryIT {
                 History history = load.stop();
                 assertThat(history.count(o -> o.client().equals(SERVED) && !o.isOpen()))
                         .isGreaterThan(SERVED_MIN);
-                Judgement.of(history, "ServiceHistoryIT");
+                HistoryCheck.of(history, "ServiceHistoryIT");
             }
         }
     }

@@ -9,7 +9,7 @@ import io.ringfence.multijvm.harness.ClientAccess;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Ports;
-import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.Signal;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
@@ -37,7 +37,7 @@ class DemoIT {
     @AfterEach
     void endAll() {
         if (demo != null) demo.kill();
-        ProcessesOf.below(root.toAbsolutePath()).end();
+        ProcessSet.below(root.toAbsolutePath()).end();
     }
 
     @Test
@@ -80,7 +80,7 @@ class DemoIT {
         demo.terminate();
         assertThat(demo.exitCode(STOP)).isEqualTo(SIGTERM);
         assertThat(event("stopped")).isPresent();
-        assertThat(ProcessesOf.below(root.toAbsolutePath()).alive()).isEmpty();
+        assertThat(ProcessSet.below(root.toAbsolutePath()).alive()).isEmpty();
     }
 
     private JsonNode await(String event) {

@@ -36,14 +36,14 @@ class FormingIT {
         cluster = TestCluster.prepare(ClusterPlan.three("forming").withProfile("default"));
         try {
             start("r3", "r2", "r1");
-            ReplicaView first = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView first = cluster.awaitConverged(TestCluster.FORMING);
             cluster.node("r3").client().put("k", "of three").done();
 
             cluster.killAll();
             start("r2", "r3");
             cluster.awaitLeaderAbove(first.servingEpoch(), TestCluster.FORMING);
             start("r1");
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             assertThat(cluster.node("r1").client().get("k").done().text()).isEqualTo("of three");
             assertAPausedNodeFindsTheNewCluster();
         } catch (RuntimeException | AssertionError e) {
@@ -59,7 +59,7 @@ class FormingIT {
         start("r3", "r2");
         cluster.awaitLeader(TestCluster.FORMING);
         cluster.resume("r1");
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
     }
 
     @Test
@@ -69,7 +69,7 @@ class FormingIT {
         cluster = TestCluster.prepare(TlsPlan.make("forming-tls").plan());
         try {
             start("r1", "r2", "r3");
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             Node node = cluster.node("r1");
             NodeClient admitted = node.client();
             ClientAccess none = admitted.access().withToken(Optional.empty());

@@ -7,7 +7,7 @@ import io.ringfence.multijvm.harness.ClientAccess;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Ports;
-import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.Terminal;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
@@ -44,7 +44,7 @@ class LauncherIT {
 
     @AfterEach
     void endAll() throws IOException {
-        ProcessesOf.below(clone.toAbsolutePath()).end();
+        ProcessSet.below(clone.toAbsolutePath()).end();
         Files.delete(clone.resolve("node/target/ringfence.jar"));
     }
 
@@ -82,20 +82,20 @@ class LauncherIT {
                 "a node with " + jdk + " takes a write",
                 TestCluster.FORMING,
                 () -> client.within(Duration.ofSeconds(30)).put("k", "v").isDone(),
-                node::said);
+                node::output);
 
         Terminal watch = run(jdk, "watch", "watch --from 1" + url);
-        assertThat(watch.answer()).endsWith("k  v");
+        assertThat(watch.nextLine()).endsWith("k  v");
         Await.holds(ANSWER.plusSeconds(1), () -> false);
         client.within(Duration.ofSeconds(30)).put("k", "w").done();
-        assertThat(watch.answer()).endsWith("k  w");
+        assertThat(watch.nextLine()).endsWith("k  w");
         watch.end();
 
         Terminal backup = run(jdk, "backup", "backup saved" + url.replace("100ms", "30s"));
-        assertThat(backup.exitCode()).as(backup.said()).isZero();
+        assertThat(backup.exitCode()).as(backup.output()).isZero();
         node.end();
-        assertThat(watch.said()).doesNotContain("retrying");
-        assertThat(node.said() + watch.said() + backup.said())
+        assertThat(watch.output()).doesNotContain("retrying");
+        assertThat(node.output() + watch.output() + backup.output())
                 .doesNotContainIgnoringCase("warning");
     }
 }

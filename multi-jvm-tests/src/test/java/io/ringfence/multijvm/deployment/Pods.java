@@ -7,7 +7,7 @@ import io.ringfence.multijvm.harness.ClientAccess;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Ports;
-import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
@@ -145,6 +145,6 @@ final class Pods implements AutoCloseable {
     @Override
     public void close() {
         processes.values().forEach(NodeProcess::kill);
-        for (String pod : processes.keySet()) ProcessesOf.database(dataDirectory(pod)).kill();
+        for (String pod : processes.keySet()) ProcessSet.database(dataDirectory(pod)).kill();
     }
 }

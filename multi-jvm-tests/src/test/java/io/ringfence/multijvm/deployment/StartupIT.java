@@ -235,7 +235,7 @@ class StartupIT {
 
     private static List<String> mentions(NodeProcess process, String url) {
         List<String> lines = new ArrayList<>(process.output());
-        lines.addAll(process.complaints());
+        lines.addAll(process.errorOutput());
         return lines.stream().filter(line -> line.contains(url)).toList();
     }
 
@@ -244,7 +244,7 @@ class StartupIT {
         NodeProcess process = start(cluster, words);
         try {
             assertThat(process.exitCode(END)).isNotZero();
-            List<String> lines = process.complaints().stream().filter(l -> !isHint(l)).toList();
+            List<String> lines = process.errorOutput().stream().filter(l -> !isHint(l)).toList();
             assertThat(lines).as("complaints").hasSize(1);
             assertThat(lines.get(0)).startsWith("ringfence: ").doesNotContain("Exception");
             return lines.get(0);

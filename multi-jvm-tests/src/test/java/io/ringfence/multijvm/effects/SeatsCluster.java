@@ -9,7 +9,7 @@ import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Ports;
-import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.Terminal;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 
 /** Three nodes of the service. Elections that a busy machine causes do no harm here. */
 final class SeatsCluster implements AutoCloseable {
-    private static final Duration PATIENCE = TestCluster.FORMING;
+    private static final Duration TIMEOUT = TestCluster.FORMING;
     private static final int UNKNOWN = 504;
 
     final SeatsPartners partners;
@@ -42,13 +42,13 @@ final class SeatsCluster implements AutoCloseable {
     private final Path directory;
     private final Map<Node, Integer> pages = new HashMap<>();
     private final HttpClient http = HttpClient.newHttpClient();
-    private final Thread lastResort = new Thread(this::end, "ends the nodes of the seats");
+    private final Thread shutdownHook = new Thread(this::end, "ends the nodes of the seats");
 
     SeatsCluster(String name) throws IOException, InterruptedException, SQLException {
         directory = Path.of("target", "multi-jvm", name).toAbsolutePath();
         end();
         TestCluster.delete(directory);
-        Runtime.getRuntime().addShutdownHook(lastResort);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
         partners = new SeatsPartners(directory.resolve("history"));
         nodes = Stream.of("r1", "r2", "r3").map(replica -> new Node(replica, directory)).toList();
         nodes.forEach(node -> pages.put(node, Ports.free()));
@@ -92,14 +92,14 @@ final class SeatsCluster implements AutoCloseable {
 
     /** Stops the node gracefully, and starts it with that release. */
     void replace(Node node, SeatsRelease release) {
-        node.stop(PATIENCE);
+        node.stop(TIMEOUT);
         start(node, release);
         awaitReady(node);
     }
 
     void wipe(Node node) {
         node.kill();
-        ProcessesOf.below(node.dataDirectory()).end();
+        ProcessSet.below(node.dataDirectory()).end();
         TestCluster.delete(node.dataDirectory());
     }
 
@@ -200,8 +200,8 @@ final class SeatsCluster implements AutoCloseable {
                                 + words,
                         directory,
                         "command");
-        assertThat(command.exitCode()).as(command::said).isZero();
-        return command.said();
+        assertThat(command.exitCode()).as(command::output).isZero();
+        return command.output();
     }
 
     void assertUndamaged() {
@@ -214,7 +214,7 @@ final class SeatsCluster implements AutoCloseable {
     void await(String what, BooleanSupplier condition) {
         Await.until(
                 what,
-                PATIENCE,
+                TIMEOUT,
                 condition,
                 () ->
                         nodes.stream()
@@ -223,7 +223,7 @@ final class SeatsCluster implements AutoCloseable {
     }
 
     private void end() {
-        ProcessesOf.below(directory).end();
+        ProcessSet.below(directory).end();
     }
 
     @Override
@@ -232,6 +232,6 @@ final class SeatsCluster implements AutoCloseable {
         partners.close();
         end();
         nodes.forEach(node -> TestCluster.delete(node.dataDirectory()));
-        Runtime.getRuntime().removeShutdownHook(lastResort);
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }
 }

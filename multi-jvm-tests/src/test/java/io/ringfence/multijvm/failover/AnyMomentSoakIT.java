@@ -35,7 +35,7 @@ class AnyMomentSoakIT {
     private static final int MOMENTS_MILLIS = 15_000;
 
     /** Writes that were in flight at the kill, and may be acknowledged after it. */
-    private static final int UNDER_WAY = 2;
+    private static final int IN_FLIGHT = 2;
 
     @RegisterExtension
     static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.three("any-moment"));
@@ -48,13 +48,14 @@ class AnyMomentSoakIT {
 
         Thread hog = new Thread(AnyMomentSoakIT::spin, "hog");
         hog.start();
-        try (WriteLoad load = WriteLoad.start(cluster, "moment", UNDER_WAY, 50)) {
+        try (WriteLoad load = WriteLoad.start(cluster, "moment", IN_FLIGHT, 50)) {
             for (int kill = 1; kill <= KILLS; kill++) {
                 Duration silence = killWhileAnotherComes(cluster, load);
                 Report.time("seed %d, kill %d of %d".formatted(SEED, kill, KILLS), silence, SERVES);
             }
             Tally tally = load.stop();
-            tally.verify(cluster.node(cluster.awaitLevel(TestCluster.FORMING).replica()).client());
+            tally.verify(
+                    cluster.node(cluster.awaitConverged(TestCluster.FORMING).replica()).client());
         } finally {
             hog.interrupt();
         }
@@ -76,7 +77,7 @@ class AnyMomentSoakIT {
                 TestCluster.FORMING,
                 () -> coming.view().isPresent());
         long bothNanos = System.nanoTime();
-        load.awaitMore(UNDER_WAY + 1, TestCluster.FORMING);
+        load.awaitMore(IN_FLIGHT + 1, TestCluster.FORMING);
         long servedNanos = System.nanoTime();
         Report.line(
                 "%s killed %d ms after %s was started; %d ms without a write",

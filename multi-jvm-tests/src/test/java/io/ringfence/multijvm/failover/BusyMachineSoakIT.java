@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
-import io.ringfence.multijvm.harness.Lives;
+import io.ringfence.multijvm.harness.Incarnations;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharesCluster;
@@ -35,7 +35,7 @@ class BusyMachineSoakIT {
     @DisplayName("a busy machine loses no write and no node, in the fast profile")
     void nothingButTimeIsLost(TestCluster cluster) {
         ReplicaView before = cluster.awaitLeader(TestCluster.FAILOVER);
-        Lives lives = Lives.of(cluster, cluster.nodes());
+        Incarnations lives = Incarnations.of(cluster, cluster.nodes());
         List<Thread> hogs = new ArrayList<>();
         long end = System.nanoTime() + BUSY.toNanos();
         int count = HOGS_PER_PROCESSOR * Runtime.getRuntime().availableProcessors();
@@ -50,12 +50,12 @@ class BusyMachineSoakIT {
             Tally tally = load.stop();
             Report.line("%d hogs for %s: %s", count, BUSY, tally);
             Report.line("longest silence %d ms", tally.longestGap().toMillis());
-            ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
             Report.line("%d elections", after.servingEpoch() - before.servingEpoch());
             tally.verify(cluster.node(after.replica()).client());
             tally.verifyEpochsDoNotOverlap();
         }
-        assertThat(Lives.of(cluster, cluster.nodes()).ofNodes()).isEqualTo(lives.ofNodes());
+        assertThat(Incarnations.of(cluster, cluster.nodes()).ofNodes()).isEqualTo(lives.ofNodes());
     }
 
     private static void spinUntil(long endNanos) {

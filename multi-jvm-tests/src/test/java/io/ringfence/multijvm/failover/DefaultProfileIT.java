@@ -40,7 +40,7 @@ class DefaultProfileIT {
             cluster.resume(before.replica());
             load.awaitMore(100, TestCluster.FAILOVER);
             Tally tally = load.stop();
-            ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
             Report.line(
                     "leader paused for %d ms, profile default: longest gap %d ms, %s",
                     PAUSE.toMillis(), tally.longestGap().toMillis(), tally);

@@ -52,7 +52,7 @@ final class LeaderKills {
             }
             stopOthers.run();
             Tally tally = load.stop();
-            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
             Report.line("%s: %s", prefix, tally);
             assertThat(tally.acknowledged()).hasSizeGreaterThan(kills * WRITES_BETWEEN);
             tally.verify(cluster.node(leader.replica()).client());

@@ -31,7 +31,7 @@ class PauseIT {
     private static final int ASKED_WHILE_PAUSED = 5;
 
     /** The timeout of requests to the paused node, which outlasts the pause. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @RegisterExtension
     static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.SHORT_LOG);
@@ -72,7 +72,7 @@ class PauseIT {
             load.awaitMore(50, TestCluster.FAILOVER);
             Tally tally = load.stop();
             Report.line("leader paused: %s", tally);
-            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
             tally.verify(cluster.node(leader.replica()).client());
             tally.verifyEpochsDoNotOverlap();
         }
@@ -91,7 +91,7 @@ class PauseIT {
     }
 
     private static List<CompletableFuture<Attempt>> writeAtTheDoor(Node home) {
-        NodeClient client = home.client().within(PATIENCE);
+        NodeClient client = home.client().within(TIMEOUT);
         return IntStream.range(0, ASKED_WHILE_PAUSED)
                 .mapToObj(i -> CompletableFuture.supplyAsync(() -> write(client, "door/" + i)))
                 .toList();
@@ -104,7 +104,7 @@ class PauseIT {
     }
 
     private static List<CompletableFuture<Answer<Value>>> readAtTheDoor(Node home) {
-        NodeClient client = home.client().within(PATIENCE);
+        NodeClient client = home.client().within(TIMEOUT);
         return IntStream.range(0, ASKED_WHILE_PAUSED)
                 .mapToObj(i -> CompletableFuture.supplyAsync(() -> client.get("fresh")))
                 .toList();
@@ -133,7 +133,7 @@ class PauseIT {
             "a node restarts while another is paused: writes do not wait for the margin, and the"
                     + " paused node rejoins by itself, in the same process")
     void aRestartDoesNotWaitForAPausedNode(TestCluster cluster) {
-        ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
         Node home = cluster.node(leader.replica());
         Node paused = cluster.others(leader.replica()).get(0);
         Node restarted = cluster.others(leader.replica()).get(1);
@@ -153,7 +153,7 @@ class PauseIT {
                 paused.replica() + " notices and joins again",
                 TestCluster.FORMING,
                 () -> paused.joinings() > joinings);
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         assertThat(paused.process().pid()).isEqualTo(pid);
         assertThat(paused.client().get("while/away").done().text()).isEqualTo("written by two");
     }
@@ -170,9 +170,9 @@ class PauseIT {
     void aSplitOffNodeJoinsTheOthers(TestCluster cluster) {
         Node first = cluster.node("r1");
         first.client().put("apart", "before").done();
-        long joined = setApart(cluster, first);
+        long joined = splitOff(cluster, first);
         cluster.await("r1 joins the others", TestCluster.FORMING, () -> first.joinings() > joined);
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         assertThat(first.client().get("apart").done().text()).isEqualTo("before");
     }
 
@@ -182,7 +182,7 @@ class PauseIT {
     void aSplitOffNodeJoinsWhileAnotherIsPaused(TestCluster cluster) {
         Node first = cluster.node("r1");
         Node second = cluster.node("r2");
-        long joined = setApart(cluster, first);
+        long joined = splitOff(cluster, first);
         cluster.awaitLeader(TestCluster.FORMING);
         long secondJoined = second.joinings();
         cluster.pause("r3");
@@ -194,7 +194,7 @@ class PauseIT {
         // The earlier leader reports that it serves until it notices that r3 is paused.
         awaitWritten(cluster, second, "apart", "written by two");
         cluster.resume("r3");
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
     }
 
     @Test
@@ -215,11 +215,11 @@ class PauseIT {
         assertThat(client.get("seed").done().text()).isEqualTo("before");
         client.put("seed", "while paused").done();
         cluster.resume("r1");
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
     }
 
     /** Makes the first seed form its own cluster, and returns how often it has joined one. */
-    private static long setApart(TestCluster cluster, Node first) {
+    private static long splitOff(TestCluster cluster, Node first) {
         long before = cluster.downings(first);
         cluster.kill("r1");
         cluster.await("r1 is downed", TestCluster.FAILOVER, () -> cluster.downings(first) > before);

@@ -3,7 +3,7 @@ package io.ringfence.multijvm.failover;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.history.Call;
 import io.ringfence.multijvm.harness.history.Guard;
-import io.ringfence.multijvm.harness.load.ServiceDoor;
+import io.ringfence.multijvm.harness.load.ServiceGateway;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -22,7 +22,7 @@ final class ServiceLoad implements AutoCloseable {
     private record Write(long sentNanos, long answeredNanos, boolean done) {}
 
     private final TestCluster cluster;
-    private final ServiceDoor gateway;
+    private final ServiceGateway gateway;
     private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
     private final ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService writers = Executors.newCachedThreadPool();
@@ -32,7 +32,7 @@ final class ServiceLoad implements AutoCloseable {
      */
     ServiceLoad(TestCluster cluster, String... jvm) {
         this.cluster = cluster;
-        this.gateway = ServiceDoor.open(cluster, jvm);
+        this.gateway = ServiceGateway.open(cluster, jvm);
     }
 
     /** Waits until the service has joined, and starts the load. */

@@ -7,7 +7,7 @@ import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Login;
 import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ class ManyGroupsIT {
 
     @BeforeEach
     void prepare() {
-        ProcessesOf.below(DIRECTORY).end();
+        ProcessSet.below(DIRECTORY).end();
         TestCluster.delete(DIRECTORY);
         List<Node> places = Stream.of("r1", "r2", "r3").map(r -> new Node(r, DIRECTORY)).toList();
         nodes = places.stream().map(place -> new ManyGroupsNode(place, places)).toList();
@@ -63,7 +63,7 @@ class ManyGroupsIT {
 
     @AfterEach
     void end() {
-        ProcessesOf.below(DIRECTORY).end();
+        ProcessSet.below(DIRECTORY).end();
         nodes.forEach(node -> TestCluster.delete(node.place().dataDirectory()));
     }
 

@@ -9,7 +9,7 @@ import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Ports;
-import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.Terminal;
 import java.io.IOException;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OwnProjectIT {
     private static final Path SOURCES = Path.of("src", "test", "project");
     private static final Path PICTURES = Path.of("target", "status-page").toAbsolutePath();
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private static final String PATIENT = "-D" + String.join(" -D", ClusterPlan.patientSettings());
 
@@ -46,7 +46,7 @@ class OwnProjectIT {
     @AfterEach
     void end() {
         nodes.values().forEach(Terminal::kill);
-        ProcessesOf.below(root.toAbsolutePath()).end();
+        ProcessSet.below(root.toAbsolutePath()).end();
     }
 
     private void build() throws IOException {
@@ -57,7 +57,7 @@ class OwnProjectIT {
                         "mvn -q compile dependency:copy-dependencies -DincludeScope=runtime",
                         root,
                         "build");
-        assertThat(maven.exitCode(PATIENCE)).as(maven::said).isZero();
+        assertThat(maven.exitCode(TIMEOUT)).as(maven::output).isZero();
     }
 
     private void start(String replica) {
@@ -76,9 +76,9 @@ class OwnProjectIT {
     private String ringfence(String replica, String group, String words) {
         Terminal command = command(replica, group, words);
         assertThat(command.exitCode())
-                .as(() -> command.said() + nodes.get(replica).said())
+                .as(() -> command.output() + nodes.get(replica).output())
                 .isZero();
-        return command.said();
+        return command.output();
     }
 
     private Terminal command(String replica, String group, String words) {
@@ -98,9 +98,9 @@ class OwnProjectIT {
         String ready = "/groups/" + group + "/health/ready";
         Await.until(
                 group + " serves at " + replica,
-                PATIENCE,
+                TIMEOUT,
                 () -> client.raw("GET", ready, new byte[0]).isDone(),
-                () -> nodes.get(replica).said());
+                () -> nodes.get(replica).output());
     }
 
     /** The replica that leads a group, as a node knows it. */
@@ -115,14 +115,14 @@ class OwnProjectIT {
 
     /** Checks the status page of a group, and saves a screenshot. */
     private void look(String replica, String group, String shown, String picture) throws Exception {
-        Optional<Path> program = Chromium.program();
+        Optional<Path> program = Chromium.executable();
         if (program.isEmpty()) return;
         try (Chromium browser = Chromium.start(program.get())) {
-            browser.look(1_100, 1_400, "light");
+            browser.setViewport(1_100, 1_400, "light");
             browser.open("http://127.0.0.1:" + operators.get(replica) + "/groups/" + group + "/");
             browser.await("document.body?.innerText.includes('" + shown + "')");
             Files.createDirectories(PICTURES);
-            Files.write(PICTURES.resolve(picture + ".png"), browser.picture());
+            Files.write(PICTURES.resolve(picture + ".png"), browser.screenshot());
         }
     }
 
@@ -160,6 +160,6 @@ class OwnProjectIT {
         nodes.values().forEach(Terminal::end);
         Terminal restored =
                 run("restore orders.backup --group orders --replica r1 --data-dir again");
-        assertThat(restored.exitCode()).as(restored::said).isZero();
+        assertThat(restored.exitCode()).as(restored::output).isZero();
     }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringfence.multijvm.harness.BuildsAhead;
 import io.ringfence.multijvm.harness.Ports;
-import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.Terminal;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
@@ -67,7 +67,7 @@ class ReleaseIT {
 
     @AfterEach
     void end() {
-        ProcessesOf.below(project.toAbsolutePath()).end();
+        ProcessSet.below(project.toAbsolutePath()).end();
     }
 
     private static Path file(String module, String ending) {

@@ -28,7 +28,7 @@ class SeatsExampleIT {
 
         Terminal maven = LocalRepository.run("mvn test", root, "build");
 
-        assertThat(maven.exitCode(Duration.ofMinutes(10))).as(maven::said).isZero();
-        assertThat(maven.said()).contains("Tests run: 5, Failures: 0, Errors: 0");
+        assertThat(maven.exitCode(Duration.ofMinutes(10))).as(maven::output).isZero();
+        assertThat(maven.output()).contains("Tests run: 5, Failures: 0, Errors: 0");
     }
 }

@@ -52,7 +52,7 @@ final class SpringNode implements AutoCloseable {
                     answer.set(get("/actuator/health/readiness"));
                     return answer.get().startsWith("HTTP/1.1 " + status);
                 },
-                () -> answer + "\n" + terminal.said());
+                () -> answer + "\n" + terminal.output());
         return answer.get();
     }
 
@@ -94,8 +94,8 @@ final class SpringNode implements AutoCloseable {
         Await.until(
                 "Spring begins its shutdown",
                 TestCluster.FAILOVER,
-                () -> terminal.said().contains("Commencing graceful shutdown"),
-                terminal::said);
+                () -> terminal.output().contains("Commencing graceful shutdown"),
+                terminal::output);
     }
 
     void awaitEnd() {

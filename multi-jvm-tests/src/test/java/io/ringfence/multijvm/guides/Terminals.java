@@ -2,7 +2,7 @@ package io.ringfence.multijvm.guides;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.Terminal;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +33,7 @@ final class Terminals {
     }
 
     private void awaitStarted(String name) {
-        String[] words = terminals.get(name).answer().split(" ");
+        String[] words = terminals.get(name).nextLine().split(" ");
         assertThat(words[0]).isEqualTo("process");
         processes.put(name, words[1]);
     }
@@ -50,7 +50,7 @@ final class Terminals {
             String[] typed = dialogue.get(i).split("> ");
             Terminal terminal = terminals.get(typed[0]);
             terminal.type(typed[1]);
-            assertThat(terminal.answer()).as(dialogue.get(i)).isEqualTo(dialogue.get(i + 1));
+            assertThat(terminal.nextLine()).as(dialogue.get(i)).isEqualTo(dialogue.get(i + 1));
         }
     }
 
@@ -65,7 +65,7 @@ final class Terminals {
         killAll();
         for (String replica : replicas) {
             Path data = root.toAbsolutePath().resolve("data").resolve(replica);
-            ProcessesOf.database(data).kill();
+            ProcessSet.database(data).kill();
         }
     }
 

@@ -69,8 +69,8 @@ class TutorialIT {
     private void startAsAnEditorDoes(String command) {
         Terminal editor = Terminal.run(command, root, "editor");
         try {
-            assertThat(editor.exitCode()).as(editor::said).isEqualTo(1);
-            assertThat(editor.said()).contains("ringfence.replica is not set");
+            assertThat(editor.exitCode()).as(editor::output).isEqualTo(1);
+            assertThat(editor.output()).contains("ringfence.replica is not set");
         } finally {
             editor.kill();
         }
@@ -81,7 +81,7 @@ class TutorialIT {
         TutorialPage page = TutorialPage.read("state-machines.md", Map.of());
         page.takeOnly("## A test finds mistakes");
         project.change(page.takeChanges());
-        assertThat(project.buildInVain("mvn test").lines().toList())
+        assertThat(project.buildExpectingFailure("mvn test").lines().toList())
                 .containsSequence(page.takeDialogue());
         assertThat(page.isDone()).isTrue();
     }

@@ -104,15 +104,15 @@ final class TutorialProject {
     }
 
     /** Runs a Maven command that must fail, and returns its output. */
-    String buildInVain(String command) {
+    String buildExpectingFailure(String command) {
         return build(command, 1);
     }
 
     private String build(String command, int exitCode) {
         Terminal maven = LocalRepository.run(command + " -Dringfence.seeds=3", root, "build");
         try {
-            assertThat(maven.exitCode(BUILD)).as(maven::said).isEqualTo(exitCode);
-            return maven.said();
+            assertThat(maven.exitCode(BUILD)).as(maven::output).isEqualTo(exitCode);
+            return maven.output();
         } finally {
             maven.kill();
         }

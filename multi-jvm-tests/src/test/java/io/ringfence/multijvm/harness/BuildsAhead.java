@@ -24,8 +24,8 @@ public final class BuildsAhead implements TestExecutionListener {
     @Target(ElementType.METHOD)
     public @interface Build {}
 
-    static List<Method> of(Class<?> story) {
-        return Stream.of(story.getDeclaredMethods())
+    static List<Method> of(Class<?> testClass) {
+        return Stream.of(testClass.getDeclaredMethods())
                 .filter(method -> method.isAnnotationPresent(Build.class))
                 .toList();
     }
@@ -35,7 +35,7 @@ public final class BuildsAhead implements TestExecutionListener {
         List<Method> builds =
                 plan.getRoots().stream()
                         .flatMap(engine -> plan.getChildren(engine).stream())
-                        .flatMap(story -> story.getSource().stream())
+                        .flatMap(testClass -> testClass.getSource().stream())
                         .filter(ClassSource.class::isInstance)
                         .flatMap(source -> of(((ClassSource) source).getJavaClass()).stream())
                         .toList();

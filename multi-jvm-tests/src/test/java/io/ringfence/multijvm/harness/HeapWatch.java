@@ -15,7 +15,7 @@ public final class HeapWatch {
     }
 
     /** May be called often: it samples only now and then. */
-    public void look() {
+    public void sample() {
         if (System.nanoTime() - lookedNanos < PAUSE.toNanos()) return;
         for (Node node : cluster.responsive()) {
             largest = Math.max(largest, node.process().heapBytes());

@@ -12,15 +12,15 @@ import java.util.List;
 
 /** The output of {@code journal inspect} for the replica of a stopped node. */
 public record Inspection(JsonNode json) {
-    private static final Duration PATIENCE = TestCluster.FORMING;
+    private static final Duration TIMEOUT = TestCluster.FORMING;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Inspects a replica in which nothing may be missing or damaged. */
-    public static Inspection ofSound(Node node, Path logs) {
+    public static Inspection ofHealthy(Node node, Path logs) {
         String directory = node.dataDirectory().toString();
         List<String> words = List.of("journal", "inspect", "--json", "--data-dir", directory);
         NodeProcess process = NodeProcess.start(words, logs, "inspect-" + System.nanoTime());
-        assertThat(process.exitCode(PATIENCE)).as(process.lastLines(30)).isZero();
+        assertThat(process.exitCode(TIMEOUT)).as(process.lastLines(30)).isZero();
         assertThat(process.output()).hasSize(1);
         try {
             return new Inspection(JSON.readTree(process.output().get(0)));

@@ -18,7 +18,7 @@ public final class Link {
      */
     public sealed interface State {
         /** Traffic passes. */
-        State WHOLE = new Whole();
+        State HEALTHY = new Healthy();
 
         /** Traffic is held back silently, as if packets were dropped until the link heals. */
         State BLACK_HOLE = new BlackHole();
@@ -29,7 +29,7 @@ public final class Link {
         /** How much longer data is held back; {@code HELD} while the state lasts. */
         long holdNanos(Passage passage);
 
-        record Whole() implements State {
+        record Healthy() implements State {
             @Override
             public long holdNanos(Passage passage) {
                 return 0;
@@ -77,12 +77,12 @@ public final class Link {
         }
 
         /** Alternates between a healthy link and a black hole, starting healthy. */
-        record Flapping(Duration whole, Duration blackHole) implements State {
+        record Flapping(Duration healthy, Duration blackHole) implements State {
             @Override
             public long holdNanos(Passage passage) {
-                long period = whole.plus(blackHole).toNanos();
+                long period = healthy.plus(blackHole).toNanos();
                 long into = passage.stateNanos() % period;
-                return into < whole.toNanos() ? 0 : period - into;
+                return into < healthy.toNanos() ? 0 : period - into;
             }
         }
     }
@@ -100,7 +100,7 @@ public final class Link {
     static final long HELD = Long.MAX_VALUE;
 
     private final Set<Socket> connections = new HashSet<>();
-    private State state = State.WHOLE;
+    private State state = State.HEALTHY;
     private long sinceNanos = System.nanoTime();
 
     public synchronized void set(State now) {

@@ -70,7 +70,7 @@ public final class Network implements AutoCloseable {
     }
 
     public void heal() {
-        everywhere(Link.State.WHOLE);
+        everywhere(Link.State.HEALTHY);
     }
 
     @Override

@@ -63,8 +63,8 @@ public final class Node {
         return NodeClient.at(httpPort, access).status();
     }
 
-    public ProcessesOf database() {
-        return ProcessesOf.database(dataDirectory());
+    public ProcessSet database() {
+        return ProcessSet.database(dataDirectory());
     }
 
     public NodeProcess process() {
@@ -161,7 +161,7 @@ public final class Node {
 
     private String theEnd() {
         if (process == null) return "";
-        List<String> complaints = process.complaints();
+        List<String> complaints = process.errorOutput();
         String last = complaints.isEmpty() ? "" : ": " + complaints.get(complaints.size() - 1);
         return ", it ended with " + process.exitCode(Duration.ZERO) + last;
     }

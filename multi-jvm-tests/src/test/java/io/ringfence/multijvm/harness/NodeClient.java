@@ -48,8 +48,8 @@ public record NodeClient(URI base, Duration within, ClientAccess access) {
         return new NodeClient(base, Duration.ofSeconds(5), access);
     }
 
-    public NodeClient within(Duration patience) {
-        return new NodeClient(base, patience, access);
+    public NodeClient within(Duration timeout) {
+        return new NodeClient(base, timeout, access);
     }
 
     public Answer<Written> put(String key, String value) {

@@ -180,7 +180,7 @@ public final class NodeProcess {
         return lines(out);
     }
 
-    public List<String> complaints() {
+    public List<String> errorOutput() {
         return lines(err);
     }
 

@@ -18,18 +18,18 @@ final class Pipe {
     private static final int BYTES_IN_FLIGHT = 16 << 20;
 
     /** The sender closed its side. */
-    private static final Piece END = new Piece(new byte[0], 0, 0);
+    private static final Chunk END = new Chunk(new byte[0], 0, 0);
 
     /** The connection broke on the sender's side. */
-    private static final Piece BREAK = new Piece(new byte[0], 0, 0);
+    private static final Chunk BREAK = new Chunk(new byte[0], 0, 0);
 
     private final Socket from;
     private final Socket to;
     private final Link link;
-    private final BlockingQueue<Piece> inFlight = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Chunk> inFlight = new LinkedBlockingQueue<>();
     private final Semaphore room = new Semaphore(BYTES_IN_FLIGHT);
 
-    private record Piece(byte[] bytes, long sentNanos, double chance) {
+    private record Chunk(byte[] bytes, long sentNanos, double chance) {
         @SuppressWarnings("ReferenceEquality") // two marks, compared as such
         boolean isLast() {
             return this == END || this == BREAK;
@@ -47,7 +47,7 @@ final class Pipe {
         Thread writer = new Thread(this::writeAll, "writes to " + to);
         writer.setDaemon(true);
         writer.start();
-        Piece last = BREAK;
+        Chunk last = BREAK;
         try {
             InputStream in = from.getInputStream();
             byte[] bytes = new byte[BYTES];
@@ -55,7 +55,7 @@ final class Pipe {
                 long sent = System.nanoTime();
                 room.acquire(count);
                 double chance = ThreadLocalRandom.current().nextDouble();
-                inFlight.put(new Piece(Arrays.copyOf(bytes, count), sent, chance));
+                inFlight.put(new Chunk(Arrays.copyOf(bytes, count), sent, chance));
             }
             last = END;
         } finally {
@@ -68,14 +68,14 @@ final class Pipe {
     private void writeAll() {
         try {
             OutputStream out = to.getOutputStream();
-            Piece piece = inFlight.take();
-            for (; !piece.isLast(); piece = inFlight.take()) {
-                link.awaitPassage(piece.sentNanos(), piece.chance());
-                out.write(piece.bytes());
-                room.release(piece.bytes().length);
+            Chunk chunk = inFlight.take();
+            for (; !chunk.isLast(); chunk = inFlight.take()) {
+                link.awaitPassage(chunk.sentNanos(), chunk.chance());
+                out.write(chunk.bytes());
+                room.release(chunk.bytes().length);
             }
             // A graceful close instead of a reset would be a different fault.
-            if (piece == BREAK) Link.reset(to);
+            if (chunk == BREAK) Link.reset(to);
             else to.shutdownOutput();
         } catch (IOException e) {
             Link.reset(from);

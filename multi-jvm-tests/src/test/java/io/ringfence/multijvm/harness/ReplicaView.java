@@ -86,7 +86,7 @@ public record ReplicaView(
     }
 
     /** Whether both replicas have the same log and state, and have applied every entry. */
-    boolean isLevelWith(ReplicaView other) {
+    boolean isInSyncWith(ReplicaView other) {
         return groupId.equals(other.groupId)
                 && lastEpoch == other.lastEpoch
                 && lastIndex == other.lastIndex
@@ -96,7 +96,7 @@ public record ReplicaView(
     }
 
     /** Whether it has an entry from that leader, and regards the leader as serving. */
-    public boolean isUnder(ReplicaView leader) {
+    public boolean follows(ReplicaView leader) {
         return servingEpoch == leader.servingEpoch() && lastEpoch == leader.lastEpoch();
     }
 

@@ -66,19 +66,19 @@ public final class Terminal {
             process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
             process.getOutputStream().flush();
         } catch (IOException e) {
-            throw new UncheckedIOException(said(), e);
+            throw new UncheckedIOException(output(), e);
         }
     }
 
     /** Waits for the next line of output. */
-    public String answer() {
+    public String nextLine() {
         int next = read;
         Await.until(
                 "line " + next + " is said",
                 ANSWER,
                 () -> lines().size() > next || !process.isAlive(),
-                this::said);
-        if (lines().size() <= next) throw new AssertionError("it ended: " + said());
+                this::output);
+        if (lines().size() <= next) throw new AssertionError("it ended: " + output());
         read++;
         return lines().get(next);
     }
@@ -95,14 +95,14 @@ public final class Terminal {
     }
 
     public int exitCode(Duration atMost) {
-        Await.until("it ends", atMost, () -> !process.isAlive(), this::said);
+        Await.until("it ends", atMost, () -> !process.isAlive(), this::output);
         return process.exitValue();
     }
 
     /** Waits for a successful exit, and leaves nothing running. */
     public void succeeds(Duration atMost) {
         try {
-            assertThat(exitCode(atMost)).as(this::said).isZero();
+            assertThat(exitCode(atMost)).as(this::output).isZero();
         } finally {
             kill();
         }
@@ -124,7 +124,7 @@ public final class Terminal {
         process.destroyForcibly().onExit().join();
     }
 
-    public String said() {
+    public String output() {
         return text(out) + text(err);
     }
 

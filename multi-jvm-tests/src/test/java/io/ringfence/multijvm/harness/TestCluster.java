@@ -51,7 +51,7 @@ public final class TestCluster implements AutoCloseable {
     // Copy-on-write, because the load reads it concurrently.
     private volatile Map<String, Node> nodes = Map.of();
     private final Optional<Network> network;
-    private final Thread lastLine = new Thread(this::end, "ends the nodes");
+    private final Thread shutdownHook = new Thread(this::end, "ends the nodes");
 
     private TestCluster(ClusterPlan plan) {
         this.plan = plan;
@@ -70,7 +70,7 @@ public final class TestCluster implements AutoCloseable {
         TestCluster cluster = prepare(plan);
         try {
             cluster.startAll();
-            cluster.awaitLevel(FORMING);
+            cluster.awaitConverged(FORMING);
             return cluster;
         } catch (RuntimeException | AssertionError e) {
             AssertionError told = cluster.withLogs(e);
@@ -88,7 +88,7 @@ public final class TestCluster implements AutoCloseable {
                             + ": rename one, or use @SharesCluster");
         }
         TestCluster cluster = new TestCluster(plan);
-        Runtime.getRuntime().addShutdownHook(cluster.lastLine);
+        Runtime.getRuntime().addShutdownHook(cluster.shutdownHook);
         cluster.end();
         delete(cluster.directory);
         return cluster;
@@ -212,7 +212,7 @@ public final class TestCluster implements AutoCloseable {
             if (!node.isRunning()) start(node.replica());
             else if (!node.isResponsive()) node.resume();
         }
-        awaitLevel(FORMING);
+        awaitConverged(FORMING);
     }
 
     /** The arguments after {@code ringfence.jar} that start the node. */
@@ -275,7 +275,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Waits until all nodes run, and have stored and applied the leader's entire log. */
-    public ReplicaView awaitLevel(Duration atMost) {
+    public ReplicaView awaitConverged(Duration atMost) {
         return awaitSeen("all replicas are level", atMost, this::levelLeader);
     }
 
@@ -304,14 +304,14 @@ public final class TestCluster implements AutoCloseable {
                         node(replica)
                                 .view()
                                 .filter(ReplicaView::isVoter)
-                                .filter(v -> leader().filter(v::isUnder).isPresent())
+                                .filter(v -> leader().filter(v::follows).isPresent())
                                 .isPresent());
     }
 
     private Optional<ReplicaView> levelLeader() {
         List<ReplicaView> all = views();
         return leader().filter(l -> all.size() == nodes.size())
-                .filter(l -> all.stream().allMatch(v -> v.isLevelWith(l)))
+                .filter(l -> all.stream().allMatch(v -> v.isInSyncWith(l)))
                 .filter(l -> all.stream().allMatch(v -> v.servingEpoch() == l.servingEpoch()));
     }
 
@@ -353,7 +353,7 @@ public final class TestCluster implements AutoCloseable {
      * election, and then the transfer is requested again.
      */
     public ReplicaView awaitLeaderAt(String replica) {
-        ReplicaView leader = awaitLevel(FORMING);
+        ReplicaView leader = awaitConverged(FORMING);
         if (leader.replica().equals(replica)) return leader;
         NodeClient client = node(replica).client().within(FAILOVER);
         String to = "{\"to\":\"" + replica + "\"}";
@@ -372,11 +372,11 @@ public final class TestCluster implements AutoCloseable {
         } finally {
             IN_USE.remove(directory);
         }
-        Runtime.getRuntime().removeShutdownHook(lastLine);
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }
 
     private void end() {
-        ProcessesOf.below(directory).end();
+        ProcessSet.below(directory).end();
     }
 
     /** Keeps the logs. */

@@ -46,7 +46,7 @@ public final class WatchJvm implements AutoCloseable {
     }
 
     /** All changes that it printed, in order. */
-    public List<Change> told() {
+    public List<Change> changes() {
         return process.output().stream()
                 .filter(line -> line.startsWith("{") && line.endsWith("}"))
                 .map(WatchJvm::change)
@@ -63,8 +63,8 @@ public final class WatchJvm implements AutoCloseable {
         }
     }
 
-    public List<String> complaints() {
-        return process.complaints();
+    public List<String> errorOutput() {
+        return process.errorOutput();
     }
 
     @Override

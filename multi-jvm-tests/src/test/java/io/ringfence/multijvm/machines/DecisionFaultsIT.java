@@ -55,12 +55,12 @@ class DecisionFaultsIT {
             cluster.awaitEqual();
             Report.line("decisions under faults: %s", history.summary());
             history.verify(Checker.create(), WRONG);
-            wouldNotice(history);
+            assertDetectsForgery(history);
         }
     }
 
     /** Asserts that the check fails for a response from an uncommitted decision. */
-    private static void wouldNotice(History history) {
+    private static void assertDetectsForgery(History history) {
         Operation read =
                 history.operations().stream()
                         .filter(o -> o.call() instanceof Call.Read && !o.isOpen())

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
-import io.ringfence.multijvm.machines.ShopLoad.Asked;
+import io.ringfence.multijvm.machines.ShopLoad.PlacedOrder;
 import io.ringfence.multijvm.machines.ShopRelease.Kind;
 import java.io.IOException;
 import java.util.List;
@@ -78,7 +78,7 @@ class EventSourcedReleasesIT {
                 cluster.replace(replica, two);
                 load.awaitMore(50);
             }
-            List<Asked> asked = load.stop();
+            List<PlacedOrder> asked = load.stop();
             ShopLoad.verify(asked, cluster.awaitEqual());
             assertThat(asked).anyMatch(each -> each.isRefusedBy("at most 5"));
             assertThat(asked).anyMatch(each -> each.isRefusedBy("at most 3"));

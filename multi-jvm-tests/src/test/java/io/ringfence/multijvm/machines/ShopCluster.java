@@ -8,7 +8,7 @@ import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,7 +29,7 @@ public final class ShopCluster implements AutoCloseable {
 
     private static final Duration WITHIN = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofSeconds(5);
-    private static final Duration PATIENCE = TestCluster.FORMING;
+    private static final Duration TIMEOUT = TestCluster.FORMING;
     private static final Path ROOT = Path.of("target", "multi-jvm").toAbsolutePath();
     private static final String SETTINGS =
             """
@@ -231,7 +231,7 @@ public final class ShopCluster implements AutoCloseable {
     }
 
     public void await(String what, BooleanSupplier condition) {
-        Await.until(what, PATIENCE, condition, this::describe);
+        Await.until(what, TIMEOUT, condition, this::describe);
     }
 
     private String describe() {
@@ -248,6 +248,6 @@ public final class ShopCluster implements AutoCloseable {
     }
 
     private void end() {
-        ProcessesOf.below(directory).end();
+        ProcessSet.below(directory).end();
     }
 }

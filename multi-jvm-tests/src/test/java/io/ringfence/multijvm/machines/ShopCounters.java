@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class ShopCounters implements AutoCloseable {
     private static final List<String> THINGS = List.of("tea", "rice", "salt");
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PACE = Duration.ofMillis(30);
     private static final Duration STOP = Duration.ofSeconds(20);
 
@@ -78,7 +78,7 @@ final class ShopCounters implements AutoCloseable {
         String path = adds ? "/submit" : "/query";
         String order = ShopLoad.reserve(client + "-" + number, 1).replace("tea", thing);
         String body = adds ? order : "{\"Count\":{\"thing\":\"%s\"}}".formatted(thing);
-        NodeClient gateway = node.place().client().within(PATIENCE);
+        NodeClient gateway = node.place().client().within(TIMEOUT);
         recorder.keep(
                 client,
                 thing,

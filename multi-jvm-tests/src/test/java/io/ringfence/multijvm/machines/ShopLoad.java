@@ -21,14 +21,14 @@ public final class ShopLoad implements AutoCloseable {
     private static final int QUANTITY_MAX = 6;
 
     /** Longer than any leader change. */
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     private static final Duration PACE = Duration.ofMillis(80);
     private static final String RESERVE =
             "{\"Reserve\":{\"order\":\"%s\",\"thing\":\"tea\",\"quantity\":%d}}";
 
     /** An order and its outcome. */
-    public record Asked(String order, long quantity, Answer<JsonNode> answer) {
+    public record PlacedOrder(String order, long quantity, Answer<JsonNode> answer) {
         public boolean isRefusedBy(String rule) {
             return answer instanceof Answer.Rejected<JsonNode> r && r.detail().contains(rule);
         }
@@ -36,7 +36,7 @@ public final class ShopLoad implements AutoCloseable {
 
     private final ShopCluster cluster;
     private final String name;
-    private final Queue<Asked> asked = new ConcurrentLinkedQueue<>();
+    private final Queue<PlacedOrder> asked = new ConcurrentLinkedQueue<>();
     private final List<Thread> clients = new ArrayList<>();
     private volatile boolean stopped;
     private volatile Throwable failure;
@@ -100,26 +100,26 @@ public final class ShopLoad implements AutoCloseable {
     }
 
     /** Tries the next node if one rejects the order. */
-    private Asked order(String order, int turn, int number) {
+    private PlacedOrder order(String order, int turn, int number) {
         long quantity = 1L + number % QUANTITY_MAX;
         String command = reserve(order, quantity);
         for (int moved = 0; ; moved++) {
             ShopNode node = cluster.nodes().get((turn + moved) % cluster.nodes().size());
             var answer =
-                    node.ask(c -> ShopNode.post(c.within(PATIENCE), "/submit", command))
+                    node.ask(c -> ShopNode.post(c.within(TIMEOUT), "/submit", command))
                             .filter(a -> !a.isRejected(Answer.UNREACHED));
-            if (answer.isPresent()) return new Asked(order, quantity, answer.get());
+            if (answer.isPresent()) return new PlacedOrder(order, quantity, answer.get());
             LockSupport.parkNanos(PACE.toNanos());
         }
     }
 
     /** The orders and their outcomes so far. */
-    List<Asked> asked() {
+    List<PlacedOrder> asked() {
         return List.copyOf(asked);
     }
 
     /** Stops the load, and returns all orders. */
-    public List<Asked> stop() {
+    public List<PlacedOrder> stop() {
         close();
         checkClients();
         return asked();
@@ -130,7 +130,7 @@ public final class ShopLoad implements AutoCloseable {
         stopped = true;
         for (Thread client : clients) {
             try {
-                client.join(PATIENCE.multipliedBy(2).toMillis());
+                client.join(TIMEOUT.multipliedBy(2).toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -143,10 +143,10 @@ public final class ShopLoad implements AutoCloseable {
      *
      * @param orders the orders in the shop's state
      */
-    public static void verify(List<Asked> asked, JsonNode orders) {
-        List<Asked> lost = new ArrayList<>();
-        List<Asked> smuggled = new ArrayList<>();
-        for (Asked each : asked) {
+    public static void verify(List<PlacedOrder> asked, JsonNode orders) {
+        List<PlacedOrder> lost = new ArrayList<>();
+        List<PlacedOrder> smuggled = new ArrayList<>();
+        for (PlacedOrder each : asked) {
             long there = orders.path(each.order()).path("quantity").asLong();
             if (each.answer().isDone() && there != each.quantity()) lost.add(each);
             if (each.answer() instanceof Answer.Rejected && there != 0) smuggled.add(each);

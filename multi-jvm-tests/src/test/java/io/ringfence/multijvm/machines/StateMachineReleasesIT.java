@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
-import io.ringfence.multijvm.machines.ShopLoad.Asked;
+import io.ringfence.multijvm.machines.ShopLoad.PlacedOrder;
 import io.ringfence.multijvm.machines.ShopRelease.Kind;
 import java.io.IOException;
 import java.util.List;
@@ -58,7 +58,7 @@ class StateMachineReleasesIT {
             // The node replays the commands of both versions.
             cluster.replace("r2", two);
             load.awaitMore(50);
-            List<Asked> asked = load.stop();
+            List<PlacedOrder> asked = load.stop();
             JsonNode orders = cluster.awaitEqual();
             ShopLoad.verify(asked, orders);
             assertThat(orders.at("/mixed/quantity").asLong()).isEqualTo(5);

@@ -10,10 +10,10 @@ import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.Registry.Value;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.TestCluster;
-import io.ringfence.multijvm.harness.load.Door;
+import io.ringfence.multijvm.harness.load.Gateway;
 import io.ringfence.multijvm.harness.load.HistoryLoad;
-import io.ringfence.multijvm.harness.load.HttpDoor;
-import io.ringfence.multijvm.harness.load.Judgement;
+import io.ringfence.multijvm.harness.load.HttpGateway;
+import io.ringfence.multijvm.harness.load.HistoryCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ class MembersHistoryIT {
     private static final int CLIENTS = 8;
     private static final int STUBBORN = 2;
     private static final int ANSWERS = 400;
-    private static final Duration PATIENCE = TestCluster.FAILOVER;
+    private static final Duration TIMEOUT = TestCluster.FAILOVER;
 
     /** The timeout of a client at a partitioned node. */
     private static final Duration CUT_OFF = Duration.ofSeconds(2);
@@ -41,21 +41,21 @@ class MembersHistoryIT {
                         .withProfile("default")
                         .withLater("r4", "r5", "r6");
         try (TestCluster cluster = TestCluster.start(plan)) {
-            List<Door> gateways = HttpDoor.several(cluster, CLIENTS, STUBBORN);
+            List<Gateway> gateways = HttpGateway.several(cluster, CLIENTS, STUBBORN);
             try (HistoryLoad load = HistoryLoad.start(cluster, "m3", gateways)) {
                 assertThat(MemberRequests.join(cluster, "r4", "r5")).hasSize(5);
-                load.awaitMore(ANSWERS, PATIENCE);
+                load.awaitMore(ANSWERS, TIMEOUT);
                 remove(cluster, "r1", "r2");
-                load.awaitMore(ANSWERS, PATIENCE);
+                load.awaitMore(ANSWERS, TIMEOUT);
                 assertThat(MemberRequests.replace(cluster, "r3", "r6"))
                         .containsExactly("r4", "r5", "r6");
                 awaitEnd(cluster, "r3");
-                load.awaitMore(ANSWERS, PATIENCE);
-                String leader = cluster.awaitLeader(PATIENCE).replica();
+                load.awaitMore(ANSWERS, TIMEOUT);
+                String leader = cluster.awaitLeader(TIMEOUT).replica();
                 remove(cluster, leader, leader.equals("r4") ? "r5" : "r4");
-                load.awaitMore(ANSWERS, PATIENCE);
+                load.awaitMore(ANSWERS, TIMEOUT);
                 assertThat(cluster.nodes()).hasSize(1);
-                Judgement.ofShort(load.stop(), "MembersHistoryIT");
+                HistoryCheck.ofShort(load.stop(), "MembersHistoryIT");
             } catch (RuntimeException | AssertionError e) {
                 throw cluster.withLogs(e);
             }
@@ -68,7 +68,7 @@ class MembersHistoryIT {
     }
 
     private static void awaitEnd(TestCluster cluster, String removed) {
-        assertThat(cluster.node(removed).process().exitCode(PATIENCE)).isZero();
+        assertThat(cluster.node(removed).process().exitCode(TIMEOUT)).isZero();
         cluster.forget(removed);
     }
 
@@ -83,28 +83,28 @@ class MembersHistoryIT {
                         .withNetwork()
                         .withJvm("-Dringfence.read-lease=1s");
         try (TestCluster cluster = TestCluster.start(plan)) {
-            List<Door> gateways = new ArrayList<>(HttpDoor.several(cluster, CLIENTS / 2, 0));
-            gateways.addAll(HttpDoor.several(cluster, CLIENTS / 2, 0, "lease"));
+            List<Gateway> gateways = new ArrayList<>(HttpGateway.several(cluster, CLIENTS / 2, 0));
+            gateways.addAll(HttpGateway.several(cluster, CLIENTS / 2, 0, "lease"));
             try (HistoryLoad load = HistoryLoad.start(cluster, "m16", gateways)) {
-                ReplicaView before = cluster.awaitLeader(PATIENCE);
+                ReplicaView before = cluster.awaitLeader(TIMEOUT);
                 Node old = cluster.node(before.replica());
                 old.client().put("fresh", "old").done();
                 assertThat(old.client().get("fresh", "lease").done().text()).isEqualTo("old");
                 cluster.network().isolate(old.replica(), Link.State.BLACK_HOLE);
 
-                ReplicaView next = cluster.awaitLeaderAbove(before.servingEpoch(), PATIENCE);
+                ReplicaView next = cluster.awaitLeaderAbove(before.servingEpoch(), TIMEOUT);
                 cluster.node(next.replica()).client().put("fresh", "new").done();
                 assertAnswersNoRead(old);
                 assertThat(MemberRequests.of(cluster).change("remove", old.replica()))
                         .hasSize(2)
                         .doesNotContain(old.replica());
-                load.awaitMore(ANSWERS, PATIENCE);
+                load.awaitMore(ANSWERS, TIMEOUT);
                 assertAnswersNoRead(old);
 
                 cluster.network().heal();
                 awaitEnd(cluster, old.replica());
-                load.awaitMore(ANSWERS, PATIENCE);
-                Judgement.ofShort(load.stop(), "MembersHistoryIT-M16");
+                load.awaitMore(ANSWERS, TIMEOUT);
+                HistoryCheck.ofShort(load.stop(), "MembersHistoryIT-M16");
             } catch (RuntimeException | AssertionError e) {
                 throw cluster.withLogs(e);
             }

@@ -52,7 +52,7 @@ class MembersIT {
     }
 
     private static void verify(TestCluster cluster, Tally tally) {
-        ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
         Report.line("members changed under load: %s", tally);
         tally.verify(cluster.node(leader.replica()).client());
         tally.verifyEpochsDoNotOverlap();

@@ -51,7 +51,7 @@ class MembersSoakIT {
                         round, (votes - begun) / 1_000_000);
             }
             Tally tally = load.stop();
-            ReplicaView last = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView last = cluster.awaitConverged(TestCluster.FORMING);
             Report.line(
                     "%d rounds, longest gap %d ms: %s",
                     ROUNDS, tally.longestGap().toMillis(), tally);
@@ -69,7 +69,7 @@ class MembersSoakIT {
             NodeClient client =
                     cluster.node(cluster.awaitLeader(TestCluster.FAILOVER).replica()).client();
             for (int i = 0; i < VALUES; i++) client.put("large/" + i, LARGE).done();
-            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
             String lost = leader.replica().equals("r2") ? "r3" : "r2";
             try (WriteLoad load = WriteLoad.startPatient(cluster, "replace", 8, 200, CLIENT)) {
                 load.awaitMore(WARM, TestCluster.FORMING);
@@ -93,7 +93,8 @@ class MembersSoakIT {
                 assertThat(tally.acknowledged()).isNotEmpty();
                 cluster.forget(lost);
                 tally.verify(
-                        cluster.node(cluster.awaitLevel(TestCluster.FORMING).replica()).client());
+                        cluster.node(cluster.awaitConverged(TestCluster.FORMING).replica())
+                                .client());
             }
         }
     }

@@ -38,7 +38,7 @@ class MovedNodeIT {
             Files.createDirectories(cluster.directory());
             name("127.0.0.1");
             for (Node node : cluster.nodes()) start(node, "127.0.0.1");
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             Node moved = cluster.node("r2");
             cluster.stop("r2");
             name("127.0.0.2");

@@ -36,9 +36,9 @@ class ReadersIT {
             }
             assertThat(MemberRequests.of(cluster).change("add", READERS))
                     .containsExactly("r1", "r2", "r3");
-            ReplicaView old = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView old = cluster.awaitConverged(TestCluster.FORMING);
             cluster.node(old.replica()).client().put("k", "before").done();
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
 
             List<String> others =
                     plan.replicas().stream().filter(r -> !r.equals(old.replica())).toList();
@@ -57,7 +57,7 @@ class ReadersIT {
             }
 
             cluster.network().heal();
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             for (String reader : READERS) {
                 assertThat(cluster.node(reader).client().get("k", "local").done().text())
                         .isEqualTo("after");

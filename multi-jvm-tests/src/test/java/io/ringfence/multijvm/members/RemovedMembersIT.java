@@ -32,19 +32,19 @@ class RemovedMembersIT {
             NodeClient client =
                     cluster.node(cluster.awaitLeader(TestCluster.FAILOVER).replica()).client();
             client.put("k", "before").done();
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             cluster.kill("r2");
             assertThat(MemberRequests.of(cluster).change("remove", "r2"))
                     .containsExactly("r1", "r3");
             String removal = MemberRequests.of(cluster).changedAt();
             // Only the leader that removed a replica still sends it the log for a while.
             client.lead("step-down", "").done();
-            List<String> before = Inspection.ofSound(away, cluster.directory()).lastButVotes();
+            List<String> before = Inspection.ofHealthy(away, cluster.directory()).lastButVotes();
 
             cluster.start("r2");
             assertThat(away.process().exitCode(TestCluster.FORMING)).isZero();
             assertThat(removals(away)).hasSize(1).first().asString().contains("entry " + removal);
-            assertThat(Inspection.ofSound(away, cluster.directory()).lastButVotes())
+            assertThat(Inspection.ofHealthy(away, cluster.directory()).lastButVotes())
                     .isNotEmpty()
                     .isEqualTo(before);
 
@@ -52,7 +52,7 @@ class RemovedMembersIT {
             MemberRequests members = MemberRequests.of(cluster);
             assertThat(members.change("add", "r2")).containsExactly("r1", "r3");
             assertThat(members.change("promote", "r2")).containsExactly("r1", "r2", "r3");
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             assertThat(away.client().get("k", "local").done().text()).isEqualTo("before");
         }
     }
@@ -85,7 +85,7 @@ class RemovedMembersIT {
                 old.forEach(cluster::forget);
                 load.awaitMore(50, TestCluster.FAILOVER);
                 Tally tally = load.stop();
-                ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+                ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
                 assertThat(cluster.views()).extracting(ReplicaView::groupId).containsOnly(group);
                 tally.verify(cluster.node(leader.replica()).client());
                 tally.verifyEpochsDoNotOverlap();

@@ -26,7 +26,7 @@ class MetricsIT {
     @Test
     @DisplayName("a leader is killed, and another steps down: their successors' metrics show both")
     void metricsMatchWhatHappened(TestCluster cluster) {
-        ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView before = cluster.awaitConverged(TestCluster.FORMING);
         String first = before.replica();
         assertThat(cluster.node(first).client().put("measured/1", "x").isDone()).isTrue();
         Metrics led = metrics(cluster, first);
@@ -48,10 +48,10 @@ class MetricsIT {
         assertThat(leads.value("ringfence_epoch")).isEqualTo((double) next.servingEpoch());
 
         cluster.start(first);
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         cluster.node(next.replica()).client().within(OPERATOR).lead("step-down", "").done();
         cluster.awaitLeaderAbove(next.servingEpoch(), TestCluster.FAILOVER);
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         Metrics follows = metrics(cluster, next.replica());
         assertThat(follows.value("ringfence_failovers_total")).isEqualTo(failovers);
         assertThat(follows.value("ringfence_role", "role=\"follower\"")).isEqualTo(1);

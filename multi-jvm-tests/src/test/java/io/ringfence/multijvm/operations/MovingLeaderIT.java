@@ -6,8 +6,8 @@ import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Leadership;
-import io.ringfence.multijvm.harness.Lives;
-import io.ringfence.multijvm.harness.Lives.Life;
+import io.ringfence.multijvm.harness.Incarnations;
+import io.ringfence.multijvm.harness.Incarnations.Incarnation;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
@@ -79,7 +79,7 @@ class MovingLeaderIT {
             "G2 transfers and step-downs under 200 writes a second: no error, no member leaves, and"
                     + " sharded entities beside the replicas keep what they have in memory")
     void noMemberLeavesDuringALeadershipTransfer(TestCluster cluster) {
-        Map<String, Life> lives = Lives.of(cluster, cluster.nodes()).ofNodes();
+        Map<String, Incarnation> lives = Incarnations.of(cluster, cluster.nodes()).ofNodes();
         Map<String, Integer> counted = new HashMap<>();
         for (Node node : cluster.nodes()) {
             cluster.await("the entity counts", TestCluster.FORMING, () -> !counts(node).isEmpty());
@@ -88,7 +88,7 @@ class MovingLeaderIT {
         if (WARM_UP) move(cluster, "warm-up");
         for (Duration gap : move(cluster, "moves")) Report.time("a move", gap, GAP_TARGET);
 
-        assertThat(Lives.of(cluster, cluster.nodes()).ofNodes()).isEqualTo(lives);
+        assertThat(Incarnations.of(cluster, cluster.nodes()).ofNodes()).isEqualTo(lives);
         for (Node node : cluster.nodes()) {
             int before = counts(node).size();
             cluster.await("it counts on", TestCluster.FORMING, () -> counts(node).size() > before);
@@ -114,7 +114,7 @@ class MovingLeaderIT {
             Tally tally = load.stop();
             Report.line("%s: %s", prefix, tally);
             assertThat(tally.errors()).isEmpty();
-            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
             tally.verify(cluster.node(leader.replica()).client());
             tally.verifyEpochsDoNotOverlap();
             return epochs.stream().map(tally::gapAfter).toList();

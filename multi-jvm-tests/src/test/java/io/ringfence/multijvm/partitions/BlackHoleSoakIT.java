@@ -10,10 +10,10 @@ import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
-import io.ringfence.multijvm.harness.load.Door;
+import io.ringfence.multijvm.harness.load.Gateway;
 import io.ringfence.multijvm.harness.load.HistoryLoad;
-import io.ringfence.multijvm.harness.load.HttpDoor;
-import io.ringfence.multijvm.harness.load.Judgement;
+import io.ringfence.multijvm.harness.load.HttpGateway;
+import io.ringfence.multijvm.harness.load.HistoryCheck;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.time.Duration;
@@ -70,11 +70,11 @@ class BlackHoleSoakIT {
     }
 
     private static Gap blackHole(TestCluster cluster, int round) {
-        ReplicaView old = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView old = cluster.awaitConverged(TestCluster.FORMING);
         String prefix = "hole-" + round;
-        List<Door> gateways = HttpDoor.several(cluster, ASKING, ASKING);
+        List<Gateway> gateways = HttpGateway.several(cluster, ASKING, ASKING);
         try (WriteLoad load =
-                        WriteLoad.startSettled(
+                        WriteLoad.startPinned(
                                 cluster, prefix, CLIENTS_PER_NODE, WRITES_PER_SECOND);
                 HistoryLoad asking = HistoryLoad.start(cluster, prefix + "-history", gateways)) {
             load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
@@ -87,9 +87,9 @@ class BlackHoleSoakIT {
                     TestCluster.FORMING,
                     () -> serves(load.tally(), old));
             asking.awaitMore(100, TestCluster.FAILOVER);
-            Judgement.ofShort(asking.stop(), "BlackHoleSoakIT-" + round);
+            HistoryCheck.ofShort(asking.stop(), "BlackHoleSoakIT-" + round);
             Tally tally = load.stop();
-            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
             tally.verify(cluster.node(leader.replica()).client());
             tally.verifyEpochsDoNotOverlap();
             return gap(cluster, tally, old);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Link.State;
-import io.ringfence.multijvm.harness.Lives;
+import io.ringfence.multijvm.harness.Incarnations;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
@@ -53,7 +53,7 @@ class PartialPartitionIT {
             "a leader and a follower are partitioned, the third node reaches both: the leader"
                     + " stays")
     void oneLinkIsLost(TestCluster cluster) {
-        Lives before = Lives.of(cluster, cluster.nodes());
+        Incarnations before = Incarnations.of(cluster, cluster.nodes());
         Node leader = leader(cluster);
         Node follower = cluster.others(leader.replica()).get(0);
         String lost = follower.replica();
@@ -69,7 +69,7 @@ class PartialPartitionIT {
                             () -> isMissed(leader, lost));
                     awaitTime(cluster, ISLAND);
                 });
-        assertThat(Lives.of(cluster, cluster.nodes())).isEqualTo(before);
+        assertThat(Incarnations.of(cluster, cluster.nodes())).isEqualTo(before);
     }
 
     private static boolean isMissed(Node at, String replica) {
@@ -128,16 +128,17 @@ class PartialPartitionIT {
     @DisplayName("the process of a follower stutters: one sick node never downs the others")
     void oneStutters(TestCluster cluster) {
         Node sick = cluster.others(leader(cluster).replica()).get(0);
-        Beat beat = new Beat(HOLE, WHOLE);
-        theOthersGoOn(cluster, sick, sick.replica() + " stutters", load -> beat.befall(sick, SICK));
+        Stutter beat = new Stutter(HOLE, WHOLE);
+        theOthersGoOn(
+                cluster, sick, sick.replica() + " stutters", load -> beat.inflict(sick, SICK));
     }
 
     @Test
     @DisplayName("all links are delayed by 100 ms: the leader stays")
     void allLinksAreSlow(TestCluster cluster) {
-        Lives before = Lives.of(cluster, cluster.nodes());
+        Incarnations before = Incarnations.of(cluster, cluster.nodes());
         Duration delay = Duration.ofMillis(100);
-        try (WriteLoad load = WriteLoad.startSettled(cluster, "slow", 2, 60)) {
+        try (WriteLoad load = WriteLoad.startPinned(cluster, "slow", 2, 60)) {
             load.awaitMore(30, TestCluster.FAILOVER);
             cluster.network().everywhere(new State.Delayed(delay, delay.dividedBy(10)));
             long slow = System.nanoTime();
@@ -152,7 +153,7 @@ class PartialPartitionIT {
             assertThat(took.get(0)).isGreaterThanOrEqualTo(2 * delay.toMillis());
             verify(cluster, tally);
         }
-        assertThat(Lives.of(cluster, cluster.nodes())).isEqualTo(before);
+        assertThat(Incarnations.of(cluster, cluster.nodes())).isEqualTo(before);
     }
 
     /**
@@ -162,9 +163,9 @@ class PartialPartitionIT {
             TestCluster cluster, Node sick, String what, Consumer<WriteLoad> fault) {
         List<Node> healthy = cluster.others(sick.replica());
         List<String> names = healthy.stream().map(Node::replica).toList();
-        Lives before = Lives.of(cluster, healthy);
+        Incarnations before = Incarnations.of(cluster, healthy);
         String prefix = what.replace(' ', '-');
-        try (WriteLoad load = WriteLoad.startSettled(cluster, prefix, 1, 60, OUTCOME)) {
+        try (WriteLoad load = WriteLoad.startPinned(cluster, prefix, 1, 60, OUTCOME)) {
             load.awaitMore(30, TestCluster.FAILOVER);
             fault.accept(load);
             load.awaitMore(50, TestCluster.FAILOVER);
@@ -178,11 +179,11 @@ class PartialPartitionIT {
             Report.line("all are level %d ms later", (System.nanoTime() - healed) / 1_000_000);
             assertThat(tally.at(names).errors()).as("errors at %s", names).isEmpty();
         }
-        assertThat(Lives.of(cluster, healthy)).isEqualTo(before);
+        assertThat(Incarnations.of(cluster, healthy)).isEqualTo(before);
     }
 
     private static void verify(TestCluster cluster, Tally tally) {
-        ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
         tally.verify(cluster.node(leader.replica()).client());
         tally.verifyEpochsDoNotOverlap();
     }

@@ -11,10 +11,10 @@ import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
-import io.ringfence.multijvm.harness.load.Door;
+import io.ringfence.multijvm.harness.load.Gateway;
 import io.ringfence.multijvm.harness.load.HistoryLoad;
-import io.ringfence.multijvm.harness.load.HttpDoor;
-import io.ringfence.multijvm.harness.load.Judgement;
+import io.ringfence.multijvm.harness.load.HttpGateway;
+import io.ringfence.multijvm.harness.load.HistoryCheck;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.time.Duration;
@@ -87,8 +87,8 @@ class PartitionIT {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
         String prefix = "f10-" + loss;
         long joinings = joinings(cluster);
-        List<Door> gateways = HttpDoor.several(cluster, CLIENTS, CLIENTS);
-        try (WriteLoad load = WriteLoad.startSettled(cluster, prefix, 1, 60);
+        List<Gateway> gateways = HttpGateway.several(cluster, CLIENTS, CLIENTS);
+        try (WriteLoad load = WriteLoad.startPinned(cluster, prefix, 1, 60);
                 HistoryLoad asking = HistoryLoad.start(cluster, prefix + "-history", gateways)) {
             load.awaitMore(50, TestCluster.FAILOVER);
             loss.befall(cluster.network(), old.replica());
@@ -100,13 +100,13 @@ class PartitionIT {
             long healed = System.nanoTime();
             load.awaitMore(50, TestCluster.FAILOVER);
             asking.awaitMore(100, TestCluster.FAILOVER);
-            Judgement.ofShort(asking.stop(), "PartitionIT-" + loss);
+            HistoryCheck.ofShort(asking.stop(), "PartitionIT-" + loss);
             Tally tally = load.stop();
             Duration gap = gap(tally, cluster.others(old.replica()), old.servingEpoch());
             Report.line(
                     "leader lost the others, %s: gap at these %d ms, %s",
                     loss, gap.toMillis(), tally);
-            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
             long back = (System.nanoTime() - healed) / 1_000_000;
             Report.line("all are level %d ms after the network was whole again", back);
             assertThat(leader.servingEpoch()).as("one change").isEqualTo(next.servingEpoch());

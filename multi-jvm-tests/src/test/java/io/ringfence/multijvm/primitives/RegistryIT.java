@@ -10,7 +10,7 @@ import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Condition;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
-import io.ringfence.multijvm.harness.ProcessesOf;
+import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.Registry.Item;
 import io.ringfence.multijvm.harness.Registry.Page;
 import io.ringfence.multijvm.harness.Registry.Value;
@@ -37,7 +37,7 @@ class RegistryIT {
     @Test
     @DisplayName("three nodes form one group: one leads, and each knows all")
     void threeNodesFormOneGroup(TestCluster cluster) {
-        ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
         assertThat(leader.groupId()).isNotEmpty();
         for (Node node : cluster.nodes()) {
             // A node that has just started follows the leader before it knows all replicas.
@@ -170,7 +170,7 @@ class RegistryIT {
             byte[] body,
             int status,
             String... headers) {
-        ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView before = cluster.awaitConverged(TestCluster.FORMING);
         for (Node node : cluster.nodes()) {
             Answer<JsonNode> answer = node.client().raw(method, target, body, headers);
             assertThat(answer.isRejected(status)).as("%s", answer).isTrue();
@@ -196,7 +196,7 @@ class RegistryIT {
     }
 
     private static void assertStopsCleanly(TestCluster cluster, String replica) {
-        ProcessesOf database = cluster.node(replica).database();
+        ProcessSet database = cluster.node(replica).database();
         assertThat(database.alive()).isNotEmpty();
         long began = System.nanoTime();
         int code = cluster.stop(replica);

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Clients that take timestamps round-robin from the nodes, and record when. */
 final class TimestampLoad implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration INTERVAL = Duration.ofMillis(20);
     private static final Duration STOP = Duration.ofSeconds(90);
 
@@ -91,7 +91,7 @@ final class TimestampLoad implements AutoCloseable {
         long sent = System.nanoTime();
         Answer<JsonNode> answer =
                 node.client()
-                        .within(PATIENCE)
+                        .within(TIMEOUT)
                         .raw("POST", "/v1/timestamps?count=" + count, new byte[0]);
         if (!(answer instanceof Answer.Done<JsonNode> done)) return;
         JsonNode json = done.value();

@@ -54,7 +54,7 @@ class BackupIT {
             Path directory = next.node("r2").dataDirectory();
             run(next, "restore", append(restore, directory.toString()));
             next.startAll();
-            ReplicaView leader = next.awaitLevel(TestCluster.FORMING);
+            ReplicaView leader = next.awaitConverged(TestCluster.FORMING);
             assertGoesOn(next.node(leader.replica()).client(), given);
         } catch (RuntimeException | AssertionError e) {
             throw next.withLogs(e);
@@ -118,7 +118,7 @@ class BackupIT {
     private static void run(TestCluster cluster, String name, String... words) {
         NodeProcess command = NodeProcess.start(List.of(words), cluster.directory(), name);
         int code = command.exitCode(COMMAND);
-        assertThat(code).as("%s %s", command.output(), command.complaints()).isZero();
+        assertThat(code).as("%s %s", command.output(), command.errorOutput()).isZero();
     }
 
     private static String[] append(String[] words, String last) {

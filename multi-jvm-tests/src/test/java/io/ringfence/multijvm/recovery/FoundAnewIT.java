@@ -36,14 +36,14 @@ class FoundAnewIT {
     private static int commands;
 
     /** A command's exit code and output. */
-    private record Said(int code, String text) {}
+    private record Output(int code, String text) {}
 
     @Test
     @DisplayName("§13.15 two of three disks are lost: the group recovers everything from the third")
     void aGroupRecoversFromTheRemainingDisk(TestCluster cluster) {
         ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
         List<Written> written = write(cluster.node(leader.replica()), "before", KEYS);
-        ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView before = cluster.awaitConverged(TestCluster.FORMING);
         Node chosen = follower(cluster, before);
         assertRefusedWhileItRuns(cluster, chosen);
 
@@ -55,16 +55,16 @@ class FoundAnewIT {
         cluster.killAndWipe(before.replica());
         assertThat(cluster.stop(chosen.replica())).isIn(0, 143);
         assertNothingChangesWithoutYes(cluster, chosen, before);
-        Said done = foundAnew(cluster, chosen, "--yes");
+        Output done = foundAnew(cluster, chosen, "--yes");
         assertThat(done.code()).as(done.text()).isZero();
         assertThat(done.text()).contains(chosen.replica() + " is now the recovery source");
-        Said again = foundAnew(cluster, chosen, "--yes");
+        Output again = foundAnew(cluster, chosen, "--yes");
         assertThat(again.code()).isEqualTo(1);
         assertThat(again.text()).contains("it is already the recovery source");
 
         long began = System.nanoTime();
         cluster.startAll();
-        ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
         Report.line("founded anew and level in %d ms", (System.nanoTime() - began) / 1_000_000);
         assertThat(after.groupId()).isNotEqualTo(before.groupId());
         assertThat(after.servingEpoch()).isGreaterThan(before.servingEpoch());
@@ -74,18 +74,18 @@ class FoundAnewIT {
     }
 
     private static void assertRefusedWhileItRuns(TestCluster cluster, Node node) {
-        Said refused = foundAnew(cluster, node, "--yes");
+        Output refused = foundAnew(cluster, node, "--yes");
         assertThat(refused.code()).isEqualTo(1);
         assertThat(refused.text()).contains("is in use by process " + node.process().pid());
     }
 
     private static void assertNothingChangesWithoutYes(
             TestCluster cluster, Node chosen, ReplicaView before) {
-        Said another = foundAnew(cluster, chosen, "--replica", "r9", "--yes");
+        Output another = foundAnew(cluster, chosen, "--replica", "r9", "--yes");
         assertThat(another.code()).isEqualTo(1);
         assertThat(another.text()).contains("'r9'", "'" + chosen.replica() + "'");
         for (int i = 0; i < 2; i++) {
-            Said told = foundAnew(cluster, chosen);
+            Output told = foundAnew(cluster, chosen);
             assertThat(told.code()).as(told.text()).isEqualTo(1);
             assertThat(told.text())
                     .contains(before.groupId(), "Nothing is changed yet", "is lost permanently")
@@ -120,7 +120,7 @@ class FoundAnewIT {
                 () -> other.client().put("without", "the chosen one").isDone());
         assertAllIsThere(cluster, more);
         cluster.start(chosen.replica());
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
     }
 
     private static List<Written> write(Node node, String prefix, int count) {
@@ -139,7 +139,7 @@ class FoundAnewIT {
                 .orElseThrow();
     }
 
-    private static Said foundAnew(TestCluster cluster, Node node, String... options) {
+    private static Output foundAnew(TestCluster cluster, Node node, String... options) {
         List<String> words = new ArrayList<>(List.of("found-anew"));
         words.addAll(List.of("--data-dir", node.dataDirectory().toString()));
         words.addAll(List.of(options));
@@ -148,7 +148,7 @@ class FoundAnewIT {
                 NodeProcess.start(words, cluster.directory(), "found-anew-" + commands++);
         int code = process.exitCode(COMMAND);
         List<String> lines = new ArrayList<>(process.output());
-        lines.addAll(process.complaints());
-        return new Said(code, String.join("\n", lines));
+        lines.addAll(process.errorOutput());
+        return new Output(code, String.join("\n", lines));
     }
 }

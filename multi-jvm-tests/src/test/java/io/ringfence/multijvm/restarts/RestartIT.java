@@ -32,7 +32,7 @@ class RestartIT {
     @Tag("promise")
     @DisplayName("all nodes are killed at once under load: no term decreases, and nothing is lost")
     void nothingIsLostWhenAllAreKilledAtOnce(TestCluster cluster) {
-        ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView before = cluster.awaitConverged(TestCluster.FORMING);
         List<ReplicaView> views = cluster.views();
         try (WriteLoad load = WriteLoad.start(cluster, "all", 2, 50)) {
             load.awaitMore(50, TestCluster.FAILOVER);
@@ -42,7 +42,7 @@ class RestartIT {
             load.awaitMore(50, TestCluster.FAILOVER);
             Tally tally = load.stop();
             Report.line("all killed at once: %s", tally);
-            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
             tally.verify(cluster.node(leader.replica()).client());
             tally.verifyEpochsDoNotOverlap();
         }
@@ -55,7 +55,7 @@ class RestartIT {
                     + " lagging one")
     void aReplicaThatIsBehindDoesNotWin(TestCluster cluster) {
         write(cluster, "r1", "before", 42);
-        ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView before = cluster.awaitConverged(TestCluster.FORMING);
         List<ReplicaView> views = cluster.views();
         cluster.killAll();
         cluster.start("r1");
@@ -89,7 +89,7 @@ class RestartIT {
             List<ReplicaView> views = cluster.views();
             cluster.killAll();
             cluster.startAll();
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             assertThat(counter.total()).isEqualTo(count);
             assertNoTermFell(views, cluster);
         }

@@ -52,7 +52,7 @@ class RollingRestartIT {
                 cluster.awaitBack(node.replica(), TestCluster.FORMING);
             }
             Tally tally = load.stop();
-            ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
             Duration gap = tally.longestGapSince(begunNanos);
             Report.line("rolling restart, longest gap %d ms: %s", gap.toMillis(), tally);
             assertThat(tally.errors()).isEmpty();

@@ -72,7 +72,7 @@ class LargeStateSoakIT {
                     wiped.replica() + " counts again",
                     WRITING,
                     () -> {
-                        heap.look();
+                        heap.sample();
                         return wiped.view().filter(LargeStateSoakIT::isCured).isPresent();
                     });
             long ended = System.nanoTime();
@@ -83,7 +83,7 @@ class LargeStateSoakIT {
             Report.line(
                     "N13: %.1f s for the transfer; largest heap %d MiB; in all %s",
                     (ended - began) / 1e9, heap.largestMebibytes(), tally);
-            ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
             report(cluster, "level");
             assertThat(after.servingEpoch())
                     .as("nobody lost its lead")
@@ -169,7 +169,7 @@ class LargeStateSoakIT {
         if (!isFull) {
             IntStream.range(0, VALUES).forEach(i -> client.put("large/" + i, LARGE).done());
         }
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         report(cluster, "200 MB written");
         return leader;
     }

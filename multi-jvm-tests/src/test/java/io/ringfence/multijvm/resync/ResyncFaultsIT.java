@@ -67,7 +67,7 @@ class ResyncFaultsIT {
         ReplicaView half = await(cluster, wiped, "has half of it", ReplicaView::isMidTransfer);
         cluster.kill(wiped.replica());
         cluster.start(wiped.replica());
-        cluster.awaitLevel(TRANSFER);
+        cluster.awaitConverged(TRANSFER);
         double received =
                 new Metrics(wiped.client().metrics().done())
                         .value("ringfence_chunk_bytes_total", "way=\"received\"");
@@ -110,7 +110,7 @@ class ResyncFaultsIT {
                     "has that, or one that is newer still",
                     view -> view.snapshotIndex() >= newer.resyncIndex());
             Tally tally = load.stop();
-            cluster.awaitLevel(TRANSFER);
+            cluster.awaitConverged(TRANSFER);
             Report.line("began with snapshot %d, had %s", half.resyncIndex(), newer);
             assertItHolds(wiped, prefix);
             tally.verify(
@@ -140,7 +140,7 @@ class ResyncFaultsIT {
                 LockSupport.parkNanos(chance.nextLong(SNAPSHOT.toNanos()));
                 cluster.kill(killed.replica());
                 List<String> left = Tables.of(killed).drafts();
-                Inspection found = Inspection.ofSound(killed, cluster.directory());
+                Inspection found = Inspection.ofHealthy(killed, cluster.directory());
                 Report.line("seed %d, kill %d: %s", seed, kill, found.snapshots());
                 assertThat(found.snapshots())
                         .filteredOn(line -> line.endsWith(", the newest"))
@@ -156,7 +156,7 @@ class ResyncFaultsIT {
             }
             load.stop();
         }
-        cluster.awaitLevel(TRANSFER);
+        cluster.awaitConverged(TRANSFER);
         cluster.await(
                 killed.replica() + " has the newest snapshot, the one before, and no rubbish",
                 TRANSFER,
@@ -176,12 +176,12 @@ class ResyncFaultsIT {
     /**
      * Writes a large state under a new prefix, and waits until all replicas have a snapshot of it.
      */
-    private static String largeState(TestCluster cluster, String story) {
+    private static String largeState(TestCluster cluster, String testName) {
         ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
         NodeClient client = cluster.node(leader.replica()).client();
-        String prefix = story + "-" + leader.lastIndex();
+        String prefix = testName + "-" + leader.lastIndex();
         IntStream.range(0, VALUES).forEach(i -> put(cluster, client, prefix + "/" + i, LARGE));
-        while (!isNext(client.status().done().lastIndex())) {
+        while (!isUsableSnapshotIndex(client.status().done().lastIndex())) {
             put(cluster, client, prefix + "-filler", "x");
         }
         long at = snapshot(cluster, client);
@@ -193,7 +193,7 @@ class ResyncFaultsIT {
      * Whether a snapshot at this index compacts the log, so that a wiped replica needs it, and
      * stays the newest for a while, so that the transfer resumes after a crash.
      */
-    private static boolean isNext(long index) {
+    private static boolean isUsableSnapshotIndex(long index) {
         return index > 2 * TAIL_ENTRIES
                 && index % SNAPSHOT_ENTRIES < SNAPSHOT_ENTRIES - TAIL_ENTRIES;
     }

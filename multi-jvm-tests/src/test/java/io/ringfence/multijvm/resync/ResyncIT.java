@@ -46,7 +46,7 @@ class ResyncIT {
     private static final int INCREMENTS_BEFORE = 210;
 
     /** Long enough for several elections. */
-    private static final Duration IN_VAIN = Duration.ofSeconds(10);
+    private static final Duration NO_ELECTION_WAIT = Duration.ofSeconds(10);
 
     private static final int LOOKS = 10;
     private static final int WRITES_PER_LOOK = 300;
@@ -80,7 +80,7 @@ class ResyncIT {
             load.awaitMore(100, WRITING);
             Tally tally = load.stop();
             Report.line("a follower away past the log: %s", tally);
-            ReplicaView leader = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
             tally.verify(cluster.node(leader.replica()).client());
             assertItLeadsWithAll(cluster, leader, tally);
         }
@@ -111,7 +111,7 @@ class ResyncIT {
                 () -> wiped.client().raw("GET", "/health/ready", new byte[0]).isDone());
         assertThat(Await.done("it responds", () -> wiped.client().status()).role())
                 .isIn("follower", "leader");
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         ReplicaView leader = leader(cluster);
         for (Node other : cluster.nodes()) {
             boolean third =
@@ -146,13 +146,13 @@ class ResyncIT {
                         cluster.views().size() == 2
                                 && cluster.views().stream()
                                         .allMatch(v -> v.servingReason().contains("r2 is empty")));
-        assertThat(Await.holds(IN_VAIN, () -> cluster.leader().isPresent())).isFalse();
+        assertThat(Await.holds(NO_ELECTION_WAIT, () -> cluster.leader().isPresent())).isFalse();
 
         cluster.start("r1");
         ReplicaView leader = cluster.awaitLeaderAbove(before.servingEpoch(), TestCluster.FORMING);
         Value there = cluster.node(leader.replica()).client().get("v13/only").done();
         assertThat(there.version()).isEqualTo(only.version());
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
     }
 
     @Test
@@ -168,7 +168,7 @@ class ResyncIT {
         cluster.killAndWipe(wiped.replica());
         cluster.start(wiped.replica());
         counting.join();
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         // The replica did not take this snapshot itself.
         assertThat(
                         new Metrics(wiped.client().metrics().done())
@@ -186,7 +186,7 @@ class ResyncIT {
         ReplicaView before = leader(cluster);
         NodeClient client = cluster.node(before.replica()).client();
         for (int i = 0; i < 300; i++) client.put("v20/" + i, "value " + i).done();
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         cluster.killAll();
         // The first seed forms the cluster, and so gets the leader.
         cluster.killAndWipe("r1");
@@ -200,7 +200,7 @@ class ResyncIT {
         cluster.await("r2 and r3 answer", TestCluster.FORMING, () -> cluster.views().size() == 3);
         ReplicaView next = cluster.awaitLeaderAbove(before.servingEpoch(), TestCluster.FAILOVER);
         assertThat(next.replica()).isNotEqualTo("r1");
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         cluster.awaitLeaderAt("r1");
         assertThat(cluster.node("r1").client().listAll("v20/")).hasSize(300);
     }
@@ -225,7 +225,7 @@ class ResyncIT {
         assertThat(snapshots).allMatch(held -> held <= SNAPSHOTS_MAX);
 
         writeUntilASnapshotIsDue(cluster);
-        ReplicaView last = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView last = cluster.awaitConverged(TestCluster.FORMING);
         // A snapshot is complete before an event records it, so a node that stops just then has
         // three.
         cluster.await(
@@ -233,7 +233,7 @@ class ResyncIT {
                 TestCluster.FORMING,
                 () -> hasTwoSnapshots(looked, last.lastIndex()));
         cluster.stop(looked.replica());
-        Inspection found = Inspection.ofSound(looked, cluster.directory());
+        Inspection found = Inspection.ofHealthy(looked, cluster.directory());
         assertThat(found.remembers()).contains("last=" + last.lastEpoch() + "/" + last.lastIndex());
         assertThat(found.events()).isLessThan(ROWS_MAX);
         assertThat(found.snapshots()).hasSize(2).allMatch(line -> line.contains(": whole, "));

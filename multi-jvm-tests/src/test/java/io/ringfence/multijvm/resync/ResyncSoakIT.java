@@ -48,7 +48,7 @@ class ResyncSoakIT {
             cluster.start(away.replica());
             load.awaitMore(500, WRITING);
             Tally tally = load.stop();
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             Report.line("N4, round %d: %s", info.getCurrentRepetition(), tally);
             cluster.awaitLeaderAt(away.replica());
             tally.verify(away.client());
@@ -69,7 +69,7 @@ class ResyncSoakIT {
             cluster.start(wiped.replica());
             load.awaitMore(KEYS / 2, WRITING);
             Tally tally = load.stop();
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             Report.line("N2: %s", tally);
             assertThat(tally.acknowledged()).hasSizeGreaterThanOrEqualTo(KEYS);
             cluster.awaitLeaderAt(wiped.replica());

@@ -49,7 +49,7 @@ class TlsIT {
     @Test
     @DisplayName("with TLS a killed leader is replaced, and nothing is lost")
     void aLeaderIsReplaced(TestCluster cluster) {
-        ReplicaView first = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView first = cluster.awaitConverged(TestCluster.FORMING);
         Node killed = cluster.node(first.replica());
         try (WriteLoad load = WriteLoad.start(cluster, "tls-kill", 4, 50)) {
             load.awaitMore(50, TestCluster.FAILOVER);
@@ -68,7 +68,7 @@ class TlsIT {
                             cluster.others(first.replica()).stream()
                                     .allMatch(node -> saying(node, seen) > 0));
             cluster.start(first.replica());
-            ReplicaView level = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView level = cluster.awaitConverged(TestCluster.FORMING);
             tally.verify(cluster.node(level.replica()).client());
         }
     }
@@ -80,7 +80,7 @@ class TlsIT {
     @Test
     @DisplayName("a peer without a certificate of the CA, or of the cluster, never joins")
     void strangersAreKeptOutOfTheCluster(TestCluster cluster) {
-        long epoch = cluster.awaitLevel(TestCluster.FORMING).servingEpoch();
+        long epoch = cluster.awaitConverged(TestCluster.FORMING).servingEpoch();
         Path ca = TLS.authority().certificate();
         Authority theirs = Authority.in(TLS.directory(), "theirs");
         PemFiles other = TLS.authority().issue("other", Authority.Request.of("CN=other"));
@@ -99,7 +99,7 @@ class TlsIT {
                 node.client().put("among-strangers/" + node.replica(), "x").done();
             }
         }
-        assertThat(cluster.awaitLevel(TestCluster.FORMING).servingEpoch()).isEqualTo(epoch);
+        assertThat(cluster.awaitConverged(TestCluster.FORMING).servingEpoch()).isEqualTo(epoch);
     }
 
     @Test
@@ -163,7 +163,7 @@ class TlsIT {
     @Test
     @DisplayName("garbage at any port is harmless: all nodes keep serving, and none is downed")
     void garbageIsHarmless(TestCluster cluster) throws IOException {
-        ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView before = cluster.awaitConverged(TestCluster.FORMING);
         long seed = ThreadLocalRandom.current().nextLong();
         Report.line("garbage of seed %d", seed);
         long downed = cluster.nodes().stream().mapToLong(node -> saying(node, DOWNING)).sum();
@@ -172,11 +172,11 @@ class TlsIT {
                 Garbage garbage = new Garbage(seed)) {
             for (int round = 0; round < ROUNDS; round++) throwAt(cluster, garbage);
             load.awaitMore(100, TestCluster.FAILOVER);
-            heap.look();
+            heap.sample();
             Tally tally = load.stop();
             Report.line("heap %d MiB at most; %s", heap.largestMebibytes(), tally);
             assertThat(tally.errors()).isEmpty();
-            ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
             assertThat(after.servingEpoch()).isEqualTo(before.servingEpoch());
             tally.verify(cluster.node(after.replica()).client());
         }

@@ -40,7 +40,7 @@ class TlsSoakIT {
     @Test
     @DisplayName("with TLS a healthy cluster keeps its members and idle connections for minutes")
     void noNodeIsSuspected(TestCluster cluster) throws IOException {
-        ReplicaView before = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView before = cluster.awaitConverged(TestCluster.FORMING);
         try (Socket silent = new Socket("127.0.0.1", cluster.node("r1").port());
                 WriteLoad load = WriteLoad.startPatient(cluster, "tls-soak", 2, 10, CLIENT)) {
             boolean lost =
@@ -55,7 +55,7 @@ class TlsSoakIT {
                     .as("a line like those between nodes is still open")
                     .isInstanceOf(SocketTimeoutException.class);
         }
-        assertThat(cluster.awaitLevel(TestCluster.FORMING).servingEpoch())
+        assertThat(cluster.awaitConverged(TestCluster.FORMING).servingEpoch())
                 .isEqualTo(before.servingEpoch());
     }
 }

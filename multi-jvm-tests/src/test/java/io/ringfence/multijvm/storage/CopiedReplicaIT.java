@@ -42,7 +42,7 @@ class CopiedReplicaIT {
         cluster.stop("r2");
         copy(first.dataDirectory(), second.dataDirectory());
         cluster.start("r2");
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         try (WriteLoad load = WriteLoad.start(cluster, "two-copies", 2, 50)) {
             second.start(cluster.arguments(second));
             assertThat(second.process().exitCode(END)).isEqualTo(1);
@@ -74,7 +74,7 @@ class CopiedReplicaIT {
         cluster.stop("r2");
         copy(data, backup);
         cluster.start("r2");
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         try (WriteLoad load = WriteLoad.start(cluster, "older-copy", 2, 50)) {
             load.awaitMore(50, TestCluster.FAILOVER);
             cluster.awaitBack("r2", TestCluster.FORMING);
@@ -89,7 +89,7 @@ class CopiedReplicaIT {
                     () -> said(cluster, "r2 had acknowledged all up to"));
             load.awaitMore(50, TestCluster.FAILOVER);
             Tally tally = load.stop();
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             tally.verify(cluster.node("r2").client());
         }
     }

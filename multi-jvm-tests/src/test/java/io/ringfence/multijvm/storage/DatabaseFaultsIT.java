@@ -11,10 +11,10 @@ import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
-import io.ringfence.multijvm.harness.load.Door;
+import io.ringfence.multijvm.harness.load.Gateway;
 import io.ringfence.multijvm.harness.load.HistoryLoad;
-import io.ringfence.multijvm.harness.load.HttpDoor;
-import io.ringfence.multijvm.harness.load.Judgement;
+import io.ringfence.multijvm.harness.load.HttpGateway;
+import io.ringfence.multijvm.harness.load.HistoryCheck;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.io.IOException;
@@ -131,15 +131,15 @@ class DatabaseFaultsIT {
                             "given-hung",
                             given -> given.database().pause(),
                             given -> {
-                                awaitSaid(cluster, "send nothing until it is taken again");
+                                awaitLogged(cluster, "send nothing until it is taken again");
                                 given.database().resume();
                             });
-                    awaitSaid(cluster, "holds the database locks");
+                    awaitLogged(cluster, "holds the database locks");
                 });
     }
 
     /** Waits until the node with the external database logs those words. */
-    private static void awaitSaid(TestCluster cluster, String words) {
+    private static void awaitLogged(TestCluster cluster, String words) {
         NodeProcess process = cluster.node("r1").process();
         cluster.await(
                 "r1 says: " + words,
@@ -159,7 +159,7 @@ class DatabaseFaultsIT {
         words.set(words.indexOf("--data-dir") + 1, elsewhere.toString());
         words.addAll(Login.to(home).options());
         home.start(words);
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         try {
             cluster.awaitLeaderAt("r1");
             long joinings = home.joinings();
@@ -172,7 +172,7 @@ class DatabaseFaultsIT {
 
     private static void anotherLeads(
             TestCluster cluster, String how, Consumer<Node> fault, Consumer<Node> mended) {
-        List<Door> gateways = HttpDoor.several(cluster, JUDGED, 1);
+        List<Gateway> gateways = HttpGateway.several(cluster, JUDGED, 1);
         try (WriteLoad load = WriteLoad.start(cluster, how, 2, 50);
                 HistoryLoad judged = HistoryLoad.start(cluster, how + "-judged", gateways)) {
             load.awaitMore(50, TestCluster.FAILOVER);
@@ -191,7 +191,7 @@ class DatabaseFaultsIT {
             } finally {
                 mended.accept(home);
             }
-            Judgement.ofShort(judged.stop(), "DatabaseFaultsIT-" + how);
+            HistoryCheck.ofShort(judged.stop(), "DatabaseFaultsIT-" + how);
             verify(cluster, how + ": another serves after " + millis + " ms", load.stop());
         }
     }
@@ -201,7 +201,7 @@ class DatabaseFaultsIT {
     }
 
     private static void verify(TestCluster cluster, String what, Tally tally) {
-        ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
         long pause = tally.longestGap().toMillis();
         Report.line("database of the leader's home %s, gap %d ms: %s", what, pause, tally);
         tally.verify(cluster.node(after.replica()).client());

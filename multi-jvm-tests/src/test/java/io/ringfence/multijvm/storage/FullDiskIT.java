@@ -62,7 +62,7 @@ class FullDiskIT {
             disk.free();
             cluster.awaitBack("r1", TestCluster.FORMING);
             Tally tally = load.stop();
-            ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
             Report.line("no space left: another serves after %d ms: %s", millis, tally);
             assertThat(after.servingEpoch()).isGreaterThan(old.servingEpoch());
             tally.verify(cluster.node(after.replica()).client());

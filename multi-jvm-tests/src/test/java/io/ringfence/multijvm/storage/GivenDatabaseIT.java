@@ -37,7 +37,7 @@ class GivenDatabaseIT {
         words.set(words.indexOf("--data-dir") + 1, elsewhere.toString());
         words.addAll(Login.to(node).options());
         node.start(words);
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         assertThat(node.client().get("where").done().text()).isEqualTo("in the database");
         assertThat(elsewhere.resolve("postgres")).doesNotExist();
         node.client().put("where", "in a given database").done();

@@ -36,7 +36,7 @@ class LostDatabaseIT {
 
             load.awaitMore(50, TestCluster.FAILOVER);
             Tally tally = load.stop();
-            ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
             Report.line("database killed, gap %d ms: %s", tally.longestGap().toMillis(), tally);
             tally.verify(cluster.node(after.replica()).client());
             tally.verifyEpochsDoNotOverlap();

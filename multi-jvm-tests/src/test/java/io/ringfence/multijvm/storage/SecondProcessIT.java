@@ -33,7 +33,7 @@ class SecondProcessIT {
     private static final Duration END = TestCluster.FORMING;
 
     /** The timeout of requests to the paused node, which outlasts the pause. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     static final ClusterExtension CLUSTER =
@@ -53,7 +53,7 @@ class SecondProcessIT {
         login.run("ALTER DATABASE ringfence SET idle_in_transaction_session_timeout = 0");
         cluster.kill("r1");
         first.start(words(cluster, first, cluster.directory().resolve("first")));
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
     }
 
     private List<String> words(TestCluster cluster, Node node, Path directory) {
@@ -94,7 +94,7 @@ class SecondProcessIT {
     private void assertNamesTheFirst(NodeProcess refused) {
         // The tool logs there, too.
         List<String> said =
-                refused.complaints().stream().filter(l -> l.startsWith("ringfence: ")).toList();
+                refused.errorOutput().stream().filter(l -> l.startsWith("ringfence: ")).toList();
         assertThat(said).hasSize(1);
         assertThat(said.get(0))
                 .startsWith("ringfence: replica 'r1' of group 'registry'")
@@ -142,7 +142,7 @@ class SecondProcessIT {
             assertThat(since.subList(said, since.size()))
                     .anyMatch(line -> line.contains("is lost") || line.contains("is in use by"))
                     .noneMatch(line -> line.contains("of group registry: serving"));
-            assertThat(last(first.process().complaints()))
+            assertThat(last(first.process().errorOutput()))
                     .contains("replica 'r1'", "process " + second.process().pid());
             load.awaitMore(50, TestCluster.FAILOVER);
             verify(cluster, load);
@@ -210,14 +210,14 @@ class SecondProcessIT {
                 TestCluster.FORMING,
                 () ->
                         cluster.leader()
-                                .flatMap(l -> second.view().filter(v -> v.isUnder(l)))
+                                .flatMap(l -> second.view().filter(v -> v.follows(l)))
                                 .filter(v -> v.role().equals("follower"))
                                 .isPresent(),
                 () -> second.describe() + "\n" + second.process().lastLines(80));
     }
 
     private List<CompletableFuture<Answer<Value>>> readAtTheDoor() {
-        NodeClient client = first.client().within(PATIENCE);
+        NodeClient client = first.client().within(TIMEOUT);
         return IntStream.range(0, 5)
                 .mapToObj(i -> CompletableFuture.supplyAsync(() -> client.get("fresh")))
                 .toList();
@@ -252,7 +252,7 @@ class SecondProcessIT {
             cluster.awaitLeader(TestCluster.FORMING);
             verify(cluster, load);
         }
-        cluster.awaitLevel(TestCluster.FORMING);
+        cluster.awaitConverged(TestCluster.FORMING);
         assertThat(first.joinings()).isEqualTo(before);
         cluster.stop("r1");
     }

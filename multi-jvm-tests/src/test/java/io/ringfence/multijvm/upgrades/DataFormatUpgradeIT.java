@@ -74,7 +74,7 @@ class DataFormatUpgradeIT {
                 ShopCluster.start(
                         "shop-format-" + kind, earlier, ShopCluster.PATIENT + "\n" + SETTINGS);
         session = ShopSession.open(cluster, "r1");
-        List<ShopLoad.Asked> asked;
+        List<ShopLoad.PlacedOrder> asked;
         try (ShopLoad load = ShopLoad.start(cluster, "upgrade", 2)) {
             writeAndCompare(load);
             runMixed(load);

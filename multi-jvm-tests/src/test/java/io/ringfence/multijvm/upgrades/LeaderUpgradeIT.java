@@ -65,7 +65,7 @@ class LeaderUpgradeIT {
         ReleasedBuild released = released();
         try (TestCluster cluster = TestCluster.prepare(plan("leader-upgrade"))) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
-            ReplicaView first = cluster.awaitLevel(TestCluster.FORMING);
+            ReplicaView first = cluster.awaitConverged(TestCluster.FORMING);
             List<Node> order = new ArrayList<>(cluster.others(first.replica()));
             order.add(leadersTurn - 1, cluster.node(first.replica()));
             try (WriteLoad load = WriteLoad.startMoving(cluster, "upgrade", 4, 100, CLIENT)) {
@@ -102,7 +102,7 @@ class LeaderUpgradeIT {
             cluster.start("r1");
             cluster.start("r2");
             released.start(cluster, cluster.node("r3"));
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             try (WriteLoad load = WriteLoad.startMoving(cluster, "stands-by", 4, 100, CLIENT)) {
                 // The old node is older than the others then, while one of them leads.
                 for (String replica : List.of("r1", "r2")) {
@@ -140,12 +140,12 @@ class LeaderUpgradeIT {
         try (TestCluster cluster = TestCluster.prepare(plan("two-versions"))) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
             // On a slow machine the old first seed may have rejoined, so any node may lead.
-            String first = cluster.awaitLevel(TestCluster.FORMING).replica();
+            String first = cluster.awaitConverged(TestCluster.FORMING).replica();
             String follower = cluster.others(first).get(0).replica();
             String updated = cluster.others(first).get(1).replica();
             assertThat(cluster.stop(updated)).isIn(0, TERMINATED);
             cluster.start(updated);
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             try (WriteLoad load = WriteLoad.startMoving(cluster, "operators", 4, 50, CLIENT)) {
                 String update = "runs an earlier release that does not support leadership transfer";
                 for (String asked : List.of(first, updated)) {
@@ -191,7 +191,7 @@ class LeaderUpgradeIT {
 
     private static Tally verified(TestCluster cluster, WriteLoad load) {
         Tally tally = load.stop();
-        ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+        ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
         Report.line("longest gap %d ms: %s", tally.longestGap().toMillis(), tally);
         tally.verify(cluster.node(after.replica()).client());
         tally.verifyEpochsDoNotOverlap();

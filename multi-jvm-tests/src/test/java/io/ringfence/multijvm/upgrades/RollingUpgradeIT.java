@@ -71,7 +71,7 @@ class RollingUpgradeIT {
     private static void upgradeFrom(ReleasedBuild released) {
         try (TestCluster cluster = TestCluster.prepare(PLAN)) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
-            long first = cluster.awaitLevel(TestCluster.FORMING).commitIndex() + 1;
+            long first = cluster.awaitConverged(TestCluster.FORMING).commitIndex() + 1;
             Node asked = cluster.node("r2");
             try (WriteLoad load = WriteLoad.startPatient(cluster, "upgrade", 4, 50, CLIENT);
                     SessionLoad sessions = SessionLoad.startEndless(cluster, "sessions", 2);
@@ -98,7 +98,7 @@ class RollingUpgradeIT {
                         tally.longestGap().toMillis(), tally);
                 assertThat(tally.errors())
                         .allMatch(error -> stops.stream().anyMatch(stop -> stop.explains(error)));
-                ReplicaView after = cluster.awaitLevel(TestCluster.FORMING);
+                ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
                 NodeClient client = cluster.node(after.replica()).client();
                 tally.verify(client);
                 tally.verifyEpochsDoNotOverlap();
@@ -106,7 +106,7 @@ class RollingUpgradeIT {
                 cluster.await(
                         "the watch is told of each key, once and in order",
                         OUTCOMES,
-                        () -> watch.told().equals(kept(client, "upgrade/")));
+                        () -> watch.changes().equals(kept(client, "upgrade/")));
             }
         }
     }
@@ -132,7 +132,7 @@ class RollingUpgradeIT {
         ReleasedBuild released = ReleasedBuild.of(BEFORE_MEMBERS);
         try (TestCluster cluster = TestCluster.prepare(PLAN)) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
-            cluster.awaitLevel(TestCluster.FORMING);
+            cluster.awaitConverged(TestCluster.FORMING);
             try (SessionLoad load = SessionLoad.startEndless(cluster, "mixed", 4)) {
                 load.awaitMore(PAST_THE_LOG, OUTCOMES);
                 cluster.killAndWipe("r1");
@@ -154,7 +154,7 @@ class RollingUpgradeIT {
 
                 Tally tally = new Tally("mixed", List.copyOf(load.stop().values()));
                 Report.line("replicas of two versions: %s", tally);
-                cluster.awaitLevel(TestCluster.FORMING);
+                cluster.awaitConverged(TestCluster.FORMING);
                 // Each replica serves the state that the other version sent it.
                 for (String replica : List.of("r3", "r1")) {
                     NodeClient client = cluster.node(replica).client();
@@ -204,8 +204,8 @@ class RollingUpgradeIT {
     }
 
     private static void assertAnswersOfTheRelease(Node older, Node newer) throws Exception {
-        Map<String, Set<String>> now = HttpAnswer.all(newer);
-        HttpAnswer.all(older)
+        Map<String, Set<String>> now = ResponseShape.all(newer);
+        ResponseShape.all(older)
                 .forEach(
                         (request, parts) ->
                                 assertThat(now.get(request)).as(request).containsAll(parts));

@@ -14,11 +14,11 @@ import java.util.function.Supplier;
  * has seen every member on a later release, and only then does the group execute it. Thread-safe.
  */
 public final class LaterCommands {
-    private final boolean transacts;
-    private final Set<ReplicaId> seen = ConcurrentHashMap.newKeySet();
+    private final boolean hasTransactions;
+    private final Set<ReplicaId> supportedBy = ConcurrentHashMap.newKeySet();
 
     private LaterCommands(boolean transacts) {
-        this.transacts = transacts;
+        this.hasTransactions = transacts;
     }
 
     /** For a state machine without such commands. */
@@ -31,14 +31,14 @@ public final class LaterCommands {
     }
 
     /** Records that the replica's release supports these commands. Nodes are not downgraded. */
-    public void isKnownTo(ReplicaId replica) {
-        seen.add(replica);
+    public void markSupportedBy(ReplicaId replica) {
+        supportedBy.add(replica);
     }
 
     /** Returns the command to append, marked if all members support it. */
     public Payload marked(Payload command, Supplier<? extends Collection<ReplicaId>> members) {
-        boolean later = transacts && Suite.isTransaction(command);
-        boolean known = later && seen.containsAll(members.get());
+        boolean later = hasTransactions && Suite.isTransaction(command);
+        boolean known = later && supportedBy.containsAll(members.get());
         return known ? Suite.knownToAll(command) : command;
     }
 }

@@ -17,9 +17,9 @@ import scala.Option;
  */
 public final class SingletonPlaceholder {
     /** Not zero, for which Akka would use the downing provider's removal margin. */
-    private static final Duration AT_ONCE = Duration.ofMillis(1);
+    private static final Duration REMOVAL_MARGIN = Duration.ofMillis(1);
 
-    private static final Duration HAND_OVER_AGAIN = Duration.ofMillis(200);
+    private static final Duration HAND_OVER_RETRY = Duration.ofMillis(200);
 
     private SingletonPlaceholder() {}
 
@@ -49,8 +49,8 @@ public final class SingletonPlaceholder {
                         all.handOverRetryInterval(),
                         all.bufferSize(),
                         Option.empty())
-                .withRemovalMargin(AT_ONCE)
-                .withHandoverRetryInterval(HAND_OVER_AGAIN)
+                .withRemovalMargin(REMOVAL_MARGIN)
+                .withHandoverRetryInterval(HAND_OVER_RETRY)
                 .withRole(RingfenceConfig.ROLE);
     }
 }

@@ -19,7 +19,7 @@ public final class ConfigValidator {
     private static final int LEASE_TICKS = 10;
 
     private final Config config;
-    private final List<String> found = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
 
     private ConfigValidator(Config config) {
         this.config = config;
@@ -29,42 +29,42 @@ public final class ConfigValidator {
     public static List<String> in(Config config) {
         ConfigValidator configValidator = new ConfigValidator(config);
         configValidator.cluster();
-        MajorityLease.danger(config).ifPresent(configValidator.found::add);
+        MajorityLease.danger(config).ifPresent(configValidator.problems::add);
         configValidator.journals();
         configValidator.leader();
         configValidator.frame();
         configValidator.chunkStore();
         SkippedSnapshots.isOn(config); // Throws for an invalid value.
-        return List.copyOf(configValidator.found);
+        return List.copyOf(configValidator.problems);
     }
 
-    private void refuse(boolean danger, String sentence) {
-        if (danger) found.add(sentence);
+    private void rejectIf(boolean invalid, String message) {
+        if (invalid) problems.add(message);
     }
 
     private void cluster() {
         String provider = config.getString("akka.actor.provider");
-        refuse(
+        rejectIf(
                 !provider.equals("cluster"),
                 "akka.actor.provider is '"
                         + provider
                         + "', but must be 'cluster', because replicas communicate through Akka"
                         + " Cluster");
-        boolean placed = config.getStringList("akka.cluster.roles").contains(Rosters.ROLE);
+        boolean hasVoterRole = config.getStringList("akka.cluster.roles").contains(Rosters.ROLE);
         boolean reader = Rosters.isReader(config);
-        refuse(
-                placed && reader,
+        rejectIf(
+                hasVoterRole && reader,
                 "akka.cluster.roles has '"
                         + Rosters.ROLE
                         + "', the role of voting nodes, but ringfence.reader is on: remove one of"
                         + " the two settings");
-        refuse(
-                !placed && !reader,
+        rejectIf(
+                !hasVoterRole && !reader,
                 "akka.cluster.roles lacks '"
                         + Rosters.ROLE
                         + "', so the other nodes would not notice at once when this node exits:"
                         + " create the configuration with RingfenceConfig.load");
-        refuse(
+        rejectIf(
                 !config.getBoolean("akka.cluster.run-coordinated-shutdown-when-down"),
                 "akka.cluster.run-coordinated-shutdown-when-down is off: a node that was downed"
                         + " would neither stop nor rejoin");
@@ -85,7 +85,7 @@ public final class ConfigValidator {
     private void journal(String path) {
         String mode = path + ".replay-filter.mode";
         if (!config.hasPath(mode)) return;
-        refuse(
+        rejectIf(
                 !config.getString(mode).equals("fail"),
                 mode
                         + " is '"
@@ -98,12 +98,12 @@ public final class ConfigValidator {
         Settings settings = Settings.of(config);
         long tick = settings.tick().toMillis();
         long heartbeat = settings.leader().heartbeatMillis();
-        refuse(
+        rejectIf(
                 heartbeat < tick,
                 "ringfence.leader.heartbeat, %d ms, is shorter than ringfence.tick, %d ms"
                         .formatted(heartbeat, tick));
         long lease = settings.readLease().toMillis();
-        refuse(
+        rejectIf(
                 lease != 0
                         && (lease < LEASE_TICKS * tick || lease > Follower.Times.LEASE_MILLIS_MAX),
                 "ringfence.read-lease is %d ms, and has to be 0, or from %d ms to %d ms"
@@ -124,13 +124,13 @@ public final class ConfigValidator {
             ChunkStores.of(config);
             fits(CHUNK, config.getBytes(CHUNK));
         } catch (ConfigException | IllegalArgumentException | StartupException e) {
-            found.add(e.getMessage());
+            problems.add(e.getMessage());
         }
     }
 
     private void fits(String path, long bytes) {
         long frame = config.getBytes(GuestConfig.FRAME);
-        refuse(
+        rejectIf(
                 bytes + GuestConfig.ENVELOPE_BYTES > frame,
                 ("%s (%d bytes) plus %d bytes of overhead exceeds %s (%d bytes);"
                                 + " Akka would drop such messages")

@@ -33,12 +33,12 @@ public final class GroupValidator {
     }
 
     private void machine(StateMachine<?, ?, ?> machine) {
-        given(machine, "state machine");
-        given(machine.empty(), "empty state");
-        given(machine.codec(), "codec for commands");
-        given(machine.snapshots(), "codec for snapshots");
+        requirePresent(machine, "state machine");
+        requirePresent(machine.empty(), "empty state");
+        requirePresent(machine.codec(), "codec for commands");
+        requirePresent(machine.snapshots(), "codec for snapshots");
         if (machine instanceof EventSourcedMachine<?, ?, ?, ?> events) {
-            given(events.events(), "codec for events");
+            requirePresent(events.events(), "codec for events");
         }
         if (machine.version() >= 1) return;
         throw new IllegalArgumentException(
@@ -48,7 +48,7 @@ public final class GroupValidator {
                         + machine.version());
     }
 
-    private void given(Object part, String what) {
+    private void requirePresent(Object part, String what) {
         if (part != null) return;
         throw new IllegalArgumentException("the group " + group.name() + " has no " + what);
     }

@@ -35,9 +35,9 @@ public final class GuestConfig {
 
     /** Returns the size limits of a resolved configuration, each capped to fit into a frame. */
     public static Config sizes(Config all) {
-        long room = Math.max(BYTES_MIN, all.getBytes(FRAME) - ENVELOPE_BYTES);
+        long available = Math.max(BYTES_MIN, all.getBytes(FRAME) - ENVELOPE_BYTES);
         Map<String, Object> sizes = new LinkedHashMap<>();
-        for (String path : SIZES) sizes.put(path, Math.min(all.getBytes(path), room));
+        for (String path : SIZES) sizes.put(path, Math.min(all.getBytes(path), available));
         return ConfigFactory.parseMap(sizes, "what fits into " + FRAME);
     }
 }

@@ -18,7 +18,7 @@ import javax.management.openmbean.CompositeData;
 
 /** Observes how much of this JVM's heap remains in use after each garbage collection. */
 public final class Heap {
-    private static final Heap OF_THIS_JVM = observed();
+    private static final Heap INSTANCE = createAndSubscribe();
 
     private final long maxBytes = Runtime.getRuntime().maxMemory();
     private final Set<String> pools =
@@ -32,10 +32,10 @@ public final class Heap {
     private Heap() {}
 
     public static Heap ofThisJvm() {
-        return OF_THIS_JVM;
+        return INSTANCE;
     }
 
-    private static Heap observed() {
+    private static Heap createAndSubscribe() {
         Heap heap = new Heap();
         for (GarbageCollectorMXBean each : ManagementFactory.getGarbageCollectorMXBeans()) {
             if (each instanceof NotificationEmitter collector) {

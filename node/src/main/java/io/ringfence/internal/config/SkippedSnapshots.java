@@ -12,10 +12,10 @@ public final class SkippedSnapshots {
     private static final long BUSY_MILLIS = 10_000;
 
     /** The entries between two snapshots take at most the heap size divided by this. */
-    private static final int HEAP_PART = 4;
+    private static final int HEAP_DIVISOR = 4;
 
     /** When the heap is low, only snapshots that are due by entry count are skipped. */
-    private static final SnapshotSkipping SHORT_OF_HEAP = new SnapshotSkipping(0, BUSY_MILLIS);
+    private static final SnapshotSkipping LOW_HEAP = new SnapshotSkipping(0, BUSY_MILLIS);
 
     private final SnapshotSkipping atMost;
     private final LongSupplier freeBytes;
@@ -23,7 +23,7 @@ public final class SkippedSnapshots {
     SkippedSnapshots(Config config, long heapBytes, LongSupplier freeBytes) {
         this.atMost =
                 isOn(config)
-                        ? new SnapshotSkipping(heapBytes / HEAP_PART, BUSY_MILLIS)
+                        ? new SnapshotSkipping(heapBytes / HEAP_DIVISOR, BUSY_MILLIS)
                         : SnapshotSkipping.NONE;
         this.freeBytes = freeBytes;
     }
@@ -54,6 +54,6 @@ public final class SkippedSnapshots {
 
     /** The skipping policy for the heap that was free after the last garbage collection. */
     public SnapshotSkipping now() {
-        return freeBytes.getAsLong() < atMost.spacingBytesMax() ? SHORT_OF_HEAP : atMost;
+        return freeBytes.getAsLong() < atMost.spacingBytesMax() ? LOW_HEAP : atMost;
     }
 }

@@ -23,28 +23,28 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataOwnership {
     private static final Logger LOG = LoggerFactory.getLogger(DataOwnership.class);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /**
      * One period of ownership.
      *
-     * @param over completes with the cause of the loss, after {@link #held} has moved on to the
+     * @param lost completes with the cause of the loss, after {@link #held} has moved on to the
      *     next period
      */
-    public record Held(Ownership ownership, CompletableFuture<String> over) {}
+    public record Held(Ownership ownership, CompletableFuture<String> lost) {}
 
     private final ActorSystem<?> system;
     private final Optional<HostSetup> host;
     private final Executor blocking;
     private volatile CompletableFuture<Held> current;
-    private volatile String told = "";
+    private volatile String lastLogged = "";
 
     public DataOwnership(ActorSystem<?> system) {
         this.system = system;
         this.host = HostSetup.of(system);
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         this.current = new CompletableFuture<>();
-        begin(current, OwnershipSetup.of(system));
+        hold(current, OwnershipSetup.of(system));
     }
 
     /** Fails if another process owns the data and this node is a guest, which keeps running. */
@@ -52,36 +52,36 @@ public final class DataOwnership {
         return current;
     }
 
-    private void begin(CompletableFuture<Held> awaited, Ownership ownership) {
+    private void hold(CompletableFuture<Held> awaited, Ownership ownership) {
         Held held = new Held(ownership, new CompletableFuture<>());
         awaited.complete(held);
         ownership.lost().thenAccept(cause -> onLost(held, cause));
     }
 
     private void onLost(Held held, String cause) {
-        if (isEnding()) return;
+        if (isShuttingDown()) return;
         LOG.warn("{}; this node's replicas send nothing until it is taken again", cause);
         CompletableFuture<Held> next = new CompletableFuture<>();
         current = next;
-        held.over().complete(cause);
-        long giveUpNanos = System.nanoTime() + patience().toNanos();
-        if (host.isPresent()) blocking.execute(() -> takeAgain(next, host.get(), giveUpNanos));
+        held.lost().complete(cause);
+        long giveUpNanos = System.nanoTime() + lockWait().toNanos();
+        if (host.isPresent()) blocking.execute(() -> reacquire(next, host.get(), giveUpNanos));
         else CoordinatedShutdown.get(system).runAll(new OwnershipLost(cause));
     }
 
     /** The database session of a killed process lingers for a while. */
-    private Duration patience() {
+    private Duration lockWait() {
         return system.settings().config().getDuration("ringfence.session-lock.wait");
     }
 
-    private boolean isEnding() {
+    private boolean isShuttingDown() {
         return CoordinatedShutdown.get(system).getShutdownReason().isPresent();
     }
 
-    private void takeAgain(CompletableFuture<Held> next, HostSetup taking, long giveUpNanos) {
-        if (isEnding()) return;
+    private void reacquire(CompletableFuture<Held> next, HostSetup hostSetup, long giveUpNanos) {
+        if (isShuttingDown()) return;
         try {
-            begin(next, taking.take());
+            hold(next, hostSetup.take());
             LOG.info("this node holds the database locks of its replicas again");
             return;
         } catch (ReplicaTaken e) {
@@ -93,17 +93,18 @@ public final class DataOwnership {
             Thread.currentThread().interrupt();
             return;
         } catch (RuntimeException e) {
-            tell(ExceptionText.plainly(e));
+            logOnce(ExceptionText.message(e));
         }
-        CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, blocking)
-                .execute(() -> takeAgain(next, taking, giveUpNanos));
+        CompletableFuture.delayedExecutor(
+                        RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, blocking)
+                .execute(() -> reacquire(next, hostSetup, giveUpNanos));
     }
 
     /** Logs only changes, because the same error may persist for hours. */
-    private void tell(String hindrance) {
-        if (hindrance.equals(told)) return;
-        told = hindrance;
-        LOG.warn("{}; trying every {} s", hindrance, PAUSE.toSeconds());
+    private void logOnce(String problem) {
+        if (problem.equals(lastLogged)) return;
+        lastLogged = problem;
+        LOG.warn("{}; trying every {} s", problem, RETRY_INTERVAL.toSeconds());
     }
 
     /** After the shutdown, the next start runs into the same conflict and reports it. */

@@ -10,7 +10,7 @@ public final class ExceptionText {
      * Exceptions that the JVM throws itself. JIT-compiled code may omit their message, starting at
      * a different time on each replica.
      */
-    private static final Set<Class<?>> OF_THE_JVM =
+    private static final Set<Class<?>> JVM_EXCEPTIONS =
             Set.of(
                     ArithmeticException.class,
                     ArrayIndexOutOfBoundsException.class,
@@ -22,7 +22,7 @@ public final class ExceptionText {
     private ExceptionText() {}
 
     /** A human-readable message. */
-    public static String plainly(Throwable e) {
+    public static String message(Throwable e) {
         return FailureText.message(e);
     }
 
@@ -35,17 +35,17 @@ public final class ExceptionText {
     }
 
     /** A text that is equal on all replicas, if the state machine's own messages are. */
-    public static String steadily(Throwable e) {
-        return OF_THE_JVM.contains(e.getClass()) ? e.getClass().getName() : plainly(e);
+    public static String deterministic(Throwable e) {
+        return JVM_EXCEPTIONS.contains(e.getClass()) ? e.getClass().getName() : message(e);
     }
 
     /**
      * The text that a session stores for an exception. Replicas compare digests of these texts, so
      * the text for a given data format must never change.
      */
-    public static String remembered(Throwable e, int format) {
+    public static String forSession(Throwable e, int format) {
         // Builds that know only the first format fail on anything but a RuntimeException.
-        if (format == DataFormat.FIRST && e instanceof RuntimeException) return steadily(e);
+        if (format == DataFormat.FIRST && e instanceof RuntimeException) return deterministic(e);
         // The messages of these exceptions differ between JDK versions.
         if (FailureText.isProgrammingError(e)) return FailureText.ERROR + e.getClass().getName();
         return FailureText.of(e);

@@ -48,7 +48,7 @@ public record GroupContext(
     }
 
     /** A warm-up group, whose only voter is named like this node's replica. */
-    public static GroupContext ofWarmup(Settings settings) {
+    public static GroupContext forWarmup(Settings settings) {
         return new GroupContext(
                 Roster.of("warm-up", settings.replica().name()),
                 settings,
@@ -77,28 +77,28 @@ public record GroupContext(
                 settings.snapshots(),
                 SkippedSnapshots.of(config).atMost(),
                 settings.times(),
-                decisions.given());
+                decisions.fixedState());
     }
 
     /** Records a response of the local replica: see {@link Candidates#after}. */
-    public void answers(Response answer, boolean sent) {
+    public void recordResponse(Response response, boolean sent) {
         long timeoutMillis = settings.leader().electionTimeoutMillis();
         published.candidates(
-                published.candidates().after(answer, sent, timers.nowMillis(), timeoutMillis));
+                published.candidates().after(response, sent, timers.nowMillis(), timeoutMillis));
     }
 
     /** Publishes the state of the leader on this node. */
-    public void leads(LeaderState state) {
+    public void publishLeader(LeaderState state) {
         published.leader(Optional.of(state));
-        decisions.follow(state);
-        metrics.leader().leads(state);
+        decisions.afterStep(state);
+        metrics.leader().update(state);
     }
 
     /** Publishes that this node has no leader. */
-    public void leadsNoMore() {
+    public void clearLeader() {
         decisions.forget();
         published.leader(Optional.empty());
-        metrics.leader().leadsNoMore();
+        metrics.leader().clear();
     }
 
     /** Records a completed failover to this node. */

@@ -8,7 +8,7 @@ import java.util.Optional;
 /** What the host of a node passes to each of its actor systems, besides the configuration. */
 public final class HostSetup extends Setup {
     /** Reacquires ownership of the data from the database, without waiting for another owner. */
-    public interface Taking {
+    public interface Acquirer {
         /**
          * @throws io.ringfence.persistence.ReplicaTaken when another process owns the data
          * @throws io.ringfence.persistence.StartupException when ownership cannot be acquired now
@@ -18,13 +18,13 @@ public final class HostSetup extends Setup {
 
     private final int groups;
     private final Ownership ownership;
-    private final Taking taking;
+    private final Acquirer acquirer;
 
     /** Takes the number of groups that will be started, and the current ownership. */
-    public HostSetup(int groups, Ownership ownership, Taking taking) {
+    public HostSetup(int groups, Ownership ownership, Acquirer acquirer) {
         this.groups = groups;
         this.ownership = ownership;
-        this.taking = taking;
+        this.acquirer = acquirer;
     }
 
     /** Empty when the application created the actor system itself. */
@@ -41,6 +41,6 @@ public final class HostSetup extends Setup {
     }
 
     Ownership take() throws InterruptedException {
-        return taking.take();
+        return acquirer.take();
     }
 }

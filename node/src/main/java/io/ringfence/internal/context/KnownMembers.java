@@ -23,7 +23,7 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
     }
 
     /** The latest membership in the log; empty while this replica is uninitialized. */
-    public Optional<Members> named() {
+    public Optional<Members> latest() {
         return state().flatMap(
                         s ->
                                 s.founding()
@@ -39,11 +39,11 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
     }
 
     /** The initial voters. Some may have been removed since. */
-    public SortedSet<ReplicaId> founders() {
-        SortedSet<ReplicaId> founders = new TreeSet<>(roster.voters());
+    public SortedSet<ReplicaId> initialVoters() {
+        SortedSet<ReplicaId> initial = new TreeSet<>(roster.voters());
         Optional<Founding> founding = state().flatMap(ReplicaState::founding);
-        if (founding.isPresent()) founders.addAll(founding.get().voters().keySet());
-        return founders;
+        if (founding.isPresent()) initial.addAll(founding.get().voters().keySet());
+        return initial;
     }
 
     /**
@@ -51,7 +51,7 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
      * uninitialized, the initial voters.
      */
     public SortedSet<ReplicaId> voters() {
-        Optional<Members> named = named();
+        Optional<Members> named = latest();
         if (named.isEmpty()) return new TreeSet<>(roster.voters());
         SortedSet<ReplicaId> voters = new TreeSet<>(named.get().voters().keySet());
         voters.addAll(named.get().before().keySet());
@@ -60,7 +60,7 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
 
     /** All voters and learners, and this replica. */
     public SortedSet<ReplicaId> replicas() {
-        SortedSet<ReplicaId> replicas = named().map(Members::all).orElseGet(this::voters);
+        SortedSet<ReplicaId> replicas = latest().map(Members::all).orElseGet(this::voters);
         replicas.add(replica);
         return replicas;
     }
@@ -71,7 +71,7 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
     }
 
     private Optional<String> removal(PublishedState.View view) {
-        return removal(view.state(), view.volatileState()).map(this::removed);
+        return removal(view.state(), view.volatileState()).map(this::removalMessage);
     }
 
     /** The committed entry that removed a replica; empty while it is a member or is joining. */
@@ -87,11 +87,11 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
     }
 
     /** The message that tells the operator of the removal. */
-    public String removed(EntryId by) {
-        String sentence =
+    public String removalMessage(EntryId by) {
+        String template =
                 "%s was removed from the group %s, by entry %s at the latest. To bring it back,"
                         + " start it";
-        return sentence.formatted(replica, roster.group(), by)
+        return template.formatted(replica, roster.group(), by)
                 + " with --join (ringfence.join = on), and add it as a member";
     }
 }

@@ -11,7 +11,7 @@ import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Replication;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.replica.SafetyRules;
 import io.ringfence.protocol.session.DecidingState;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class LeaderDecisions {
 
     private final int version;
     private final int format;
-    private final Optional<StateAhead> given;
+    private final Optional<SpeculativeState> fixedState;
     private final MachineErrors errors;
     private final GroupEffects effects;
     private final boolean hasTimers;
@@ -38,7 +38,7 @@ public final class LeaderDecisions {
     private LeaderDecisions(
             int version,
             int format,
-            Optional<StateAhead> given,
+            Optional<SpeculativeState> fixedState,
             MachineErrors errors,
             GroupEffects effects,
             boolean hasTimers) {
@@ -46,7 +46,7 @@ public final class LeaderDecisions {
         this.hasTimers = hasTimers;
         this.version = version;
         this.format = format;
-        this.given = given;
+        this.fixedState = fixedState;
         this.errors = errors;
     }
 
@@ -55,7 +55,7 @@ public final class LeaderDecisions {
         return new LeaderDecisions(
                 0,
                 0,
-                Optional.of(StateAhead.COMMANDS),
+                Optional.of(SpeculativeState.COMMANDS),
                 new MachineErrors(""),
                 GroupEffects.none(),
                 false);
@@ -71,8 +71,10 @@ public final class LeaderDecisions {
         boolean byState = machine instanceof EventSourcedMachine;
         return new LeaderDecisions(
                 machine.version(),
-                isBuiltIn(machine) ? DataFormat.FIRST : MachineFormats.known(machine),
-                byState ? Optional.empty() : Optional.of(ReadCommands.of(machine.codec(), errors)),
+                isBuiltIn(machine) ? DataFormat.FIRST : MachineFormats.highestSupported(machine),
+                byState
+                        ? Optional.empty()
+                        : Optional.of(CommandDecoder.of(machine.codec(), errors)),
                 errors,
                 effects,
                 machine instanceof EventSourcedMachine<?, ?, ?, ?> m && m.hasTimers());
@@ -120,12 +122,12 @@ public final class LeaderDecisions {
     }
 
     /** Empty if the leader decides on a state, which it gets from the local replica instead. */
-    public Optional<StateAhead> given() {
-        return given;
+    public Optional<SpeculativeState> fixedState() {
+        return fixedState;
     }
 
     /** Called after each step of the leader on this node. */
-    void follow(LeaderState leader) {
+    void afterStep(LeaderState leader) {
         if (!leader.phase().replicates()) {
             forget();
             return;
@@ -138,7 +140,7 @@ public final class LeaderDecisions {
     }
 
     /** Offers a state to the local replica's machine, one at a time. */
-    void offer(EntryId at, StateAhead state) {
+    void offer(EntryId at, SpeculativeState state) {
         if (computed.get() != null || !(state instanceof DecidingState<?> decided)) return;
         computed.set(new Computed(at, decided));
     }
@@ -163,14 +165,14 @@ public final class LeaderDecisions {
      *
      * @param codecs one for each data format
      */
-    private record ReadCommands(List<Codec<?, ?>> codecs, MachineErrors errors)
-            implements StateAhead {
-        static ReadCommands of(Codec<?, ?> codec, MachineErrors errors) {
+    private record CommandDecoder(List<Codec<?, ?>> codecs, MachineErrors errors)
+            implements SpeculativeState {
+        static CommandDecoder of(Codec<?, ?> codec, MachineErrors errors) {
             List<Codec<?, ?>> codecs =
                     IntStream.rangeClosed(DataFormat.FIRST, DataFormat.CURRENT)
                             .<Codec<?, ?>>mapToObj(format -> MachineFormats.in(format, codec))
                             .toList();
-            return new ReadCommands(codecs, errors);
+            return new CommandDecoder(codecs, errors);
         }
 
         @Override
@@ -182,7 +184,7 @@ public final class LeaderDecisions {
                 Object read =
                         codecs.get(Math.min(format, DataFormat.CURRENT))
                                 .decodeCommand(c.payload().toByteArray());
-                return new Decided(command.readAs(read), this);
+                return new Decided(command.attachDecoded(read), this);
             } catch (Throwable e) {
                 errors.logIfUnexpected("decoding a command", e);
                 Content refused = Content.Decided.refused(ExceptionText.unreadable(e), c.session());
@@ -191,7 +193,7 @@ public final class LeaderDecisions {
         }
 
         @Override
-        public StateAhead after(Entry entry) {
+        public SpeculativeState after(Entry entry) {
             return this;
         }
     }

@@ -32,7 +32,7 @@ public final class PublishedState {
     private volatile Optional<EntryId> fence = Optional.empty();
     private volatile Optional<Failover> lastFailover = Optional.empty();
     private volatile Optional<SnapshotFailure> snapshotFailure = Optional.empty();
-    private volatile boolean allEndSessions;
+    private volatile boolean allCanCloseSessions;
     private volatile Runnable onHalt = () -> {};
     private final LaterCommands laterCommands;
     private final List<Runnable> fenceListeners = new CopyOnWriteArrayList<>();
@@ -133,12 +133,12 @@ public final class PublishedState {
     }
 
     /** Whether every replica has been seen on a release that can close sessions. */
-    public boolean allEndSessions() {
-        return allEndSessions;
+    public boolean allCanCloseSessions() {
+        return allCanCloseSessions;
     }
 
-    public void seenThatAllEndSessions() {
-        allEndSessions = true;
+    public void markAllCanCloseSessions() {
+        allCanCloseSessions = true;
     }
 
     /** The last failover to this node. */

@@ -99,7 +99,7 @@ public final class ReplicaStatusMapper {
         return digest.hex().substring(0, Math.min(DIGEST_DIGITS, digest.hex().length()));
     }
 
-    public ReplicaStatus aged(ReplicaStatus s, long ageMillis) {
+    public ReplicaStatus withAge(ReplicaStatus s, long ageMillis) {
         return with(s, s.reachable(), ageMillis);
     }
 

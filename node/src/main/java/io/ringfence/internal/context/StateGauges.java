@@ -31,44 +31,44 @@ public final class StateGauges {
 
     public static void register(MeterFactory meterFactory, Tags tags, PublishedState published) {
         StateGauges gauges = new StateGauges(meterFactory, tags, published);
-        gauges.ofTheLog();
-        gauges.ofMembers();
-        gauges.ofSnapshots();
-        gauges.ofServing();
+        gauges.registerLog();
+        gauges.registerMembers();
+        gauges.registerSnapshots();
+        gauges.registerServing();
     }
 
-    private void ofTheLog() {
-        of("ringfence.term", "The replica's durable term.", v -> v.state().term().value());
-        of(
+    private void registerLog() {
+        gauge("ringfence.term", "The replica's durable term.", v -> v.state().term().value());
+        gauge(
                 "ringfence.last.index",
                 "The index of the last entry of its log.",
                 v -> v.state().log().lastId().index().value());
-        of(
+        gauge(
                 "ringfence.commit.index",
                 "The highest index that the replica knows to be committed.",
                 v -> v.state().commitIndex().max(v.volatileState().commitIndex()).value());
-        of(
+        gauge(
                 "ringfence.applied.index",
                 "The last index that the replica's state machine applied.",
                 v -> v.applied().index().value());
-        of(
+        gauge(
                 "ringfence.log.entries",
                 "Entries that its log holds, in memory.",
                 v -> v.state().log().size());
-        inBytes("ringfence.log.size", "Their size.", v -> v.state().log().sizeBytes());
-        of(
+        bytesGauge("ringfence.log.size", "Their size.", v -> v.state().log().sizeBytes());
+        gauge(
                 "ringfence.quarantined",
                 "1 while it is quarantined for damage.",
                 v -> v.state().recovery().quarantine().isPresent() ? 1 : 0);
     }
 
-    private void ofMembers() {
-        of("ringfence.voters", "Replicas that vote.", v -> members(v, m -> m.voters().size()));
-        of(
+    private void registerMembers() {
+        gauge("ringfence.voters", "Replicas that vote.", v -> members(v, m -> m.voters().size()));
+        gauge(
                 "ringfence.voters.before",
                 "Replicas that voted before the membership change in progress, or 0.",
                 v -> members(v, m -> m.before().size()));
-        of(
+        gauge(
                 "ringfence.learners",
                 "Replicas that receive the log and do not vote.",
                 v -> members(v, m -> m.learners().size()));
@@ -81,16 +81,16 @@ public final class StateGauges {
                 .orElse(0);
     }
 
-    private void ofSnapshots() {
-        of(
+    private void registerSnapshots() {
+        gauge(
                 "ringfence.snapshot.index",
                 "The entry of its newest snapshot.",
                 v -> v.state().snapshot().map(s -> s.index().value()).orElse(0L));
-        of(
+        gauge(
                 "ringfence.snapshot.failing",
                 "1 from a failed snapshot until a later one succeeds.",
                 v -> published.snapshotFailure().isPresent() ? 1 : 0);
-        inBytes(
+        bytesGauge(
                 "ringfence.snapshot.size",
                 "The size of its newest snapshot.",
                 v -> v.state().snapshot().map(Snapshot::bytes).orElse(0L));
@@ -100,11 +100,11 @@ public final class StateGauges {
                         .tags(tags)
                         .description(
                                 "Time since the entry of its newest snapshot, or 0 without one."));
-        inBytes(
+        bytesGauge(
                 "ringfence.resync.stored",
                 "Bytes received of the snapshot in transfer, or 0.",
                 v -> v.volatileState().resync().map(Resync::storedBytes).orElse(0L));
-        inBytes(
+        bytesGauge(
                 "ringfence.resync.size",
                 "The size of that snapshot.",
                 v -> v.volatileState().resync().map(Resync::bytes).orElse(0L));
@@ -118,7 +118,7 @@ public final class StateGauges {
                 .orElse(0.0);
     }
 
-    private void ofServing() {
+    private void registerServing() {
         meterFactory.gauge(
                 "ringfence.epoch",
                 tags,
@@ -169,11 +169,12 @@ public final class StateGauges {
                 () -> current.get().equals(value) ? 1 : 0);
     }
 
-    private void of(String name, String description, ToDoubleFunction<PublishedState.View> value) {
+    private void gauge(
+            String name, String description, ToDoubleFunction<PublishedState.View> value) {
         meterFactory.gauge(name, tags, description, () -> value(value));
     }
 
-    private void inBytes(
+    private void bytesGauge(
             String name, String description, ToDoubleFunction<PublishedState.View> value) {
         meterFactory.gauge(
                 Gauge.builder(name, () -> value(value))

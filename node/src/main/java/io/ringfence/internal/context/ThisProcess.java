@@ -20,11 +20,11 @@ public record ThisProcess(Optional<String> directory, Optional<String> page) {
 
     public static ThisProcess of(Config config) {
         return new ThisProcess(
-                given(config, "ringfence.status.directory"),
-                given(config, "ringfence.status.page"));
+                nonEmpty(config, "ringfence.status.directory"),
+                nonEmpty(config, "ringfence.status.page"));
     }
 
-    private static Optional<String> given(Config config, String path) {
+    private static Optional<String> nonEmpty(Config config, String path) {
         return Optional.of(config.getString(path)).filter(Predicate.not(String::isEmpty));
     }
 

@@ -14,31 +14,31 @@ public final class Ticks<C> {
     private final TimerScheduler<C> timers;
     private final C wake;
     private final Duration tick;
-    private final Duration beat;
-    private boolean calm;
+    private final Duration heartbeat;
+    private boolean idle;
 
     public Ticks(TimerScheduler<C> timers, C wake, GroupContext shared) {
         this.timers = timers;
         this.wake = wake;
         this.tick = shared.settings().tick();
-        this.beat = Duration.ofMillis(shared.settings().leader().heartbeatMillis());
+        this.heartbeat = Duration.ofMillis(shared.settings().leader().heartbeatMillis());
     }
 
     /** Call after each start of the actor, because a restart cancels its timers. */
-    public void begin() {
-        calm = false;
+    public void start() {
+        idle = false;
         timers.startTimerWithFixedDelay(wake, tick);
     }
 
     /** Call after each tick, to adjust the interval. */
-    public void passed(boolean nothingInFlight) {
-        if (calm == nothingInFlight) return;
-        calm = nothingInFlight;
-        timers.startTimerWithFixedDelay(wake, calm ? beat : tick);
+    public void afterTick(boolean nothingInFlight) {
+        if (idle == nothingInFlight) return;
+        idle = nothingInFlight;
+        timers.startTimerWithFixedDelay(wake, idle ? heartbeat : tick);
     }
 
     /** Whether the time known to the rules is at least one tick old. */
-    public boolean isOld(long thenMillis, long nowMillis) {
+    public boolean isStale(long thenMillis, long nowMillis) {
         return nowMillis - thenMillis >= tick.toMillis();
     }
 }

@@ -29,7 +29,7 @@ public interface Timers {
 
     /** The system's clocks and random numbers. The monotonic clock starts at zero. */
     static Timers system() {
-        return new OfTheSystem();
+        return new SystemTimers();
     }
 
     /** These timers with the wall clock shifted forwards, or backwards if negative. */
@@ -37,25 +37,25 @@ public interface Timers {
         return by.isZero() ? this : new Shifted(this, by.toMillis());
     }
 
-    record Shifted(Timers right, long aheadMillis) implements Timers {
+    record Shifted(Timers delegate, long aheadMillis) implements Timers {
         @Override
         public Local.Tick tick() {
-            Local.Tick tick = right.tick();
+            Local.Tick tick = delegate.tick();
             long wallMillis = tick.wallMillis() + aheadMillis;
             return new Local.Tick(tick.nowMillis(), wallMillis, tick.chance());
         }
 
         @Override
         public long nowMillis() {
-            return right.nowMillis();
+            return delegate.nowMillis();
         }
     }
 
-    final class OfTheSystem implements Timers {
+    final class SystemTimers implements Timers {
         private final SecureRandom random = new SecureRandom();
         private final long origin = System.nanoTime();
 
-        private OfTheSystem() {}
+        private SystemTimers() {}
 
         @Override
         public Local.Tick tick() {

@@ -41,7 +41,7 @@ public final class TypeProblems {
     }
 
     /** Why a new group cannot start with this state machine; empty if it can. */
-    public static Optional<String> refusal(String group, StateMachine<?, ?, ?> machine) {
+    public static Optional<String> rejectionReason(String group, StateMachine<?, ?, ?> machine) {
         List<String> problems = of(machine);
         if (problems.isEmpty()) return Optional.empty();
         return Optional.of(
@@ -63,13 +63,13 @@ public final class TypeProblems {
             Config config,
             Function<String, ReplicaState> stored) {
         if (mayHavePeers(config)) return;
-        Optional<String> refusal =
+        Optional<String> reason =
                 groups.stream()
                         .filter(group -> group.voters().size() == 1)
-                        .flatMap(group -> refusal(group.name(), group.machine()).stream())
+                        .flatMap(group -> rejectionReason(group.name(), group.machine()).stream())
                         .findFirst();
-        if (refusal.isPresent() && groups.stream().allMatch(g -> isEmpty(g.name(), stored))) {
-            throw new IllegalArgumentException(refusal.get());
+        if (reason.isPresent() && groups.stream().allMatch(g -> isEmpty(g.name(), stored))) {
+            throw new IllegalArgumentException(reason.get());
         }
     }
 

@@ -20,7 +20,7 @@ public final class LeaderTaskRunner implements Registration {
     private final String name;
     private final LeaderTask task;
     private final PublishedState published;
-    private final Runnable listener = this::follow;
+    private final Runnable listener = this::onFenceChanged;
 
     // Guarded by this.
     private Epoch wanted;
@@ -58,11 +58,11 @@ public final class LeaderTaskRunner implements Registration {
         LeaderTaskRunner runner =
                 new LeaderTaskRunner(name, Objects.requireNonNull(task, "task"), published);
         published.fenceListeners().add(runner.listener);
-        runner.follow();
+        runner.onFenceChanged();
         return runner;
     }
 
-    private synchronized void follow() {
+    private synchronized void onFenceChanged() {
         Optional<EntryId> fence = closed ? Optional.empty() : published.fence();
         if (fence.equals(Optional.ofNullable(wanted).map(Epoch::token))) return;
         if (wanted != null) wanted.active = false;
@@ -104,7 +104,7 @@ public final class LeaderTaskRunner implements Registration {
     private void run(Epoch epoch) throws InterruptedException {
         int failures = 0;
         while (epoch.isActive()) {
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             try {
                 task.run(epoch);
                 return;
@@ -113,7 +113,10 @@ public final class LeaderTaskRunner implements Registration {
                     LOG.debug("the task {} ended with epoch {}", name, epoch.epoch(), e);
                     return;
                 }
-                failures = System.nanoTime() - begun > Backoff.LONGEST.toNanos() ? 1 : failures + 1;
+                failures =
+                        System.nanoTime() - startNanos > Backoff.LONGEST.toNanos()
+                                ? 1
+                                : failures + 1;
                 LOG.warn(
                         "the task {} failed, and runs again in {} ms",
                         name,
@@ -130,6 +133,6 @@ public final class LeaderTaskRunner implements Registration {
     public synchronized void close() {
         closed = true;
         published.fenceListeners().remove(listener);
-        follow();
+        onFenceChanged();
     }
 }

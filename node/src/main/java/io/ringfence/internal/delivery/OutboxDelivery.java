@@ -36,7 +36,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxDelivery.class);
     private static final int BATCH_EVENTS_MAX = 4_096;
     private static final long BATCH_BYTES_MAX = 4 << 20;
-    private static final Duration WITHIN = Duration.ofSeconds(10);
+    private static final Duration ACKNOWLEDGE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Handler calls that return no command share one acknowledgement, for at most this long. */
     private static final long UNACKNOWLEDGED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -107,12 +107,12 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
 
     private void deliver(Outbox.Each<E, C> target, List<OutboxEvent> batch, Leadership leadership)
             throws InterruptedException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         EventId handled = acknowledged;
         for (OutboxEvent next : batch) {
             boolean overdue =
                     handled.isAfter(acknowledged)
-                            && System.nanoTime() - begun > UNACKNOWLEDGED_NANOS;
+                            && System.nanoTime() - startNanos > UNACKNOWLEDGED_NANOS;
             if (overdue || !leadership.isActive() || !effects.contains(outbox.name(), next.id())) {
                 break;
             }
@@ -176,7 +176,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private Outcome<Payload> send(Payload request) throws InterruptedException {
         try {
             return requester
-                    .order(ClientRequest.Kind.ACKNOWLEDGE, request, WITHIN)
+                    .requestRaw(ClientRequest.Kind.ACKNOWLEDGE, request, ACKNOWLEDGE_TIMEOUT)
                     .toCompletableFuture()
                     .get();
         } catch (ExecutionException e) {

@@ -48,25 +48,25 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
 
     private record Steady(ReplicaId replica) implements Command {}
 
-    private record Look() implements Command {}
+    private record Check() implements Command {}
 
     /** Long enough for a transfer to complete, and for this node to learn of it. */
-    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
     /** The interval while transfers make no progress, for example to a recovering replica. */
-    private static final Duration LATER = Duration.ofSeconds(5);
+    private static final Duration SLOW_CHECK_INTERVAL = Duration.ofSeconds(5);
 
     /** Each pause of a node costs an election for each of its leaders, and pauses recur. */
     private static final Duration STEADY = Duration.ofSeconds(10);
 
-    private static final int LOOKS_MAX = 200;
+    private static final int FAST_CHECKS_MAX = 200;
 
     private final TimerScheduler<Command> timers;
     private final Duration steady;
     private final SortedMap<String, Started> groups = new TreeMap<>();
     private final Set<ReplicaId> unsteady = new TreeSet<>();
-    private String last = "";
-    private int looks;
+    private String lastMoved = "";
+    private int checks;
 
     public static Behavior<Command> create() {
         return create(STEADY);
@@ -89,7 +89,7 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         context.setLoggerName(BalanceActor.class);
         this.timers = timers;
         this.steady = steady;
-        GroupNodes.tellChanges(context, new Changed());
+        GroupNodes.subscribeToChanges(context, new Changed());
         // This adapter is registered later, so it overrides the one above for its event type.
         context.messageAdapter(ReachableMember.class, event -> new Resumed(event.member()));
     }
@@ -98,16 +98,16 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Started.class, this::onStarted)
-                .onMessage(Changed.class, m -> begin())
+                .onMessage(Changed.class, m -> startChecking())
                 .onMessage(Resumed.class, this::onResumed)
                 .onMessage(Steady.class, this::onSteady)
-                .onMessage(Look.class, m -> onCheck())
+                .onMessage(Check.class, m -> onCheck())
                 .build();
     }
 
     private Behavior<Command> onStarted(Started m) {
         groups.put(m.shared().group(), m);
-        return begin();
+        return startChecking();
     }
 
     private Behavior<Command> onResumed(Resumed m) {
@@ -120,26 +120,29 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
 
     private Behavior<Command> onSteady(Steady m) {
         unsteady.remove(m.replica());
-        return begin();
+        return startChecking();
     }
 
-    private Behavior<Command> begin() {
-        looks = 0;
-        if (groups.size() > 1) timers.startSingleTimer(new Look(), LOOK);
+    private Behavior<Command> startChecking() {
+        checks = 0;
+        if (groups.size() > 1) timers.startSingleTimer(new Check(), CHECK_INTERVAL);
         return this;
     }
 
     private Behavior<Command> onCheck() {
-        looks++;
+        checks++;
         SortedMap<String, ReplicaId> leaders = new TreeMap<>();
         groups.forEach((name, group) -> leader(group).ifPresent(at -> leaders.put(name, at)));
         boolean allLead = leaders.size() == groups.size();
         GroupContext any = groups.get(groups.firstKey()).shared();
         Set<ReplicaId> nodes = targets(any);
-        if (allLead) Balance.next(any.replica(), leaders, nodes, last).ifPresent(this::give);
+        if (allLead)
+            { Balance.next(any.replica(), leaders, nodes, lastMoved).ifPresent(this::transfer); }
         // While another node has the most leaders, this node may be the next to transfer one.
         boolean settled = allLead && Balance.isEven(leaders, nodes);
-        if (!settled) timers.startSingleTimer(new Look(), looks < LOOKS_MAX ? LOOK : LATER);
+        if (!settled)
+            { timers.startSingleTimer(
+                    new Check(), checks < FAST_CHECKS_MAX ? CHECK_INTERVAL : SLOW_CHECK_INTERVAL); }
         return this;
     }
 
@@ -159,8 +162,8 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         return published.replica().flatMap(v -> v.volatileState().leader()).map(LeaderId::replica);
     }
 
-    private void give(Balance.Move move) {
-        last = move.group();
+    private void transfer(Balance.Move move) {
+        lastMoved = move.group();
         getContext()
                 .getLog()
                 .debug("transferring leadership of group {} to {}", move.group(), move.to());

@@ -11,33 +11,33 @@ import java.util.TreeSet;
  * flight. A request that arrived later would have an unknown outcome.
  */
 final class Drain {
-    private final Set<ReplicaId> unheard = new TreeSet<>();
-    private boolean begun;
+    private final Set<ReplicaId> unconfirmed = new TreeSet<>();
+    private boolean started;
 
-    void begin(GroupNodes groupNodes) {
-        begun = true;
-        unheard.addAll(groupNodes.reachable());
+    void start(GroupNodes groupNodes) {
+        started = true;
+        unconfirmed.addAll(groupNodes.reachable());
     }
 
-    boolean begun() {
-        return begun;
+    boolean started() {
+        return started;
     }
 
     /** Stops waiting for nodes that have left or are unreachable. */
-    void changed(GroupNodes groupNodes) {
-        unheard.retainAll(groupNodes.reachable());
+    void onMembershipChanged(GroupNodes groupNodes) {
+        unconfirmed.retainAll(groupNodes.reachable());
     }
 
-    void nothingFollowsFrom(ReplicaId replica) {
-        unheard.remove(replica);
+    void confirmedBy(ReplicaId replica) {
+        unconfirmed.remove(replica);
     }
 
     /** Whether some routers have not confirmed yet. */
-    boolean waits() {
-        return !unheard.isEmpty();
+    boolean awaitsRouters() {
+        return !unconfirmed.isEmpty();
     }
 
-    boolean isOver(Requests requests) {
-        return begun && unheard.isEmpty() && requests.isEmpty();
+    boolean isComplete(Requests requests) {
+        return started && unconfirmed.isEmpty() && requests.isEmpty();
     }
 }

@@ -28,7 +28,7 @@ final class FailoverTimeline {
     }
 
     /** For a leader that starts now. */
-    static FailoverTimeline begins(GroupContext shared, Optional<Loss> loss) {
+    static FailoverTimeline startingNow(GroupContext shared, Optional<Loss> loss) {
         return new FailoverTimeline(loss, shared.timers().nowMillis());
     }
 
@@ -36,14 +36,14 @@ final class FailoverTimeline {
     void entered(LeaderPhase phase, long nowMillis) {
         switch (phase) {
             case WAITING, PROBING -> at.keySet().removeIf(p -> p.compareTo(Phase.STARTED) > 0);
-            case CAMPAIGNING -> over(Phase.PROBED, nowMillis);
-            case FOUNDING, RECOVERING -> over(Phase.GRANTED, nowMillis);
-            case FENCING -> over(Phase.RECOVERED, nowMillis);
-            case SERVING -> over(Phase.FENCED, nowMillis);
+            case CAMPAIGNING -> completeUpTo(Phase.PROBED, nowMillis);
+            case FOUNDING, RECOVERING -> completeUpTo(Phase.GRANTED, nowMillis);
+            case FENCING -> completeUpTo(Phase.RECOVERED, nowMillis);
+            case SERVING -> completeUpTo(Phase.FENCED, nowMillis);
         }
     }
 
-    private void over(Phase phase, long nowMillis) {
+    private void completeUpTo(Phase phase, long nowMillis) {
         for (Phase each : Phase.values()) {
             boolean later = each.compareTo(phase) > 0;
             if (each.compareTo(Phase.STARTED) > 0 && !later) at.putIfAbsent(each, nowMillis);
@@ -51,7 +51,7 @@ final class FailoverTimeline {
     }
 
     /** Called when the leader serves. After a failover, publishes and logs the timeline. */
-    void note(LeaderState leader, GroupContext shared) {
+    void publish(LeaderState leader, GroupContext shared) {
         Optional<Failover> failover = after(leader.term().value(), shared.timers().nowMillis());
         if (failover.isEmpty()) return;
         Failover last = failover.get();

@@ -19,10 +19,10 @@ final class HeapLimit {
     /** G1 needs the remaining tenth to collect at all. */
     private static final double FULL = 0.9;
 
-    private static final long HOLDS_MILLIS = 1_000;
+    private static final long PAUSE_MILLIS = 1_000;
 
     /** The writes between two pauses may take the heap size divided by this. */
-    private static final long PARTS = 1_000;
+    private static final long HEAP_DIVISOR = 1_000;
 
     /** The approximate memory overhead of an entry, excluding its command. */
     private static final long ENTRY_BYTES = 256;
@@ -30,9 +30,9 @@ final class HeapLimit {
     private static final long LOGGED_EVERY_MILLIS = 60_000;
     private static final long MIB = 1 << 20;
     private static final Logger LOG = LoggerFactory.getLogger(HeapLimit.class);
-    private static final Outcome<Payload> REFUSED =
-            new Outcome.Rejected<>(new Rejection.Overloaded(HOLDS_MILLIS));
-    private static final HeapLimit OF_THIS_JVM = observed();
+    private static final Outcome<Payload> REJECTED =
+            new Outcome.Rejected<>(new Rejection.Overloaded(PAUSE_MILLIS));
+    private static final HeapLimit INSTANCE = createAndSubscribe();
 
     private final long maxBytes;
     private final LongSupplier millis;
@@ -49,10 +49,10 @@ final class HeapLimit {
     }
 
     static HeapLimit ofThisJvm() {
-        return OF_THIS_JVM;
+        return INSTANCE;
     }
 
-    private static HeapLimit observed() {
+    private static HeapLimit createAndSubscribe() {
         Heap heap = Heap.ofThisJvm();
         HeapLimit heapLimit = new HeapLimit(heap.maxBytes(), () -> System.nanoTime() / 1_000_000);
         heap.onCollected(heapLimit::collected);
@@ -76,7 +76,7 @@ final class HeapLimit {
     }
 
     /** Only writes are limited: reads need memory only briefly, and snapshots free memory. */
-    boolean refuses(LeaderMessage request) {
+    boolean rejects(LeaderMessage request) {
         if (!full) return false;
         if (request instanceof LeaderMessage.Submit write) return !accepts(write.command().size());
         return request instanceof LeaderMessage.OpenSession && !accepts(0);
@@ -93,11 +93,11 @@ final class HeapLimit {
     }
 
     private void pause(long now) {
-        pausedUntil = now + HOLDS_MILLIS;
-        allowedBytes = maxBytes / PARTS;
+        pausedUntil = now + PAUSE_MILLIS;
+        allowedBytes = maxBytes / HEAP_DIVISOR;
     }
 
-    static Outcome<Payload> refused() {
-        return REFUSED;
+    static Outcome<Payload> rejected() {
+        return REJECTED;
     }
 }

@@ -23,7 +23,7 @@ import io.ringfence.internal.message.LeaderMessage.Answered;
 import io.ringfence.internal.message.LeaderMessage.Batch;
 import io.ringfence.internal.message.LeaderMessage.ChangeMembers;
 import io.ringfence.internal.message.LeaderMessage.Confirm;
-import io.ringfence.internal.message.LeaderMessage.DrainEnds;
+import io.ringfence.internal.message.LeaderMessage.DrainTimeout;
 import io.ringfence.internal.message.LeaderMessage.FlushPending;
 import io.ringfence.internal.message.LeaderMessage.LocalReplicaFailed;
 import io.ringfence.internal.message.LeaderMessage.Membership;
@@ -74,9 +74,9 @@ import org.slf4j.helpers.NOPLogger;
  */
 public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     /** The delay before the serving state is announced for the second time. */
-    private static final long RETELL_MILLIS = 1_000;
+    private static final long FIRST_REANNOUNCE_MILLIS = 1_000;
 
-    private static final long RETELL_AGAIN_MILLIS = 2_000;
+    private static final long REANNOUNCE_MILLIS = 2_000;
 
     private static final String HANDS_OVER = "the leader hands over";
     private static final Failure LOCAL_REPLICA_LOST =
@@ -95,18 +95,18 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private final TimerScheduler<LeaderMessage> timers;
     private final LeaderRules rules;
     private final Requests requests;
-    private final AnswerBatches answers = new AnswerBatches();
+    private final ResponseBatches responses = new ResponseBatches();
 
     private LeaderState state;
     private final Successor successor;
-    private boolean ends;
-    private boolean makesRoom;
+    private boolean stopRequested;
+    private boolean steppingDown;
     private final ActorRef<ClusterEvent.CurrentClusterState> membership;
     private GroupNodes groupNodes;
     // The last epoch that a quorum granted to this leader. Announcements carry no other term.
     private Term epoch = Term.ZERO;
-    private long toldAtMillis;
-    private long retellMillis = RETELL_MILLIS;
+    private long announcedAtMillis;
+    private long reannounceMillis = FIRST_REANNOUNCE_MILLIS;
     private final FailoverTimeline timeline;
     private final Drain drain = new Drain();
     private final LeaderTicks ticks;
@@ -118,7 +118,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
             Siblings siblings,
             FailoverTimeline timeline,
             Optional<LeaderId> resigned) {
-        Behavior<LeaderMessage> begun =
+        Behavior<LeaderMessage> behavior =
                 Behaviors.setup(
                         self ->
                                 Behaviors.withTimers(
@@ -126,7 +126,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                                                 new LeaderActor(
                                                         self, timers, shared, siblings, timeline,
                                                         resigned)));
-        return Behaviors.setup(leader -> LeaderSupervisor.of(begun, siblings.group()));
+        return Behaviors.setup(leader -> LeaderSupervisor.of(behavior, siblings.group()));
     }
 
     private LeaderActor(
@@ -143,15 +143,18 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         this.localReplica = siblings.replica();
         this.group = siblings.group();
         this.manager = siblings.manager();
-        this.requests = Requests.of(shared, answers);
+        this.requests = Requests.of(shared, responses);
         this.timers = timers;
         this.groupNodes = GroupNodes.of(context.getSystem(), shared);
         LeaderState blank =
                 LeaderState.blank(shared.roster(), shared.replica(), shared.settings().leader());
-        LeaderState told = rules.on(blank, present()).state();
+        LeaderState input = rules.on(blank, replicasPresent()).state();
         this.state =
-                resigned.map(by -> rules.on(told, new MembershipMessage.LeaderResigned(by)).state())
-                        .orElse(told);
+                resigned.map(
+                                by ->
+                                        rules.on(input, new MembershipMessage.LeaderResigned(by))
+                                                .state())
+                        .orElse(input);
         this.successor = new Successor(state);
         this.membership =
                 context.messageAdapter(ClusterEvent.CurrentClusterState.class, Membership::new);
@@ -159,7 +162,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         this.ticks = new LeaderTicks(timers, shared);
         context.getSelf().tell(new Wake());
         context.watch(localReplica);
-        GroupNodes.tellChanges(context, new MembershipChanged());
+        GroupNodes.subscribeToChanges(context, new MembershipChanged());
     }
 
     @Override
@@ -188,10 +191,10 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                 .onMessage(Stop.class, m -> onStop())
                 .onMessage(Move.class, this::onMove)
                 .onMessage(NothingFollows.class, this::onNothingFollows)
-                .onMessage(DrainEnds.class, m -> stopped())
+                .onMessage(DrainTimeout.class, m -> stop())
                 .onSignal(Terminated.class, m -> onLocalReplicaFailed(LOCAL_REPLICA_LOST))
-                .onSignal(PreRestart.class, m -> onEnd("the leader failed and starts again"))
-                .onSignal(PostStop.class, m -> onEnd("the leader stopped"))
+                .onSignal(PreRestart.class, m -> cleanUp("the leader failed and starts again"))
+                .onSignal(PostStop.class, m -> cleanUp("the leader stopped"))
                 .build();
     }
 
@@ -200,24 +203,24 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     /** Decides on messages that arrived together, so their entries are replicated together. */
-    private Behavior<LeaderMessage> decide(List<Message> told) {
+    private Behavior<LeaderMessage> decide(List<Message> input) {
         // A leader that steps down only rejects requests still in flight, and never campaigns.
-        if (makesRoom) return drained();
-        shared.published().candidates().end(state, told.get(0)).ifPresent(this::perform);
-        if (ends) return drained();
-        List<Message> messages = ticks.inTime(state, told);
+        if (steppingDown) return flushOrStop();
+        shared.published().candidates().end(state, input.get(0)).ifPresent(this::perform);
+        if (stopRequested) return flushOrStop();
+        List<Message> messages = ticks.withTickIfStale(state, input);
         LeaderDecision decision = rules.on(state, messages);
         RuleLog.decided(logger(), state.id(), messages, decision);
-        boolean another = decision.state().phase() != state.phase();
+        boolean phaseChanged = decision.state().phase() != state.phase();
         state = decision.state();
-        successor.learn(state);
-        if (another) timeline.entered(state.phase(), shared.timers().nowMillis());
+        successor.update(state);
+        if (phaseChanged) timeline.entered(state.phase(), shared.timers().nowMillis());
         if (state.phase().replicates()) epoch = state.term();
-        shared.leads(state);
+        shared.publishLeader(state);
         decision.actions().forEach(this::perform);
-        if (makesRoom && !drain.begun()) drain();
-        ticks.follow(state, drain.begun());
-        return drained();
+        if (steppingDown && !drain.started()) drain();
+        ticks.afterStep(state, drain.started());
+        return flushOrStop();
     }
 
     private void perform(LeaderAction action) {
@@ -229,11 +232,11 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
             requests.accept(a.request(), a.entry());
         } else if (action instanceof LeaderAction.Reject a) {
             requests.reject(a.request(), a.rejection());
-        } else if (action instanceof LeaderAction.AnswerRead a) {
+        } else if (action instanceof LeaderAction.AllowRead a) {
             answerRead(a);
-        } else if (action instanceof LeaderAction.AnswerMembers a) {
+        } else if (action instanceof LeaderAction.RespondMembers a) {
             requests.settleMembers(a.request(), MembersFormat.done(a.members(), a.at()));
-        } else if (action instanceof LeaderAction.Doubt a) {
+        } else if (action instanceof LeaderAction.RespondUnknown a) {
             requests.settleMembers(a.request(), new Outcome.Unknown<>(a.reason()));
         } else if (action instanceof LeaderAction.Abandon a) {
             requests.abandon(a.unsentFrom(), a.reason());
@@ -241,13 +244,13 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
             handOver(a.reason());
         } else if (action instanceof LeaderAction.End a) {
             logger().info("{} ends: {}", state.id(), a.reason());
-            ends = true;
+            stopRequested = true;
         } else if (action instanceof LeaderAction.TakeState a) {
             int bytesMax = shared.settings().leader().commandBytesMax();
             localReplica.tell(
                     new ReplicaMessage.HandOverState(a.fence(), bytesMax, getContext().getSelf()));
         } else if (action instanceof LeaderAction.Report a) {
-            logger().warn("{}: {}", state.id(), a.sentence());
+            logger().warn("{}: {}", state.id(), a.message());
         } else {
             throw new AssertionError("no way to do " + action);
         }
@@ -263,11 +266,11 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         else groupNodes.node(to).ifPresent(node -> node.replica().tell(envelope));
     }
 
-    private void answerRead(LeaderAction.AnswerRead a) {
-        if (requests.tellMembers(a.request(), state)) return;
+    private void answerRead(LeaderAction.AllowRead a) {
+        if (requests.completeMembersRead(a.request(), state)) return;
         if (requests.confirmed(a.request(), new EntryId(epoch, a.at()))) return;
         long clockMillis = LeaderRules.timeMillis(state);
-        requests.toRun(a, clockMillis, getContext().getSelf().narrow())
+        requests.queryToRun(a, clockMillis, getContext().getSelf().narrow())
                 .ifPresent(localReplica::tell);
     }
 
@@ -277,32 +280,33 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         if (serving instanceof ServingState.Serving s) {
             localReplica.tell(new ReplicaMessage.ReportResults(s.epoch(), getContext().getSelf()));
         }
-        tellServing(serving);
+        announce(serving);
         shared.published().fence().ifPresent(requests::served);
         shared.published()
                 .fence()
                 .ifPresent(fence -> manager.tell(new LeadershipTransferMessage.Serves(fence)));
-        if (serving instanceof ServingState.Serving) timeline.note(state, shared);
+        if (serving instanceof ServingState.Serving) timeline.publish(state, shared);
     }
 
     /** A draining leader announces that it is not serving, so routers stop sending to it. */
-    private void tellServing(ServingState serving) {
-        toldAtMillis = state.clock().nowMillis();
-        retellMillis = RETELL_MILLIS;
+    private void announce(ServingState serving) {
+        announcedAtMillis = state.clock().nowMillis();
+        reannounceMillis = FIRST_REANNOUNCE_MILLIS;
         ActorRef<LeaderMessage> self = getContext().getSelf();
-        ServingState now = drain.begun() ? new ServingState.NotServing(HANDS_OVER) : serving;
-        RouterMessage.ServingChanged told =
-                new RouterMessage.ServingChanged(epoch, now.elsewhere(), self, drain.waits());
-        groupNodes.all().forEach(node -> node.router().tell(told));
+        ServingState now = drain.started() ? new ServingState.NotServing(HANDS_OVER) : serving;
+        RouterMessage.ServingChanged input =
+                new RouterMessage.ServingChanged(
+                        epoch, now.elsewhere(), self, drain.awaitsRouters());
+        groupNodes.all().forEach(node -> node.router().tell(input));
     }
 
     /** Steps down because the local replica is unhealthy. The best successor starts at once. */
     private void handOver(String reason) {
         logger().warn("{} hands over: {}", state.id(), reason);
-        manager.tell(new LeadershipTransferMessage.Unfit());
-        if (successor.chooseBest(groupNodes)) successor.tell(state.id(), groupNodes);
-        makesRoom = !epoch.equals(Term.ZERO);
-        ends = !makesRoom;
+        manager.tell(new LeadershipTransferMessage.ReplicaUnhealthy());
+        if (successor.chooseBest(groupNodes)) successor.sendTakeOver(state.id(), groupNodes);
+        steppingDown = !epoch.equals(Term.ZERO);
+        stopRequested = !steppingDown;
         shared.members().removal().map(GroupActorMessage.Removed::new).ifPresent(group::tell);
     }
 
@@ -311,8 +315,9 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private Behavior<LeaderMessage> onBatch(Batch m) {
-        Optional<Requests.Asker> first = Requests.Asker.of(m.requests().get(0));
-        if (m.takesAnswers()) first.map(Requests.Asker::replyTo).ifPresent(answers::together);
+        Optional<Requests.Caller> first = Requests.Caller.of(m.requests().get(0));
+        if (m.acceptsBatchedResponses())
+            { first.map(Requests.Caller::replyTo).ifPresent(responses::enableBatching); }
         return take(m.requests());
     }
 
@@ -320,40 +325,41 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private Behavior<LeaderMessage> take(List<LeaderMessage> all) {
         List<Message> messages = new ArrayList<>(all.size());
         for (LeaderMessage request : all) {
-            Optional<Requests.Asker> asker = Requests.Asker.of(request);
-            if (asker.isEmpty()) getContext().getSelf().tell(request);
-            else if (drain.begun()) refuse(asker.get());
-            else if (heapLimit.refuses(request)) answers.add(asker.get(), HeapLimit.refused());
-            else messages.add(requests.numbered(request, asker.get(), shared));
+            Optional<Requests.Caller> caller = Requests.Caller.of(request);
+            if (caller.isEmpty()) getContext().getSelf().tell(request);
+            else if (drain.started()) rejectNotServing(caller.get());
+            else if (heapLimit.rejects(request)) responses.add(caller.get(), HeapLimit.rejected());
+            else messages.add(requests.register(request, caller.get(), shared));
         }
-        return messages.isEmpty() ? drained() : decide(messages);
+        return messages.isEmpty() ? flushOrStop() : decide(messages);
     }
 
     /** The response is sent when the new epoch is published as {@code Serving}. */
     private Behavior<LeaderMessage> onPromote(Promote m) {
-        Requests.Asker asker = new Requests.Asker(m.id(), m.replyTo());
-        if (drain.begun() || shared.published().fence().isEmpty()) return refuse(asker);
-        requests.promotion(asker);
+        Requests.Caller caller = new Requests.Caller(m.id(), m.replyTo());
+        if (drain.started() || shared.published().fence().isEmpty())
+            { return rejectNotServing(caller); }
+        requests.promotion(caller);
         decide(new Local.Promote());
         return onWake();
     }
 
     private Behavior<LeaderMessage> onStepDown(StepDown m) {
-        Requests.Asker asker = new Requests.Asker(m.id(), m.replyTo());
+        Requests.Caller caller = new Requests.Caller(m.id(), m.replyTo());
         Optional<EntryId> fence = shared.published().fence();
-        if (drain.begun() || fence.isEmpty()) return refuse(asker);
+        if (drain.started() || fence.isEmpty()) return rejectNotServing(caller);
         if (!successor.chooseBest(groupNodes)) {
             String why = NoSuccessor.reason(state, shared, groupNodes);
-            answers.add(asker, new Outcome.Rejected<>(new Rejection.Failed(why)));
-            return drained();
+            responses.add(caller, new Outcome.Rejected<>(new Rejection.Failed(why)));
+            return flushOrStop();
         }
-        answers.add(asker, new Outcome.Done<>(Payload.EMPTY, fence.get()));
+        responses.add(caller, new Outcome.Done<>(Payload.EMPTY, fence.get()));
         drain();
-        return drained();
+        return flushOrStop();
     }
 
     private Behavior<LeaderMessage> onMove(Move m) {
-        if (drain.begun()) return this;
+        if (drain.started()) return this;
         if (!state.phase().replicates()) return m.to().isPresent() ? this : Behaviors.stopped();
         boolean moves =
                 m.to().isPresent()
@@ -361,62 +367,62 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                         : successor.chooseBest(groupNodes);
         if (moves) {
             drain();
-            return drained();
+            return flushOrStop();
         }
         // The node that wants to lead repeats its request.
         if (m.to().isPresent()) return this;
         String why = NoSuccessor.reason(state, shared, groupNodes);
-        manager.tell(new LeadershipTransferMessage.Stays(why));
+        manager.tell(new LeadershipTransferMessage.NoSuccessorFound(why));
         return this;
     }
 
-    private Behavior<LeaderMessage> refuse(Requests.Asker asker) {
-        String reason = drain.begun() ? HANDS_OVER : ServingText.of(state.serving());
-        answers.add(asker, new Outcome.Rejected<>(new Rejection.NotServing(reason)));
-        return drained();
+    private Behavior<LeaderMessage> rejectNotServing(Requests.Caller caller) {
+        String reason = drain.started() ? HANDS_OVER : ServingText.of(state.serving());
+        responses.add(caller, new Outcome.Rejected<>(new Rejection.NotServing(reason)));
+        return flushOrStop();
     }
 
     private Behavior<LeaderMessage> onResults(Results m) {
         m.results().forEach(requests::applied);
-        return drained();
+        return flushOrStop();
     }
 
     private Behavior<LeaderMessage> onQueryAnswered(QueryAnswered m) {
-        requests.answered(m.request(), m.outcome());
-        return drained();
+        requests.queryCompleted(m.request(), m.outcome());
+        return flushOrStop();
     }
 
     private Behavior<LeaderMessage> onWake() {
         Behavior<LeaderMessage> next = decide(shared.timers().tick());
-        ticks.passed(requests.isEmpty() && !drain.begun() && rules.isCalm(state));
+        ticks.afterTick(requests.isEmpty() && !drain.started() && rules.isIdle(state));
         // The announcement may have been lost, or have arrived before the node's router started.
-        if (state.clock().nowMillis() - toldAtMillis >= retellMillis) {
-            tellServing(state.serving());
-            retellMillis = RETELL_AGAIN_MILLIS;
+        if (state.clock().nowMillis() - announcedAtMillis >= reannounceMillis) {
+            announce(state.serving());
+            reannounceMillis = REANNOUNCE_MILLIS;
         }
         return next;
     }
 
     private Behavior<LeaderMessage> onMembershipChanged() {
-        GroupNodes.ask(getContext().getSystem(), membership);
+        GroupNodes.requestClusterState(getContext().getSystem(), membership);
         return this;
     }
 
     private Behavior<LeaderMessage> onMembership(Membership m) {
         groupNodes = GroupNodes.of(m.state(), getContext().getSystem(), shared);
-        answers.forgetTakers();
-        drain.changed(groupNodes);
-        tellServing(state.serving());
-        return decide(present());
+        responses.resetBatching();
+        drain.onMembershipChanged(groupNodes);
+        announce(state.serving());
+        return decide(replicasPresent());
     }
 
-    private Message present() {
+    private Message replicasPresent() {
         return new MembershipMessage.ReplicasPresent(groupNodes.replicas());
     }
 
     private Behavior<LeaderMessage> onStop() {
-        if (!drain.begun()) drain();
-        return drained();
+        if (!drain.started()) drain();
+        return flushOrStop();
     }
 
     private void drain() {
@@ -425,42 +431,42 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                         state.id(),
                         shared.group(),
                         successor.chosen().map(next -> ", and " + next + " takes over").orElse(""));
-        drain.begin(groupNodes);
-        tellServing(state.serving());
+        drain.start(groupNodes);
+        announce(state.serving());
         decide(new Local.EndLease());
-        timers.startSingleTimer(new DrainEnds(), shared.settings().drain());
+        timers.startSingleTimer(new DrainTimeout(), shared.settings().drain());
     }
 
     /** After a permanent failure no accepted request can complete. GroupActor logs the cause. */
     private Behavior<LeaderMessage> onLocalReplicaFailed(Failure failure) {
         decide(new Local.LocalReplicaFailed(failure));
         if (failure instanceof Failure.Permanent f) requests.abandonAll(f.cause());
-        return drained();
+        return flushOrStop();
     }
 
     private Behavior<LeaderMessage> onNothingFollows(NothingFollows m) {
-        drain.nothingFollowsFrom(m.replica());
-        return drained();
+        drain.confirmedBy(m.replica());
+        return flushOrStop();
     }
 
     /** Called after each message: flushes the responses, and stops if the drain is complete. */
-    private Behavior<LeaderMessage> drained() {
-        answers.send();
-        if (ends) return stopped();
-        return drain.isOver(requests) && !successor.isAwaited(state) ? stopped() : this;
+    private Behavior<LeaderMessage> flushOrStop() {
+        responses.send();
+        if (stopRequested) return stop();
+        return drain.isComplete(requests) && !successor.isBehind(state) ? stop() : this;
     }
 
-    private Behavior<LeaderMessage> stopped() {
-        successor.tell(state.id(), groupNodes);
+    private Behavior<LeaderMessage> stop() {
+        successor.sendTakeOver(state.id(), groupNodes);
         return Behaviors.stopped();
     }
 
-    private Behavior<LeaderMessage> onEnd(String reason) {
+    private Behavior<LeaderMessage> cleanUp(String reason) {
         requests.abandonAll(reason);
-        answers.send();
-        shared.leadsNoMore();
+        responses.send();
+        shared.clearLeader();
         shared.published().fence(Optional.empty());
-        tellServing(new ServingState.NotServing(reason));
+        announce(new ServingState.NotServing(reason));
         return this;
     }
 

@@ -27,15 +27,15 @@ import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.LeadershipTransferMessage;
-import io.ringfence.internal.message.LeadershipTransferMessage.LeaderHeard;
+import io.ringfence.internal.message.LeadershipTransferMessage.LeaderDiscovered;
 import io.ringfence.internal.message.LeadershipTransferMessage.Leave;
 import io.ringfence.internal.message.LeadershipTransferMessage.NodeJoined;
 import io.ringfence.internal.message.LeadershipTransferMessage.NodeLost;
 import io.ringfence.internal.message.LeadershipTransferMessage.Serves;
-import io.ringfence.internal.message.LeadershipTransferMessage.Stays;
+import io.ringfence.internal.message.LeadershipTransferMessage.NoSuccessorFound;
 import io.ringfence.internal.message.LeadershipTransferMessage.TakeOver;
 import io.ringfence.internal.message.LeadershipTransferMessage.Transfer;
-import io.ringfence.internal.message.LeadershipTransferMessage.Unfit;
+import io.ringfence.internal.message.LeadershipTransferMessage.ReplicaUnhealthy;
 import io.ringfence.internal.message.LeadershipTransferMessage.YieldLeadership;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.protocol.EntryId;
@@ -61,9 +61,9 @@ import java.util.concurrent.CompletableFuture;
  * manager, but the votes of the replicas, not the cluster membership, decide which leader serves.
  */
 public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransferMessage> {
-    private record Look() implements LeadershipTransferMessage {}
+    private record Check() implements LeadershipTransferMessage {}
 
-    private record Ended(ActorRef<?> leader) implements LeadershipTransferMessage {}
+    private record RemoteLeaderStopped(ActorRef<?> leader) implements LeadershipTransferMessage {}
 
     /** What this node knows about the last leader that its replica followed. */
     private enum LeaderStatus {
@@ -96,38 +96,38 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     /** The number of checks per silence timeout. */
-    private static final int LOOKS = 4;
+    private static final int CHECKS_PER_SILENCE = 4;
 
     private final GroupContext shared;
     private final ActorRef<ReplicaMessage> replica;
     private final ActorRef<GroupActorMessage> group;
     private final TimerScheduler<LeadershipTransferMessage> timers;
-    private final DeathWatch others;
+    private final DeathWatch remoteLeaders;
     private final Candidacy.Times times;
-    private final boolean reader;
+    private final boolean readOnly;
     private final Transfers transfers;
-    private final List<CompletableFuture<Done>> leaving = new ArrayList<>();
+    private final List<CompletableFuture<Done>> leaveRequests = new ArrayList<>();
     private Optional<Candidacy> candidacy = Optional.empty();
 
     /** The leader that the replica follows, or followed last. */
-    private Optional<LeaderHeard> heard = Optional.empty();
+    private Optional<LeaderDiscovered> lastLeader = Optional.empty();
 
     private LeaderStatus lastLeaderStatus = LeaderStatus.PRESUMED_ALIVE;
 
     /** The last contact with a leader. Kept here because a restarted replica forgets it. */
-    private long heardAtMillis;
+    private long lastContactMillis;
 
     private Optional<FailoverTimeline.Loss> loss = Optional.empty();
-    private Optional<ActorRef<LeaderMessage>> leader = Optional.empty();
+    private Optional<ActorRef<LeaderMessage>> localLeader = Optional.empty();
 
     /** Whether the last leader started here stepped down because its replica is unhealthy. */
-    private boolean unfit;
+    private boolean replicaUnhealthy;
 
     /** The replica's last entry at that time. A later write shows that it is healthy again. */
-    private EntryId unfitSince = EntryId.ZERO;
+    private EntryId unhealthyAtEntry = EntryId.ZERO;
 
     /** Once set, this node starts no more leaders. */
-    private boolean leaves;
+    private boolean nodeLeaving;
 
     /** Permanent failures of the leader are reported to {@code group}. */
     public static Behavior<LeadershipTransferMessage> create(
@@ -157,119 +157,121 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         this.replica = replica;
         this.group = group;
         this.timers = timers;
-        this.others = DeathWatch.of(context, Ended::new);
+        this.remoteLeaders = DeathWatch.of(context, RemoteLeaderStopped::new);
         Config config = context.getSystem().settings().config();
-        this.reader = Rosters.isReader(config);
+        this.readOnly = Rosters.isReader(config);
         this.times = ElectionTimes.of(config);
         this.transfers = new Transfers(shared, context.getSystem());
-        context.getSelf().tell(new Look());
+        context.getSelf().tell(new Check());
     }
 
     @Override
     public Receive<LeadershipTransferMessage> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Look.class, m -> onCheck())
-                .onMessage(LeaderHeard.class, this::onHeard)
+                .onMessage(Check.class, m -> onCheck())
+                .onMessage(LeaderDiscovered.class, this::onLeaderDiscovered)
                 .onMessage(NodeLost.class, this::onNodeLost)
                 .onMessage(NodeJoined.class, m -> onJoined())
                 .onMessage(TakeOver.class, this::onTakeOver)
                 .onMessage(Transfer.class, this::onTransfer)
                 .onMessage(YieldLeadership.class, this::onYield)
                 .onMessage(Serves.class, this::onServes)
-                .onMessage(Stays.class, this::onStays)
-                .onMessage(Unfit.class, m -> onUnfit())
+                .onMessage(NoSuccessorFound.class, this::onStays)
+                .onMessage(ReplicaUnhealthy.class, m -> onUnfit())
                 .onMessage(Leave.class, this::onLeave)
-                .onMessage(Ended.class, m -> onOtherEnded(m.leader()))
-                .onSignal(Terminated.class, m -> onLeaderEnded())
-                .onSignal(PreRestart.class, m -> onEnd("the leadership transfer was interrupted"))
-                .onSignal(PostStop.class, m -> onEnd("the node of the target stops"))
+                .onMessage(RemoteLeaderStopped.class, m -> onRemoteLeaderStopped(m.leader()))
+                .onSignal(Terminated.class, m -> onLocalLeaderStopped())
+                .onSignal(PreRestart.class, m -> cleanUp("the leadership transfer was interrupted"))
+                .onSignal(PostStop.class, m -> cleanUp("the node of the target stops"))
                 .build();
     }
 
     /** Checks every tick during an election or a transfer, and less often otherwise. */
     private Behavior<LeadershipTransferMessage> onCheck() {
-        transfers.onTime(published(), mayLead() ? heardElsewhere() : Optional.empty());
+        transfers.onCheck(localFence(), mayLead() ? liveRemoteLeader() : Optional.empty());
         // Late messages from the lost leader would otherwise count as heartbeats.
         if (lastLeaderStatus.isLost()) {
-            tellReplica(heard.orElseThrow().id().replica());
+            reportLeaderLost(lastLeader.orElseThrow().id().replica());
         }
-        Optional<Candidacy.Sight> sight = sight();
-        if (leader.isEmpty() && !leaves && sight.isPresent()) look(sight.get());
-        boolean calm =
-                leader.isPresent()
+        Optional<Candidacy.Observation> observation = observe();
+        if (localLeader.isEmpty() && !nodeLeaving && observation.isPresent())
+            { startIfDue(observation.get()); }
+        boolean idle =
+                localLeader.isPresent()
                         ? !lastLeaderStatus.isLost()
                         : candidacy.filter(c -> c.missingSinceMillis().isEmpty()).isPresent();
-        boolean slow = (calm || !mayLead()) && !transfers.isBusy();
-        timers.startSingleTimer(new Look(), slow ? untilSilence() : shared.settings().tick());
+        boolean slow = (idle || !mayLead()) && !transfers.isBusy();
+        timers.startSingleTimer(new Check(), slow ? idleCheckDelay() : shared.settings().tick());
         return this;
     }
 
     /** Short enough to detect a pause of this process, and never past the silence timeout. */
-    private Duration untilSilence() {
-        long left = heardAtMillis + times.silence() - shared.timers().nowMillis();
-        long pause = times.silence() / LOOKS;
+    private Duration idleCheckDelay() {
+        long left = lastContactMillis + times.silence() - shared.timers().nowMillis();
+        long pause = times.silence() / CHECKS_PER_SILENCE;
         // A node that is starting may be able to lead at any moment.
         boolean starting = shared.published().replica().isEmpty() || !isMember();
         if (starting) pause = Math.min(pause, times.turn());
         return Duration.ofMillis(left > 0 ? Math.min(left, pause) : pause);
     }
 
-    private void look(Candidacy.Sight sight) {
-        Candidacy now = candidacy.orElseGet(() -> Candidacy.begin(times, sight)).on(sight);
+    private void startIfDue(Candidacy.Observation observation) {
+        Candidacy now =
+                candidacy.orElseGet(() -> Candidacy.initial(times, observation)).on(observation);
         if (now.unfit() && hasWritten()) now = now.wrote();
         candidacy = Optional.of(now);
-        if (now.isDue(sight) && mayLead()) {
+        if (now.isDue(observation) && mayLead()) {
             boolean stopped = lastLeaderStatus.hasStopped();
-            start(stopped ? heard.map(LeaderHeard::id) : Optional.empty());
+            start(stopped ? lastLeader.map(LeaderDiscovered::id) : Optional.empty());
         }
     }
 
     /** Only entries count: a disk may have room for a snapshot, but not for the log. */
     private boolean hasWritten() {
         Log log = shared.published().replica().orElseThrow().state().log();
-        return log.size() > 0 && !log.lastId().equals(unfitSince);
+        return log.size() > 0 && !log.lastId().equals(unhealthyAtEntry);
     }
 
-    private void tellReplica(ReplicaId lost) {
+    private void reportLeaderLost(ReplicaId lost) {
         replica.tell(new ReplicaMessage.Tell(new LeaderNodeLost(lost)));
     }
 
     /** Empty until the replica has replayed its journal. */
-    private Optional<Candidacy.Sight> sight() {
-        return shared.published().replica().map(this::sight);
+    private Optional<Candidacy.Observation> observe() {
+        return shared.published().replica().map(this::observe);
     }
 
-    private Candidacy.Sight sight(PublishedState.View view) {
+    private Candidacy.Observation observe(PublishedState.View view) {
         Local.Tick now = shared.timers().tick();
         VolatileState volatileState = view.volatileState();
-        boolean heardAny =
-                (heard.isPresent() || volatileState.leader().isPresent())
+        boolean knowsLiveLeader =
+                (lastLeader.isPresent() || volatileState.leader().isPresent())
                         && !lastLeaderStatus.isLost();
-        heardAtMillis = Math.max(heardAtMillis, volatileState.heardAtMillis());
+        lastContactMillis = Math.max(lastContactMillis, volatileState.heardAtMillis());
         boolean founded = view.state().founding().isPresent();
         GroupNodes groupNodes = GroupNodes.of(getContext().getSystem(), shared);
         // Nodes of earlier releases take no part in the staggered timeouts.
-        Set<ReplicaId> away = new TreeSet<>(shared.members().voters());
-        away.removeAll(groupNodes.successors());
-        return new Candidacy.Sight(
+        Set<ReplicaId> unavailable = new TreeSet<>(shared.members().voters());
+        unavailable.removeAll(groupNodes.successors());
+        return new Candidacy.Observation(
                 now.nowMillis(),
                 now.chance(),
-                heardAny ? OptionalLong.of(heardAtMillis) : OptionalLong.empty(),
+                knowsLiveLeader ? OptionalLong.of(lastContactMillis) : OptionalLong.empty(),
                 shared.published()
                         .candidates()
                         .awaitedUntilMillis(shared.replica(), groupNodes.replicas()),
                 Candidacy.before(
                         shared.replica(),
                         shared.members().voters(),
-                        away,
-                        heard.map(known -> known.id().replica()),
+                        unavailable,
+                        lastLeader.map(known -> known.id().replica()),
                         founded),
                 founded);
     }
 
     /** Only a voter that is not recovering may lead, and only once its node is a member. */
     private boolean mayLead() {
-        if (reader || !shared.members().voters().contains(shared.replica())) return false;
+        if (readOnly || !shared.members().voters().contains(shared.replica())) return false;
         return shared.published().replica().isPresent() && !isRecovering() && isMember();
     }
 
@@ -290,9 +292,9 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     private void start(Optional<LeaderId> resigned) {
-        FailoverTimeline timeline = FailoverTimeline.begins(shared, loss);
+        FailoverTimeline timeline = FailoverTimeline.startingNow(shared, loss);
         loss = Optional.empty();
-        unfit = false;
+        replicaUnhealthy = false;
         ActorRef<LeaderMessage> started =
                 getContext()
                         .spawn(
@@ -305,31 +307,32 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                                 "leader",
                                 DispatcherSelector.sameAsParent());
         getContext().watch(started);
-        leader = Optional.of(started);
+        localLeader = Optional.of(started);
     }
 
-    private Behavior<LeadershipTransferMessage> onHeard(LeaderHeard m) {
-        Optional<ActorRef<LeaderMessage>> before = heard.map(LeaderHeard::leader);
-        heard = Optional.of(m);
+    private Behavior<LeadershipTransferMessage> onLeaderDiscovered(LeaderDiscovered m) {
+        Optional<ActorRef<LeaderMessage>> before = lastLeader.map(LeaderDiscovered::leader);
+        lastLeader = Optional.of(m);
         lastLeaderStatus = LeaderStatus.PRESUMED_ALIVE;
-        heardAtMillis = shared.timers().nowMillis();
+        lastContactMillis = shared.timers().nowMillis();
         loss = Optional.empty();
-        if (leader.equals(Optional.of(m.leader()))) return this;
+        if (localLeader.equals(Optional.of(m.leader()))) return this;
         if (!before.equals(Optional.of(m.leader()))) {
-            before.ifPresent(others::unwatch);
-            others.watch(m.leader());
+            before.ifPresent(remoteLeaders::unwatch);
+            remoteLeaders.watch(m.leader());
         }
         // A candidate on this node may be about to replace that leader.
         boolean ahead = shared.published().isLeaderAheadOf(m.term());
-        if (!ahead) leader.ifPresent(own -> own.tell(new LeaderMessage.Stop()));
+        if (!ahead) localLeader.ifPresent(own -> own.tell(new LeaderMessage.Stop()));
         return this;
     }
 
     private Behavior<LeadershipTransferMessage> onNodeLost(NodeLost m) {
-        leader.ifPresent(own -> own.tell(new LeaderMessage.MembershipChanged()));
-        tellReplica(m.replica());
-        boolean led = heard.filter(known -> known.id().replica().equals(m.replica())).isPresent();
-        if (!led || leader.isPresent()) return this;
+        localLeader.ifPresent(own -> own.tell(new LeaderMessage.MembershipChanged()));
+        reportLeaderLost(m.replica());
+        boolean led =
+                lastLeader.filter(known -> known.id().replica().equals(m.replica())).isPresent();
+        if (!led || localLeader.isPresent()) return this;
         long now = shared.timers().nowMillis();
         if (!lastLeaderStatus.isLost()) {
             loss = Optional.of(new FailoverTimeline.Loss(m.replica().name(), now));
@@ -344,46 +347,52 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         return this;
     }
 
-    private Behavior<LeadershipTransferMessage> onOtherEnded(ActorRef<?> other) {
-        Optional<LeaderHeard> stopped = heard.filter(known -> known.leader().equals(other));
-        if (stopped.isEmpty() || leader.filter(other::equals).isPresent()) return this;
+    private Behavior<LeadershipTransferMessage> onRemoteLeaderStopped(ActorRef<?> other) {
+        Optional<LeaderDiscovered> stopped =
+                lastLeader.filter(known -> known.leader().equals(other));
+        if (stopped.isEmpty() || localLeader.filter(other::equals).isPresent()) return this;
         lastLeaderStatus = LeaderStatus.STOPPED;
-        tellReplica(stopped.get().id().replica());
+        reportLeaderLost(stopped.get().id().replica());
         long now = shared.timers().nowMillis();
-        boolean asked = asksSuccessor(stopped.get());
-        candidacy = candidacy.map(c -> asked ? c.stopped(now) : c.lost(now));
+        boolean hasSuccessor = namesSuccessor(stopped.get());
+        candidacy = candidacy.map(c -> hasSuccessor ? c.stopped(now) : c.lost(now));
         return onCheck();
     }
 
     /** Earlier releases run their leader in a singleton, and name no successor. */
-    private static boolean asksSuccessor(LeaderHeard stopped) {
+    private static boolean namesSuccessor(LeaderDiscovered stopped) {
         return stopped.leader().path().parent().name().equals(GroupNodes.SUCCESSION);
     }
 
-    private Behavior<LeadershipTransferMessage> onLeaderEnded() {
+    private Behavior<LeadershipTransferMessage> onLocalLeaderStopped() {
         // The last messages of this node's own leader must not count as heartbeats either. A
         // candidate that stopped although its replica is healthy has yielded to a rival.
-        boolean own = heard.filter(known -> leader.equals(Optional.of(known.leader()))).isPresent();
+        boolean own =
+                lastLeader
+                        .filter(known -> localLeader.equals(Optional.of(known.leader())))
+                        .isPresent();
         if (own) lastLeaderStatus = lastLeaderStatus.afterLoss();
-        else if (!unfit) lastLeaderStatus = lastLeaderStatus.afterYielding();
-        leader = Optional.empty();
-        Optional<Candidacy.Sight> sight = sight();
-        if (sight.isPresent()) {
-            Candidacy before = candidacy.orElseGet(() -> Candidacy.begin(times, sight.get()));
+        else if (!replicaUnhealthy) lastLeaderStatus = lastLeaderStatus.afterYielding();
+        localLeader = Optional.empty();
+        Optional<Candidacy.Observation> observation = observe();
+        if (observation.isPresent()) {
+            Candidacy before =
+                    candidacy.orElseGet(() -> Candidacy.initial(times, observation.get()));
             candidacy =
                     Optional.of(
-                            unfit
-                                    ? before.endedUnfit(sight.get())
-                                    : before.endedInVain(sight.get()));
-            if (own && !unfit) candidacy = candidacy.map(c -> c.resigned(sight.get()));
+                            replicaUnhealthy
+                                    ? before.endedUnfit(observation.get())
+                                    : before.attemptFailed(observation.get()));
+            if (own && !replicaUnhealthy)
+                { candidacy = candidacy.map(c -> c.resigned(observation.get())); }
         }
         completeLeaveRequests();
         return onCheck();
     }
 
     private Behavior<LeadershipTransferMessage> onUnfit() {
-        unfit = true;
-        unfitSince =
+        replicaUnhealthy = true;
+        unhealthyAtEntry =
                 shared.published()
                         .replica()
                         .map(view -> view.state().log().lastId())
@@ -392,16 +401,16 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     private Behavior<LeadershipTransferMessage> onTakeOver(TakeOver m) {
-        boolean mine = leader.isEmpty() && !leaves && mayLead();
+        boolean accepted = localLeader.isEmpty() && !nodeLeaving && mayLead();
         getContext()
                 .getLog()
                 .info(
                         "{} {} from {}",
                         shared.replica(),
-                        mine ? "takes over" : "cannot take over now",
+                        accepted ? "takes over" : "cannot take over now",
                         m.from());
-        if (!mine) return this;
-        tellReplica(m.from().replica());
+        if (!accepted) return this;
+        reportLeaderLost(m.from().replica());
         start(Optional.of(m.from()));
         return this;
     }
@@ -410,11 +419,11 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         Set<ReplicaId> voters = shared.members().voters();
         if (!voters.contains(m.to())) {
             String names = voters.stream().map(ReplicaId::name).sorted().collect(joining(", "));
-            Transfers.refuse(m, m.to() + " is not a voter; voters are " + names);
+            Transfers.reject(m, m.to() + " is not a voter; voters are " + names);
         } else if (!m.to().equals(shared.replica())) {
             transfers.forward(m);
         } else if (isRecovering()) {
-            Transfers.refuse(m, m.to() + ": it is recovering, without a vote");
+            Transfers.reject(m, m.to() + ": it is recovering, without a vote");
         } else {
             transfers.add(m);
             return onCheck();
@@ -422,18 +431,18 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         return this;
     }
 
-    private Optional<EntryId> published() {
+    private Optional<EntryId> localFence() {
         return shared.published().fence();
     }
 
-    private Optional<ReplicaId> heardElsewhere() {
-        return leader.isPresent() || lastLeaderStatus.isLost()
+    private Optional<ReplicaId> liveRemoteLeader() {
+        return localLeader.isPresent() || lastLeaderStatus.isLost()
                 ? Optional.empty()
-                : heard.map(known -> known.id().replica());
+                : lastLeader.map(known -> known.id().replica());
     }
 
     private Behavior<LeadershipTransferMessage> onYield(YieldLeadership m) {
-        leader.ifPresent(own -> own.tell(new LeaderMessage.Move(Optional.of(m.successor()))));
+        localLeader.ifPresent(own -> own.tell(new LeaderMessage.Move(Optional.of(m.successor()))));
         return this;
     }
 
@@ -442,35 +451,36 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         return this;
     }
 
-    private Behavior<LeadershipTransferMessage> onStays(Stays m) {
+    private Behavior<LeadershipTransferMessage> onStays(NoSuccessorFound m) {
         getContext().getLog().info("the leader stays at {}: {}", shared.replica(), m.reason());
         completeLeaveRequests();
         return this;
     }
 
     private Behavior<LeadershipTransferMessage> onLeave(Leave m) {
-        leaves = true;
-        if (leader.isEmpty()) {
+        nodeLeaving = true;
+        if (localLeader.isEmpty()) {
             m.done().complete(Done.getInstance());
             return this;
         }
-        leaving.add(m.done());
-        leader.get()
+        leaveRequests.add(m.done());
+        localLeader
+                .get()
                 .tell(
-                        m.last()
+                        m.forced()
                                 ? new LeaderMessage.Stop()
                                 : new LeaderMessage.Move(Optional.empty()));
         return this;
     }
 
-    private Behavior<LeadershipTransferMessage> onEnd(String reason) {
+    private Behavior<LeadershipTransferMessage> cleanUp(String reason) {
         transfers.giveUp(reason);
         completeLeaveRequests();
         return this;
     }
 
     private void completeLeaveRequests() {
-        leaving.forEach(waiting -> waiting.complete(Done.getInstance()));
-        leaving.clear();
+        leaveRequests.forEach(waiting -> waiting.complete(Done.getInstance()));
+        leaveRequests.clear();
     }
 }

@@ -28,23 +28,23 @@ final class LeaderTicks {
     private final TimerScheduler<LeaderMessage> timers;
     private final Timers clock;
     private final Ticks<LeaderMessage> regular;
-    private boolean flushes;
+    private boolean flushScheduled;
     private OptionalLong wakeAtMillis = OptionalLong.empty();
 
     LeaderTicks(TimerScheduler<LeaderMessage> timers, GroupContext shared) {
         this.timers = timers;
         this.clock = shared.timers();
         this.regular = new Ticks<>(timers, new Wake(), shared);
-        regular.begin();
+        regular.start();
     }
 
     /** Returns the messages, preceded by a tick if the time known to the rules is stale. */
-    List<Message> inTime(LeaderState state, List<Message> told) {
-        boolean old = regular.isOld(state.clock().nowMillis(), clock.nowMillis());
-        if (!old || told.get(0) instanceof Local.Tick) return told;
-        List<Message> messages = new ArrayList<>(told.size() + 1);
+    List<Message> withTickIfStale(LeaderState state, List<Message> input) {
+        boolean old = regular.isStale(state.clock().nowMillis(), clock.nowMillis());
+        if (!old || input.get(0) instanceof Local.Tick) return input;
+        List<Message> messages = new ArrayList<>(input.size() + 1);
         messages.add(clock.tick());
-        messages.addAll(told);
+        messages.addAll(input);
         return messages;
     }
 
@@ -53,9 +53,9 @@ final class LeaderTicks {
      *
      * @param draining whether the leader hands over: its successor must be able to catch up
      */
-    void follow(LeaderState state, boolean draining) {
-        if (!flushes && LeaderRules.hasMoreToSay(state)) {
-            flushes = true;
+    void afterStep(LeaderState state, boolean draining) {
+        if (!flushScheduled && LeaderRules.needsFlush(state)) {
+            flushScheduled = true;
             timers.startSingleTimer(new FlushPending(), FLUSH);
         }
         OptionalLong next = draining ? OptionalLong.empty() : LeaderRules.wakeAtMillis(state);
@@ -71,7 +71,7 @@ final class LeaderTicks {
 
     /** The tick for {@link FlushPending}. */
     Message flushed() {
-        flushes = false;
+        flushScheduled = false;
         return clock.tick();
     }
 
@@ -81,8 +81,8 @@ final class LeaderTicks {
         return clock.tick();
     }
 
-    /** See {@link Ticks#passed}. */
-    void passed(boolean nothingInFlight) {
-        regular.passed(nothingInFlight);
+    /** See {@link Ticks#afterTick}. */
+    void afterTick(boolean nothingInFlight) {
+        regular.afterTick(nothingInFlight);
     }
 }

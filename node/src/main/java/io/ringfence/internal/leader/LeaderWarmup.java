@@ -55,7 +55,7 @@ public final class LeaderWarmup extends AbstractBehavior<Object> {
         return Behaviors.setup(
                 context -> {
                     RulesWarmup.run(settings.leader());
-                    return new LeaderWarmup(context, GroupContext.ofWarmup(settings), outcomes);
+                    return new LeaderWarmup(context, GroupContext.forWarmup(settings), outcomes);
                 });
     }
 
@@ -71,7 +71,7 @@ public final class LeaderWarmup extends AbstractBehavior<Object> {
         LeaderActor.Siblings siblings =
                 new LeaderActor.Siblings(self.narrow(), self.narrow(), self.narrow());
         FailoverTimeline.Loss loss = new FailoverTimeline.Loss(shared.replica().name(), 0);
-        FailoverTimeline timeline = FailoverTimeline.begins(shared, Optional.of(loss));
+        FailoverTimeline timeline = FailoverTimeline.startingNow(shared, Optional.of(loss));
         this.leader =
                 context.spawnAnonymous(
                         LeaderActor.create(shared, siblings, timeline, Optional.empty()),

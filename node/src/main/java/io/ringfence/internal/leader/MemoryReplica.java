@@ -43,7 +43,7 @@ final class MemoryReplica {
         List<Response> answers = new ArrayList<>();
         for (Action action : decision.actions()) {
             if (action instanceof Action.Keep keep) volatileState = keep.volatileState();
-            if (action instanceof Action.Reply reply) answers.add(reply.answer());
+            if (action instanceof Action.Reply reply) answers.add(reply.response());
         }
         return answers;
     }

@@ -19,22 +19,22 @@ final class NoSuccessor {
             return shared.replica()
                     + " is the only replica of the group: no other replica can lead";
         }
-        List<ReplicaId> away =
+        List<ReplicaId> unreachable =
                 others.stream().filter(id -> !groupNodes.reachable().contains(id)).toList();
-        if (away.size() == others.size()) {
-            return "no other replica can lead: the nodes of " + away + " are unreachable";
+        if (unreachable.size() == others.size()) {
+            return "no other replica can lead: the nodes of " + unreachable + " are unreachable";
         }
         List<String> each = new ArrayList<>();
-        for (ReplicaId other : others) each.add(hindrance(other, state, groupNodes));
+        for (ReplicaId other : others) each.add(obstacle(other, state, groupNodes));
         return "no other replica can lead: " + String.join("; ", each);
     }
 
-    private static String hindrance(ReplicaId other, LeaderState state, GroupNodes groupNodes) {
+    private static String obstacle(ReplicaId other, LeaderState state, GroupNodes groupNodes) {
         if (!groupNodes.reachable().contains(other)) return other + ": its node is unreachable";
         if (groupNodes.leaving().contains(other)) return other + ": its node is leaving";
         if (!groupNodes.successors().contains(other)) {
             return Transfers.earlierVersion(other);
         }
-        return Successors.hindrance(state, other).orElse(other + ": it can lead");
+        return Successors.obstacle(state, other).orElse(other + ": it can lead");
     }
 }

@@ -33,7 +33,7 @@ final class Proposals {
                     : MembersFormat.change(number, m.change());
         }
         // Every release that can change the membership can also close sessions.
-        boolean known = shared.published().allEndSessions() || shared.members().haveChanged();
+        boolean known = shared.published().allCanCloseSessions() || shared.members().haveChanged();
         if (request instanceof LeaderMessage.OpenSession) {
             return new Local.OpenSession(number, shared.settings().sessions(), known);
         }

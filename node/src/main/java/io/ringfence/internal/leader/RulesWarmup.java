@@ -55,18 +55,18 @@ final class RulesWarmup {
         long now = 0;
         for (int i = 0; i < TICKS_MAX && leader.phase() != LeaderPhase.SERVING; i++) {
             now += settings.heartbeatMillis();
-            say(new Local.Tick(now, now, i));
+            deliver(new Local.Tick(now, now, i));
         }
         for (int i = 1; i <= COMMANDS; i++) {
-            say(new Local.Propose(i, Payload.utf8("command " + i)));
-            say(new Local.Read(COMMANDS + i));
+            deliver(new Local.Propose(i, Payload.utf8("command " + i)));
+            deliver(new Local.Read(COMMANDS + i));
         }
         now += settings.heartbeatMillis();
-        say(new Local.Tick(now, now, 0));
+        deliver(new Local.Tick(now, now, 0));
     }
 
     /** Passes the message to the leader, followed by all responses that it causes. */
-    private void say(Message message) {
+    private void deliver(Message message) {
         inbox.add(message);
         while (!inbox.isEmpty()) decide(inbox.remove());
     }

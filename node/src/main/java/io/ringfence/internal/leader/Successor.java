@@ -20,13 +20,13 @@ final class Successor {
     /** The last requested target that was lagging. The next field is its match index. */
     private Optional<ReplicaId> lagging = Optional.empty();
 
-    private Index had = Index.ZERO;
+    private Index laggingMatch = Index.ZERO;
 
     Successor(LeaderState state) {
         this.replicating = state;
     }
 
-    void learn(LeaderState state) {
+    void update(LeaderState state) {
         if (state.phase().replicates()) replicating = state;
     }
 
@@ -46,32 +46,32 @@ final class Successor {
      */
     boolean choose(ReplicaId to, GroupNodes groupNodes) {
         boolean able = groupNodes.successors().contains(to);
-        if (!able || Successors.hindrance(replicating, to).isPresent()) return false;
-        if (!writes(to, replicating.replication().orElseThrow())) return false;
+        if (!able || Successors.obstacle(replicating, to).isPresent()) return false;
+        if (!isCatchingUp(to, replicating.replication().orElseThrow())) return false;
         chosen = Optional.of(to);
         return true;
     }
 
-    private boolean writes(ReplicaId to, Replication replication) {
+    private boolean isCatchingUp(ReplicaId to, Replication replication) {
         Index match = replication.progress().get(to).match();
         if (!match.isBefore(replication.commitIndex())) return true;
         // The match index of a newly opened stream is not known yet.
         if (match.equals(Index.ZERO)) return false;
         boolean known = lagging.equals(Optional.of(to));
-        boolean wrote = known && match.isAfter(had);
-        had = known ? had.max(match) : match;
+        boolean wrote = known && match.isAfter(laggingMatch);
+        laggingMatch = known ? laggingMatch.max(match) : match;
         lagging = Optional.of(to);
         return wrote;
     }
 
     /** Whether the successor lacks entries that this leader can still send. */
-    boolean isAwaited(LeaderState state) {
+    boolean isBehind(LeaderState state) {
         return state.phase().replicates()
-                && chosen.filter(to -> !Successors.hasWholeLog(state, to)).isPresent();
+                && chosen.filter(to -> !Successors.isCaughtUp(state, to)).isPresent();
     }
 
     /** Tells the successor's node, only once, to start a leader immediately. */
-    void tell(LeaderId from, GroupNodes groupNodes) {
+    void sendTakeOver(LeaderId from, GroupNodes groupNodes) {
         chosen.flatMap(groupNodes::node)
                 .ifPresent(node -> node.leadership().tell(new TakeOver(from)));
         chosen = Optional.empty();

@@ -19,15 +19,15 @@ import java.util.Optional;
 
 /** The pending requests to transfer leadership to this node, until it leads or they time out. */
 final class Transfers {
-    private record Asker(ActorRef<Transferred> replyTo, long deadlineMillis) {}
+    private record Caller(ActorRef<Transferred> replyTo, long deadlineMillis) {}
 
     /** A request may be lost, or the leader may not be ready to step down. */
-    private static final long ASK_AGAIN_MILLIS = 500;
+    private static final long RETRY_MILLIS = 500;
 
     private final GroupContext shared;
     private final ActorSystem<?> system;
-    private final List<Asker> askers = new ArrayList<>();
-    private long askedAtMillis;
+    private final List<Caller> callers = new ArrayList<>();
+    private long requestedAtMillis;
 
     Transfers(GroupContext shared, ActorSystem<?> system) {
         this.shared = shared;
@@ -35,25 +35,25 @@ final class Transfers {
     }
 
     boolean isBusy() {
-        return !askers.isEmpty();
+        return !callers.isEmpty();
     }
 
     /** Adds a request whose target is this node. */
     void add(Transfer m) {
         long now = shared.timers().nowMillis();
-        if (askers.isEmpty()) askedAtMillis = now - ASK_AGAIN_MILLIS;
-        askers.add(new Asker(m.replyTo(), now + m.withinMillis()));
+        if (callers.isEmpty()) requestedAtMillis = now - RETRY_MILLIS;
+        callers.add(new Caller(m.replyTo(), now + m.withinMillis()));
     }
 
     /** Forwards a request to its target node, which contacts the leader itself. */
     void forward(Transfer m) {
         GroupNodes groupNodes = GroupNodes.of(system, shared);
         if (!groupNodes.reachable().contains(m.to())) {
-            refuse(m, "the node of " + m.to() + " is unreachable");
+            reject(m, "the node of " + m.to() + " is unreachable");
         } else if (groupNodes.leaving().contains(m.to())) {
-            refuse(m, "the node of " + m.to() + " is leaving the cluster: choose another voter");
+            reject(m, "the node of " + m.to() + " is leaving the cluster: choose another voter");
         } else if (!groupNodes.successors().contains(m.to())) {
-            refuse(m, earlierVersion(m.to()));
+            reject(m, earlierVersion(m.to()));
         } else {
             groupNodes.node(m.to()).orElseThrow().leadership().tell(m);
         }
@@ -66,37 +66,37 @@ final class Transfers {
                 + " first";
     }
 
-    static void refuse(Transfer m, String sentence) {
-        m.replyTo().tell(refused(sentence));
+    static void reject(Transfer m, String reason) {
+        m.replyTo().tell(rejected(reason));
     }
 
-    private static Transferred refused(String sentence) {
-        return new Transferred(new Outcome.Rejected<>(new Rejection.Failed(sentence)));
+    private static Transferred rejected(String reason) {
+        return new Transferred(new Outcome.Rejected<>(new Rejection.Failed(reason)));
     }
 
     /**
-     * @param leads the no-op entry of the leader on this node, if it is serving
-     * @param elsewhere the local replica of a live leader on another node
+     * @param localFence the no-op entry of the leader on this node, if it is serving
+     * @param remoteLeader the local replica of a live leader on another node
      */
-    void onTime(Optional<EntryId> leads, Optional<ReplicaId> elsewhere) {
-        if (askers.isEmpty()) return;
-        leads.ifPresent(this::done);
+    void onCheck(Optional<EntryId> localFence, Optional<ReplicaId> remoteLeader) {
+        if (callers.isEmpty()) return;
+        localFence.ifPresent(this::done);
         long now = shared.timers().nowMillis();
         expire(now);
-        if (askers.isEmpty() || elsewhere.isEmpty()) return;
-        if (now - askedAtMillis < ASK_AGAIN_MILLIS) return;
-        askedAtMillis = now;
-        ask(elsewhere.get());
+        if (callers.isEmpty() || remoteLeader.isEmpty()) return;
+        if (now - requestedAtMillis < RETRY_MILLIS) return;
+        requestedAtMillis = now;
+        requestYield(remoteLeader.get());
     }
 
-    private void ask(ReplicaId leader) {
+    private void requestYield(ReplicaId leader) {
         GroupNodes groupNodes = GroupNodes.of(system, shared);
         Optional<GroupNodes.Node> node = groupNodes.node(leader);
         if (node.isEmpty()) return;
         boolean moves =
                 groupNodes.successors().contains(leader) || groupNodes.leaving().contains(leader);
         if (!moves && groupNodes.reachable().contains(leader)) {
-            answer(refused(earlierVersion(leader)));
+            completeAll(rejected(earlierVersion(leader)));
             return;
         }
         node.get()
@@ -108,22 +108,22 @@ final class Transfers {
     }
 
     private void expire(long now) {
-        List<Asker> late = askers.stream().filter(a -> a.deadlineMillis() <= now).toList();
+        List<Caller> late = callers.stream().filter(a -> a.deadlineMillis() <= now).toList();
         String reason = "timed out: the leadership transfer has not completed yet";
         late.forEach(a -> a.replyTo().tell(new Transferred(new Outcome.Unknown<>(reason))));
-        askers.removeAll(late);
+        callers.removeAll(late);
     }
 
     void done(EntryId fence) {
-        answer(new Transferred(new Outcome.Done<>(Payload.EMPTY, fence)));
+        completeAll(new Transferred(new Outcome.Done<>(Payload.EMPTY, fence)));
     }
 
     void giveUp(String reason) {
-        answer(new Transferred(new Outcome.Unknown<>(reason)));
+        completeAll(new Transferred(new Outcome.Unknown<>(reason)));
     }
 
-    private void answer(Transferred told) {
-        askers.forEach(asker -> asker.replyTo().tell(told));
-        askers.clear();
+    private void completeAll(Transferred response) {
+        callers.forEach(caller -> caller.replyTo().tell(response));
+        callers.clear();
     }
 }

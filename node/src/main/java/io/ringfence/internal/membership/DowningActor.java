@@ -56,7 +56,7 @@ public final class DowningActor extends AbstractActorWithTimers {
     private final Set<UniqueAddress> downed = new HashSet<>();
     private final Set<UniqueAddress> unreachable = new HashSet<>();
     private final ReplicaId replica;
-    private final Duration look;
+    private final Duration check;
     private final Duration idleInterval;
     private final Duration round;
     private final ClusterDaemonTicks ticks =
@@ -67,7 +67,7 @@ public final class DowningActor extends AbstractActorWithTimers {
     private final JoinBlockers joinBlockers;
     private final ReachabilityQuorum<UniqueAddress> reachabilityQuorum;
     private Set<UniqueAddress> unreached = Set.of();
-    private boolean calm;
+    private boolean idle;
     private long changedAtMillis;
 
     /** Called by Akka. */
@@ -75,10 +75,10 @@ public final class DowningActor extends AbstractActorWithTimers {
         Config all = getContext().getSystem().settings().config();
         Config config = all.getConfig("ringfence");
         this.replica = ReplicaId.of(config.getString("replica"));
-        this.look = config.getDuration("downing.interval");
+        this.check = config.getDuration("downing.interval");
         // Two checks per heartbeat interval notice a late heartbeat long before it is overdue.
         String interval = "akka.cluster.failure-detector.heartbeat-interval";
-        this.idleInterval = longer(look, all.getDuration(interval).dividedBy(2));
+        this.idleInterval = longer(check, all.getDuration(interval).dividedBy(2));
         this.round = config.getDuration("downing.round");
         this.clientMarginMillis = config.getDuration("downing.client-node-margin").toMillis();
         this.replicaMarginMillis = config.getDuration("downing.replica-margin").toMillis();
@@ -98,7 +98,7 @@ public final class DowningActor extends AbstractActorWithTimers {
 
     @Override
     public void preStart() {
-        reachability.noneSilent();
+        reachability.clearObservations();
         ProcessProbes.start(getContext().getSystem());
         cluster.subscribe(
                 getSelf(),
@@ -111,7 +111,7 @@ public final class DowningActor extends AbstractActorWithTimers {
                 .subscribe(getSelf(), ThisActorSystemQuarantinedEvent.class);
         getContext().getSystem().eventStream().subscribe(getSelf(), ProcessProbes.Ended.class);
         getContext().getSystem().eventStream().subscribe(getSelf(), ProcessProbes.Returned.class);
-        getTimers().startSingleTimer(Timer.LOOK, Timer.LOOK, look);
+        getTimers().startSingleTimer(Timer.LOOK, Timer.LOOK, check);
         changed();
     }
 
@@ -128,8 +128,8 @@ public final class DowningActor extends AbstractActorWithTimers {
                 .matchEquals(Timer.ROUND, m -> onRound())
                 .match(UnreachableReport.class, this::onReport)
                 .match(ActorIdentity.class, joinBlockers::onResponse)
-                .match(ProcessProbes.Ended.class, m -> look())
-                .match(ProcessProbes.Returned.class, m -> look())
+                .match(ProcessProbes.Ended.class, m -> check())
+                .match(ProcessProbes.Returned.class, m -> check())
                 .match(ClusterEvent.MemberEvent.class, this::onMember)
                 .match(ClusterEvent.ReachabilityEvent.class, this::onReachability)
                 .match(ThisActorSystemQuarantinedEvent.class, this::onQuarantined)
@@ -137,29 +137,29 @@ public final class DowningActor extends AbstractActorWithTimers {
     }
 
     private void onCheck() {
-        look();
-        if (isAmiss()) tell();
-        calm = !isAmiss() && !isAnybodySuspected();
-        getTimers().startSingleTimer(Timer.LOOK, Timer.LOOK, calm ? idleInterval : look);
+        check();
+        if (hasUnreachable()) sendReport();
+        idle = !hasUnreachable() && !hasSuspects();
+        getTimers().startSingleTimer(Timer.LOOK, Timer.LOOK, idle ? idleInterval : check);
     }
 
     /** Switches to frequent checks, until all members are reachable again. */
-    private void beware() {
-        if (calm) getTimers().startSingleTimer(Timer.LOOK, Timer.LOOK, look);
-        calm = false;
+    private void checkFrequently() {
+        if (idle) getTimers().startSingleTimer(Timer.LOOK, Timer.LOOK, check);
+        idle = false;
         changed();
     }
 
-    private boolean isAnybodySuspected() {
+    private boolean hasSuspects() {
         for (UniqueAddress member : members.keySet()) {
             if (reachability.isSuspected(member.address().toString())) return true;
         }
         return false;
     }
 
-    private boolean isAmiss() {
+    private boolean hasUnreachable() {
         return !unreached.isEmpty()
-                || reachabilityQuorum.isAnybodyMissed(
+                || reachabilityQuorum.anyReportsUnreachable(
                         reachability.voters(), reachability.timers().nowMillis());
     }
 
@@ -172,40 +172,40 @@ public final class DowningActor extends AbstractActorWithTimers {
 
     private void onRound() {
         boolean settled = reachability.timers().nowMillis() - changedAtMillis >= SETTLES_MILLIS;
-        if (settled && areAllThere()) getTimers().cancel(Timer.ROUND);
+        if (settled && isClusterStable()) getTimers().cancel(Timer.ROUND);
         else ticks.next();
     }
 
-    private boolean areAllThere() {
+    private boolean isClusterStable() {
         return unreachable.isEmpty()
-                && !isAmiss()
+                && !hasUnreachable()
                 && members.containsKey(cluster.selfUniqueAddress())
                 && members.values().stream().allMatch(m -> m.status().equals(MemberStatus.up()));
     }
 
-    private void look() {
+    private void check() {
         Set<UniqueAddress> now = new HashSet<>();
         for (Member member : members.values()) {
             if (isUnreached(member)) now.add(member.uniqueAddress());
         }
         boolean changed = !now.equals(unreached);
         unreached = now;
-        reachabilityQuorum.hear(
+        reachabilityQuorum.recordReport(
                 replica, cluster.selfUniqueAddress(), unreached, reachability.timers().nowMillis());
         if (changed) {
-            tell();
-            beware();
+            sendReport();
+            checkFrequently();
         }
-        act();
+        applyReports();
     }
 
     private boolean isUnreached(Member member) {
         if (isSelf(member) || !WATCHED.contains(member.status())) return false;
-        return reachability.isGone(member.address().toString()) || !isHeard(member);
+        return reachability.isGone(member.address().toString()) || !hasHeartbeats(member);
     }
 
     /** Judges by heartbeats alone, so that other nodes' reports are not echoed as this node's. */
-    private boolean isHeard(Member member) {
+    private boolean hasHeartbeats(Member member) {
         boolean available = cluster.failureDetector().isAvailable(member.address());
         return available && !reachability.isSilent(member.address().toString());
     }
@@ -214,14 +214,14 @@ public final class DowningActor extends AbstractActorWithTimers {
         return member.uniqueAddress().equals(cluster.selfUniqueAddress());
     }
 
-    private void tell() {
+    private void sendReport() {
         UnreachableReport report =
                 new UnreachableReport(cluster.selfUniqueAddress(), List.copyOf(unreached));
         for (Member member : members.values()) {
             // Includes downed members, whose nodes may have restarted: see JoinBlockers.
             boolean reached = !isSelf(member) && !unreached.contains(member.uniqueAddress());
             if (reached && member.hasRole(RingfenceConfig.ROLE)) {
-                tell(member.uniqueAddress(), report);
+                sendReport(member.uniqueAddress(), report);
             }
         }
     }
@@ -230,12 +230,12 @@ public final class DowningActor extends AbstractActorWithTimers {
         return RingfenceConfig.replicaOf(member.getRoles()).isPresent();
     }
 
-    private void tell(UniqueAddress node, UnreachableReport report) {
-        String there = getSelf().path().toStringWithAddress(node.address());
-        getContext().actorSelection(there).tell(report, getSelf());
+    private void sendReport(UniqueAddress node, UnreachableReport report) {
+        String path = getSelf().path().toStringWithAddress(node.address());
+        getContext().actorSelection(path).tell(report, getSelf());
     }
 
-    private void act() {
+    private void applyReports() {
         long now = reachability.timers().nowMillis();
         if (unreached.isEmpty()) {
             margins.update(Set.of(), Set.of(), now);
@@ -293,10 +293,10 @@ public final class DowningActor extends AbstractActorWithTimers {
     }
 
     /** Excludes downed members. */
-    private Set<ReplicaId> votersAmong(Predicate<UniqueAddress> those) {
+    private Set<ReplicaId> votersAmong(Predicate<UniqueAddress> filter) {
         return members.values().stream()
                 .filter(member -> !member.status().equals(MemberStatus.down()))
-                .filter(member -> those.test(member.uniqueAddress()))
+                .filter(member -> filter.test(member.uniqueAddress()))
                 .flatMap(member -> voterAt(member).stream())
                 .collect(Collectors.toSet());
     }
@@ -305,19 +305,19 @@ public final class DowningActor extends AbstractActorWithTimers {
         if (!members.containsKey(cluster.selfUniqueAddress())) {
             respondBeforeJoining(report);
         } else if (members.containsKey(report.at())) {
-            count(members.get(report.at()), report);
+            recordReport(members.get(report.at()), report);
         } else {
             predecessorOf(report.at()).ifPresent(previous -> onBlockedJoin(previous, report));
         }
     }
 
-    private void count(Member reporter, UnreachableReport report) {
+    private void recordReport(Member reporter, UnreachableReport report) {
         Optional<ReplicaId> voter = voterAt(reporter);
         if (voter.isEmpty()) return;
         long now = reachability.timers().nowMillis();
-        reachabilityQuorum.hear(voter.get(), report.at(), report.members(), now);
-        if (!report.members().isEmpty()) beware();
-        act();
+        reachabilityQuorum.recordReport(voter.get(), report.at(), report.members(), now);
+        if (!report.members().isEmpty()) checkFrequently();
+        applyReports();
     }
 
     /** An empty report would vouch for members that have not responded yet. */
@@ -325,7 +325,7 @@ public final class DowningActor extends AbstractActorWithTimers {
         List<UniqueAddress> blockers =
                 joinBlockers.among(report.members(), reachability.timers().nowMillis());
         if (blockers.isEmpty()) return;
-        tell(report.at(), new UnreachableReport(cluster.selfUniqueAddress(), blockers));
+        sendReport(report.at(), new UnreachableReport(cluster.selfUniqueAddress(), blockers));
     }
 
     /** Akka downs a member when another process at its address asks to join. */
@@ -341,7 +341,7 @@ public final class DowningActor extends AbstractActorWithTimers {
      * apply. If that node is a voter, its report counts toward the quorum.
      */
     private void onBlockedJoin(Member previous, UnreachableReport report) {
-        count(previous, report);
+        recordReport(previous, report);
         long now = reachability.timers().nowMillis();
         Set<UniqueAddress> condemned = reachabilityQuorum.condemned(reachability.voters(), now);
         for (UniqueAddress member : report.members()) {
@@ -380,7 +380,7 @@ public final class DowningActor extends AbstractActorWithTimers {
         if (isSelf(member) || !member.hasRole(RingfenceConfig.ROLE)) return;
         // The first message on a new connection is the slowest, so it is sent now.
         if (!newcomer) return;
-        tell(
+        sendReport(
                 member.uniqueAddress(),
                 new UnreachableReport(cluster.selfUniqueAddress(), List.copyOf(unreached)));
     }

@@ -40,7 +40,7 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
 
     private record Members(CurrentClusterState state) implements Command {}
 
-    private record Asked(Member other, boolean answered) implements Command {}
+    private record PingResult(Member other, boolean responded) implements Command {}
 
     private final GroupContext shared;
     private final SoleOwnership sole;
@@ -51,8 +51,8 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
 
     // Possible duplicates that have responded, have timed out, or have a request in flight.
     private final Set<UniqueAddress> alive = new HashSet<>();
-    private final Set<UniqueAddress> silent = new HashSet<>();
-    private final Set<UniqueAddress> asked = new HashSet<>();
+    private final Set<UniqueAddress> unresponsive = new HashSet<>();
+    private final Set<UniqueAddress> pinging = new HashSet<>();
 
     public static Behavior<Command> create(
             GroupContext shared, SoleOwnership sole, ActorRef<GroupActorMessage> group) {
@@ -90,7 +90,7 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
         return newReceiveBuilder()
                 .onMessageEquals(Changed.INSTANCE, this::onChanged)
                 .onMessage(Members.class, this::onMembers)
-                .onMessage(Asked.class, this::onAsked)
+                .onMessage(PingResult.class, this::onPingResult)
                 .build();
     }
 
@@ -107,11 +107,13 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
         if (!all.contains(self)) return this;
         all.removeIf(member -> !mayBeThisReplica(member, m.state()));
         // An unresponsive member may only be slow, so it is polled until it responds or is gone.
-        all.stream().filter(member -> !alive.contains(member.uniqueAddress())).forEach(this::ask);
+        all.stream().filter(member -> !alive.contains(member.uniqueAddress())).forEach(this::ping);
         Optional<Member> other =
-                all.stream().filter(member -> !silent.contains(member.uniqueAddress())).findAny();
-        if (other.isPresent()) return meet(self, other.get());
-        sole.isSole();
+                all.stream()
+                        .filter(member -> !unresponsive.contains(member.uniqueAddress()))
+                        .findAny();
+        if (other.isPresent()) return onPossibleDuplicate(self, other.get());
+        sole.markSole();
         return this;
     }
 
@@ -124,19 +126,19 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
                 && !reachability.isGone(member.address().toString());
     }
 
-    private Behavior<Command> meet(Member self, Member other) {
+    private Behavior<Command> onPossibleDuplicate(Member self, Member other) {
         if (alive.contains(other.uniqueAddress())) {
-            sole.isDouble();
+            sole.markDuplicate();
             if (isLeaving(other) || !other.isOlderThan(self)) return this;
-            refuse(other);
+            reportDuplicate(other);
             return Behaviors.stopped();
         }
-        sole.isUncertain();
+        sole.markUncertain();
         return this;
     }
 
-    private void ask(Member other) {
-        if (!asked.add(other.uniqueAddress())) return;
+    private void ping(Member other) {
+        if (!pinging.add(other.uniqueAddress())) return;
         Duration timeout = shared.settings().statusTimeout().multipliedBy(2);
         Asks.ask(
                 getContext(),
@@ -144,7 +146,7 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
                 timeout,
                 StatusMessage.Report::new,
                 (StatusMessage.Reported reported, Throwable failure) ->
-                        new Asked(other, failure == null));
+                        new PingResult(other, failure == null));
     }
 
     /** A leaving duplicate is about to be gone, so this node need not stop. */
@@ -153,12 +155,12 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
                 || member.status().equals(MemberStatus.exiting());
     }
 
-    private Behavior<Command> onAsked(Asked m) {
+    private Behavior<Command> onPingResult(PingResult m) {
         UniqueAddress other = m.other().uniqueAddress();
-        asked.remove(other);
-        (m.answered() ? alive : silent).add(other);
-        if (m.answered()) {
-            silent.remove(other);
+        pinging.remove(other);
+        (m.responded() ? alive : unresponsive).add(other);
+        if (m.responded()) {
+            unresponsive.remove(other);
             getContext()
                     .getLog()
                     .warn(
@@ -171,13 +173,13 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
         return onChanged();
     }
 
-    private void refuse(Member other) {
-        String sentence =
+    private void reportDuplicate(Member other) {
+        String template =
                 "replica %s runs at %s already, and this node at %s is a second one: is its data a"
                         + " copy? Stop one of them and empty its data directory";
         String here = cluster.selfMember().address().toString();
         group.tell(
                 new GroupActorMessage.Duplicate(
-                        sentence.formatted(shared.replica(), other.address(), here)));
+                        template.formatted(shared.replica(), other.address(), here)));
     }
 }

@@ -20,7 +20,7 @@ public final class ForcedDisconnect {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedDisconnect.class);
 
     /** Artery's own flush takes up to 1 s (akka.remote.artery.advanced.shutdown-flush-timeout). */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** Each open TCP connection has an actor at this path. */
     private static final String CONNECTIONS = "/system/IO-TCP/selectors/*/*";
@@ -36,19 +36,19 @@ public final class ForcedDisconnect {
                         () -> {
                             system.scheduler()
                                     .scheduleOnce(
-                                            PATIENCE,
-                                            () -> cutConnections(system),
+                                            TIMEOUT,
+                                            () -> closeConnections(system),
                                             system.executionContext());
                             return CompletableFuture.completedFuture(Done.getInstance());
                         });
     }
 
     /** Runs only if the actor system has not terminated, because its scheduler stops with it. */
-    private static void cutConnections(ActorSystem<?> system) {
+    private static void closeConnections(ActorSystem<?> system) {
         LOG.warn(
                 "the actor system has not ended within {} s, because a node that it "
                         + "talked to is paused or cut off: closing its connections",
-                PATIENCE.toSeconds());
+                TIMEOUT.toSeconds());
         Adapter.toClassic(system)
                 .actorSelection(CONNECTIONS)
                 .tell(PoisonPill.getInstance(), ActorRef.noSender());

@@ -71,7 +71,7 @@ public final class GroupNodes {
     }
 
     /** Sends the message to the actor whenever the membership or the reachability changes. */
-    public static <C> void tellChanges(ActorContext<C> context, C message) {
+    public static <C> void subscribeToChanges(ActorContext<C> context, C message) {
         ActorRef<ClusterEvent.ClusterDomainEvent> self =
                 context.messageAdapter(ClusterEvent.ClusterDomainEvent.class, event -> message);
         ActorRef<ClusterStateSubscription> subscriptions =
@@ -84,7 +84,8 @@ public final class GroupNodes {
      * Sends the actor the current members. The publisher of cluster events knows them before {@code
      * Cluster.state} does.
      */
-    public static void ask(ActorSystem<?> system, ActorRef<CurrentClusterState> replyTo) {
+    public static void requestClusterState(
+            ActorSystem<?> system, ActorRef<CurrentClusterState> replyTo) {
         Cluster.get(system).subscriptions().tell(new GetCurrentState(replyTo));
     }
 
@@ -113,7 +114,7 @@ public final class GroupNodes {
         Set<ReplicaId> alive = new TreeSet<>();
         Set<ReplicaId> successors = new TreeSet<>();
         Set<ReplicaId> leaving = new TreeSet<>();
-        for (ReplicaId replica : wanted(state, shared)) {
+        for (ReplicaId replica : relevantReplicas(state, shared)) {
             Optional<Member> member = memberOf(replica, state.getMembers(), unreachable);
             member.map(m -> node(resolver, m.address().toString(), shared))
                     .ifPresent(node -> nodes.put(replica, node));
@@ -128,9 +129,9 @@ public final class GroupNodes {
     }
 
     /** The initial voters, the current members, and the replicas that are waiting to be added. */
-    private static Set<ReplicaId> wanted(CurrentClusterState state, GroupContext shared) {
+    private static Set<ReplicaId> relevantReplicas(CurrentClusterState state, GroupContext shared) {
         if (shared.warmup()) return Set.of();
-        Set<ReplicaId> wanted = new TreeSet<>(shared.members().founders());
+        Set<ReplicaId> wanted = new TreeSet<>(shared.members().initialVoters());
         wanted.addAll(shared.members().replicas());
         for (Member member : state.getMembers()) {
             if (!member.hasRole(RingfenceConfig.JOINS)) continue;

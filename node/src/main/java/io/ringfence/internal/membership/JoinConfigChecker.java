@@ -48,7 +48,7 @@ public final class JoinConfigChecker extends JoinConfigCompatChecker {
         if (!hostsReplica(theirs) || !hostsReplica(ours)) return Valid$.MODULE$;
         List<String> different =
                 EQUAL.stream()
-                        .filter(key -> isSaid(theirs, key) && isSaid(ours, key))
+                        .filter(key -> isSet(theirs, key) && isSet(ours, key))
                         .filter(key -> !text(theirs, key).equals(text(ours, key)))
                         .map(key -> different(key, theirs, ours))
                         .toList();
@@ -56,7 +56,7 @@ public final class JoinConfigChecker extends JoinConfigCompatChecker {
     }
 
     /** A node of another release may not have the setting. */
-    private static boolean isSaid(Config config, String key) {
+    private static boolean isSet(Config config, String key) {
         return config.hasPath(key) && !text(config, key).isEmpty();
     }
 

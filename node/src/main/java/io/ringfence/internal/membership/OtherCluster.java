@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * assumed to belong to none.
  */
 public final class OtherCluster {
-    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final ActorSystem<?> system;
 
@@ -39,7 +39,7 @@ public final class OtherCluster {
         }
 
         public boolean isInCluster() {
-            return statuses.stream().anyMatch(OtherCluster::isIn);
+            return statuses.stream().anyMatch(OtherCluster::isInAnyCluster);
         }
     }
 
@@ -68,18 +68,21 @@ public final class OtherCluster {
                 "akka://%s@%s/system/%s/%s"
                         .formatted(
                                 system.name(), node, GroupNodes.nameOf(group), GroupNodes.STATUS);
-        ActorRef<StatusMessage> there = ActorRefResolver.get(system).resolveActorRef(path);
+        ActorRef<StatusMessage> statusActor = ActorRefResolver.get(system).resolveActorRef(path);
         return AskPattern.<StatusMessage, StatusMessage.Reported>ask(
-                        there, StatusMessage.Report::new, ANSWER, system.scheduler())
+                        statusActor,
+                        StatusMessage.Report::new,
+                        RESPONSE_TIMEOUT,
+                        system.scheduler())
                 .handleAsync(
-                        (reported, late) ->
+                        (reported, failure) ->
                                 Optional.ofNullable(reported).map(StatusMessage.Reported::status),
                         Runnable::run)
                 .toCompletableFuture();
     }
 
     /** Whether the node of that replica is in a cluster. */
-    private static boolean isIn(ReplicaStatus status) {
+    private static boolean isInAnyCluster(ReplicaStatus status) {
         return status.phase().isPresent() || status.serving() instanceof ServingState.Serving;
     }
 }

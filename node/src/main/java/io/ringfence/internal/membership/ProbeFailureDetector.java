@@ -14,7 +14,7 @@ public final class ProbeFailureDetector extends PhiAccrualFailureDetector {
     private final ReachabilityState reachability;
 
     /** The phi above which a heartbeat counts as late. One heartbeat in five exceeds it. */
-    private static final double DOUBT = 0.1;
+    private static final double SUSPICION_PHI = 0.1;
 
     /** Called by Akka, once for each address. */
     public ProbeFailureDetector(Config config, EventStream stream) {
@@ -27,7 +27,7 @@ public final class ProbeFailureDetector extends PhiAccrualFailureDetector {
     public boolean isAvailable() {
         boolean heard = super.isAvailable();
         reachability.silent(address(), !heard);
-        reachability.suspected(address(), phi() > DOUBT);
+        reachability.suspected(address(), phi() > SUSPICION_PHI);
         if (reachability.isGone(address())) return false;
         if (heard) reachability.heard(address());
         return heard || reachability.isVouchedFor(address());

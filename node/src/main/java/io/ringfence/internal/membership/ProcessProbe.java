@@ -31,7 +31,7 @@ final class ProcessProbe extends AbstractActorWithTimers {
         STEADY
     }
 
-    private static final Duration CONNECT = Duration.ofSeconds(1);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration STEADY = Duration.ofSeconds(1);
     private static final Duration PAUSE_MIN = Duration.ofMillis(10);
     private static final Duration PAUSE_MAX = Duration.ofMillis(200);
@@ -44,7 +44,7 @@ final class ProcessProbe extends AbstractActorWithTimers {
     // Resolved by the first connection, because another DNS lookup might be slow.
     private InetSocketAddress to;
     private Duration pause = Duration.ZERO;
-    private boolean stood;
+    private boolean everConnected;
     private boolean gone;
 
     /** The listener receives {@link Gone} and {@link Back}. */
@@ -84,14 +84,15 @@ final class ProcessProbe extends AbstractActorWithTimers {
         Tcp.get(getContext().getSystem())
                 .getManager()
                 .tell(
-                        TcpMessage.connect(to, from.orElse(null), List.of(), CONNECT, false),
+                        TcpMessage.connect(
+                                to, from.orElse(null), List.of(), CONNECT_TIMEOUT, false),
                         getSelf());
     }
 
     private void onConnected(Tcp.Connected m) {
         getSender().tell(TcpMessage.register(getSelf()), getSelf());
         to = m.remoteAddress();
-        stood = true;
+        everConnected = true;
         getTimers().startSingleTimer(Timer.STEADY, Timer.STEADY, STEADY);
         if (!gone) return;
         gone = false;
@@ -104,7 +105,7 @@ final class ProcessProbe extends AbstractActorWithTimers {
     }
 
     private void onFailed(Tcp.CommandFailed m) {
-        if (stood && !gone && isRefusal(m)) {
+        if (everConnected && !gone && isRefusal(m)) {
             gone = true;
             listener.tell(new Gone(address), getSelf());
         }

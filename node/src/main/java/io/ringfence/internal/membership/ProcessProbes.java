@@ -37,9 +37,9 @@ public final class ProcessProbes extends AbstractActor {
 
     /** Starts the actor, unless it was started before. */
     public static void start(ActorSystem system) {
-        ExtendedActorSystem all = (ExtendedActorSystem) system;
-        if (!ReachabilityState.of(system.eventStream()).beginsToProbe()) return;
-        all.systemActorOf(Props.create(ProcessProbes.class), "ringfence-process-probes");
+        ExtendedActorSystem extended = (ExtendedActorSystem) system;
+        if (!ReachabilityState.of(system.eventStream()).claimProbing()) return;
+        extended.systemActorOf(Props.create(ProcessProbes.class), "ringfence-process-probes");
     }
 
     @Override
@@ -83,26 +83,26 @@ public final class ProcessProbes extends AbstractActor {
         if (known == null || !known.member().uniqueAddress().equals(member.uniqueAddress())) return;
         probes.remove(member.address());
         getContext().stop(known.probe());
-        reachability.notGone(member.address().toString());
+        reachability.clearGone(member.address().toString());
     }
 
     /** A report from a removed member's probe must not count for the next node at its address. */
-    private boolean isLate(Address address) {
+    private boolean isFromOldProbe(Address address) {
         Probed known = probes.get(address);
         return known == null || !known.probe().equals(getSender());
     }
 
     private void onGone(ProcessProbe.Gone m) {
-        if (isLate(m.address())) return;
+        if (isFromOldProbe(m.address())) return;
         log.info("the process at {} has ended", m.address());
         reachability.gone(m.address().toString());
         publish(new Ended(probes.get(m.address()).member()));
     }
 
     private void onBack(ProcessProbe.Back m) {
-        if (isLate(m.address())) return;
+        if (isFromOldProbe(m.address())) return;
         log.info("a process listens at {} again", m.address());
-        reachability.notGone(m.address().toString());
+        reachability.clearGone(m.address().toString());
         publish(new Returned(probes.get(m.address()).member()));
     }
 

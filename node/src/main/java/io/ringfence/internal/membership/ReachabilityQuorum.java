@@ -17,21 +17,21 @@ import java.util.Set;
  */
 final class ReachabilityQuorum<M> {
     private final ReplicaId self;
-    private final long freshMillis;
-    private final Map<ReplicaId, Word<M>> words = new HashMap<>();
+    private final long ttlMillis;
+    private final Map<ReplicaId, Report<M>> reports = new HashMap<>();
 
     /** The report of the voter on the member {@code at}. */
-    private record Word<M>(M at, Set<M> unreached, long atMillis) {}
+    private record Report<M>(M at, Set<M> unreached, long atMillis) {}
 
     /** Reports expire after {@code ttlMillis}. */
-    ReachabilityQuorum(ReplicaId self, long freshMillis) {
+    ReachabilityQuorum(ReplicaId self, long ttlMillis) {
         this.self = self;
-        this.freshMillis = freshMillis;
+        this.ttlMillis = ttlMillis;
     }
 
     /** Only the last report of a voter counts. */
-    void hear(ReplicaId voter, M at, Collection<M> unreached, long nowMillis) {
-        words.put(voter, new Word<>(at, Set.copyOf(unreached), nowMillis));
+    void recordReport(ReplicaId voter, M at, Collection<M> unreached, long nowMillis) {
+        reports.put(voter, new Report<>(at, Set.copyOf(unreached), nowMillis));
     }
 
     /**
@@ -41,13 +41,15 @@ final class ReachabilityQuorum<M> {
      */
     Set<M> condemned(Set<ReplicaId> voters, long nowMillis) {
         Set<M> condemned = new HashSet<>();
-        Optional<Word<M>> own = fresh(self, nowMillis);
+        Optional<Report<M>> own = fresh(self, nowMillis);
         if (own.isEmpty() || !voters.contains(self)) return condemned;
         int quorum = voters.size() / 2 + 1;
-        List<Word<M>> beside = beside(own.get(), voters, nowMillis);
+        List<Report<M>> connected = connectedReports(own.get(), voters, nowMillis);
         for (M member : own.get().unreached()) {
             long accusers =
-                    beside.stream().filter(word -> word.unreached().contains(member)).count();
+                    connected.stream()
+                            .filter(report -> report.unreached().contains(member))
+                            .count();
             if (accusers >= quorum) condemned.add(member);
         }
         return condemned;
@@ -59,11 +61,11 @@ final class ReachabilityQuorum<M> {
      */
     Set<M> vouchedFor(Set<ReplicaId> voters, long nowMillis) {
         Set<M> vouchedFor = new HashSet<>();
-        Optional<Word<M>> own = fresh(self, nowMillis);
+        Optional<Report<M>> own = fresh(self, nowMillis);
         if (own.isEmpty() || !voters.contains(self)) return vouchedFor;
-        List<Word<M>> beside = beside(own.get(), voters, nowMillis);
+        List<Report<M>> connected = connectedReports(own.get(), voters, nowMillis);
         for (M member : own.get().unreached()) {
-            if (beside.stream().anyMatch(word -> !word.unreached().contains(member))) {
+            if (connected.stream().anyMatch(report -> !report.unreached().contains(member))) {
                 vouchedFor.add(member);
             }
         }
@@ -82,32 +84,32 @@ final class ReachabilityQuorum<M> {
     }
 
     /** Whether any voter reports an unreachable member. */
-    boolean isAnybodyMissed(Set<ReplicaId> voters, long nowMillis) {
+    boolean anyReportsUnreachable(Set<ReplicaId> voters, long nowMillis) {
         for (ReplicaId voter : voters) {
-            Word<M> word = words.get(voter);
-            if (word != null && isFresh(word, nowMillis) && !word.unreached().isEmpty()) {
+            Report<M> report = reports.get(voter);
+            if (report != null && isFresh(report, nowMillis) && !report.unreached().isEmpty()) {
                 return true;
             }
         }
         return false;
     }
 
-    private List<Word<M>> beside(Word<M> own, Set<ReplicaId> voters, long nowMillis) {
+    private List<Report<M>> connectedReports(Report<M> own, Set<ReplicaId> voters, long nowMillis) {
         return voters.stream()
                 .flatMap(voter -> fresh(voter, nowMillis).stream())
-                .filter(word -> isBeside(own, word))
+                .filter(report -> areConnected(own, report))
                 .toList();
     }
 
-    private static <M> boolean isBeside(Word<M> own, Word<M> other) {
+    private static <M> boolean areConnected(Report<M> own, Report<M> other) {
         return !own.unreached().contains(other.at()) && !other.unreached().contains(own.at());
     }
 
-    private Optional<Word<M>> fresh(ReplicaId voter, long nowMillis) {
-        return Optional.ofNullable(words.get(voter)).filter(word -> isFresh(word, nowMillis));
+    private Optional<Report<M>> fresh(ReplicaId voter, long nowMillis) {
+        return Optional.ofNullable(reports.get(voter)).filter(report -> isFresh(report, nowMillis));
     }
 
-    private boolean isFresh(Word<M> word, long nowMillis) {
-        return nowMillis - word.atMillis() <= freshMillis;
+    private boolean isFresh(Report<M> report, long nowMillis) {
+        return nowMillis - report.atMillis() <= ttlMillis;
     }
 }

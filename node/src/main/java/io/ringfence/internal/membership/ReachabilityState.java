@@ -56,7 +56,7 @@ public final class ReachabilityState {
     }
 
     /** True for the first call only, whose caller starts {@link ProcessProbes}. */
-    boolean beginsToProbe() {
+    boolean claimProbing() {
         return !probes.getAndSet(true);
     }
 
@@ -165,13 +165,13 @@ public final class ReachabilityState {
     }
 
     /** Clears the observations when the downing actor starts. */
-    void noneSilent() {
+    void clearObservations() {
         silent.clear();
         suspected.clear();
         vouchedFor = Set.of();
     }
 
-    void notGone(String address) {
+    void clearGone(String address) {
         gone.remove(address);
     }
 }

@@ -10,25 +10,25 @@ import java.util.concurrent.CompletionStage;
  * node may run the same replica from a copy ({@link DuplicateReplicaActor}). Thread-safe.
  */
 public final class SoleOwnership implements Ownership {
-    private volatile Ownership ofData;
+    private volatile Ownership dataOwnership;
     private final List<Runnable> waiting = new ArrayList<>();
     private volatile boolean sole;
 
-    public SoleOwnership(Ownership ofData) {
-        this.ofData = ofData;
+    public SoleOwnership(Ownership dataOwnership) {
+        this.dataOwnership = dataOwnership;
     }
 
     /** Called when the replica restarts under a new ownership. Drops withheld responses. */
-    public synchronized void begin(Ownership next) {
+    public synchronized void reset(Ownership next) {
         waiting.clear();
-        ofData = next;
+        dataOwnership = next;
     }
 
     /** Preserves the order of calls, including those that had to wait. */
     @Override
     public void prove(Runnable then) {
         if (!sole && hasToWait(then)) return;
-        ofData.prove(then);
+        dataOwnership.prove(then);
     }
 
     private synchronized boolean hasToWait(Runnable then) {
@@ -37,25 +37,25 @@ public final class SoleOwnership implements Ownership {
     }
 
     /** No other node runs this replica. */
-    synchronized void isSole() {
-        waiting.forEach(ofData::prove);
+    synchronized void markSole() {
+        waiting.forEach(dataOwnership::prove);
         waiting.clear();
         sole = true;
     }
 
     /** Another node may run this replica, or this node has not joined a cluster yet. */
-    synchronized void isUncertain() {
+    synchronized void markUncertain() {
         sole = false;
     }
 
     /** Another node runs this replica, so nothing more is sent. */
-    synchronized void isDouble() {
+    synchronized void markDuplicate() {
         sole = false;
         waiting.clear();
     }
 
     @Override
     public CompletionStage<String> lost() {
-        return ofData.lost();
+        return dataOwnership.lost();
     }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 /** The messages of {@code GroupActor}. */
 public interface GroupActorMessage {
     /** Requests the references of the group's actors. Sent once, at startup. */
-    record Parts(ActorRef<Refs> replyTo) implements GroupActorMessage {}
+    record GetRefs(ActorRef<Refs> replyTo) implements GroupActorMessage {}
 
     /** The replica's recovery failed, and is tried again after a pause. */
     record RecoveryFailed(Throwable cause) implements GroupActorMessage {}
@@ -27,26 +27,26 @@ public interface GroupActorMessage {
     record Removed(String cause) implements GroupActorMessage {}
 
     /** This node's replica is a voter, but was started as read-only. */
-    record ReaderVotes(String cause) implements GroupActorMessage {}
+    record ReadOnlyReplicaIsVoter(String cause) implements GroupActorMessage {}
 
     /** The group is new, and its state machine has types that cannot be stored. */
-    record BootstrapRefused(String cause) implements GroupActorMessage {}
+    record BootstrapRejected(String cause) implements GroupActorMessage {}
 
     /** The member was downed or removed, or, if {@code exited}, its process has exited. */
-    record MemberLost(Member member, boolean ended) implements GroupActorMessage {}
+    record MemberLost(Member member, boolean exited) implements GroupActorMessage {}
 
     /** A process listens again at the address of a member whose process had exited. */
     record MemberReturned(Member member) implements GroupActorMessage {}
 
     /** This node's replica has started to follow the leader. */
-    record LeaderHeard(LeaderId id, Term term, ActorRef<LeaderMessage> leader)
+    record LeaderDiscovered(LeaderId id, Term term, ActorRef<LeaderMessage> leader)
             implements GroupActorMessage {}
 
     /** A leadership transfer is over, or failed. If {@code forced}, the leader has stopped. */
-    record LeaderMoved(boolean last) implements GroupActorMessage {}
+    record LeaderMoved(boolean forced) implements GroupActorMessage {}
 
     /** The member is joining, weakly up or up. */
-    record MemberCame(Member member) implements GroupActorMessage {}
+    record MemberArrived(Member member) implements GroupActorMessage {}
 
     /** The actors of a group on one node. */
     record Refs(

@@ -69,9 +69,10 @@ public interface LeaderMessage {
     /**
      * Requests that were waiting at one node, in order.
      *
-     * @param takesAnswers whether the router accepts batched responses; earlier releases do not
+     * @param acceptsBatchedResponses whether the router accepts batched responses; earlier releases
+     *     do not
      */
-    record Batch(List<LeaderMessage> requests, boolean takesAnswers)
+    record Batch(List<LeaderMessage> requests, boolean acceptsBatchedResponses)
             implements LeaderMessage, Wire {
         public Batch(List<LeaderMessage> requests) {
             this(requests, true);
@@ -120,5 +121,5 @@ public interface LeaderMessage {
     record NothingFollows(ReplicaId replica) implements LeaderMessage, Wire {}
 
     /** The drain has timed out. */
-    record DrainEnds() implements LeaderMessage {}
+    record DrainTimeout() implements LeaderMessage {}
 }

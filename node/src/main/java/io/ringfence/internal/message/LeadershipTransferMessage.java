@@ -33,7 +33,7 @@ public interface LeadershipTransferMessage {
     record TakeOver(LeaderId from) implements LeadershipTransferMessage, Wire {}
 
     /** This node's replica has started to follow the leader. */
-    record LeaderHeard(LeaderId id, Term term, ActorRef<LeaderMessage> leader)
+    record LeaderDiscovered(LeaderId id, Term term, ActorRef<LeaderMessage> leader)
             implements LeadershipTransferMessage {}
 
     /** The process of the replica's node has exited, or the node was downed or removed. */
@@ -46,15 +46,16 @@ public interface LeadershipTransferMessage {
     record Serves(EntryId fence) implements LeadershipTransferMessage {}
 
     /** The leader on this node cannot hand over, because no other node can lead now. */
-    record Stays(String reason) implements LeadershipTransferMessage {}
+    record NoSuccessorFound(String reason) implements LeadershipTransferMessage {}
 
     /** The leader on this node steps down, because its replica is unhealthy. */
-    record Unfit() implements LeadershipTransferMessage {}
+    record ReplicaUnhealthy() implements LeadershipTransferMessage {}
 
     /**
      * This node is leaving: its leader hands over, and no new one is started.
      *
-     * @param last whether the leader must stop even without a successor
+     * @param forced whether the leader must stop even without a successor
      */
-    record Leave(boolean last, CompletableFuture<Done> done) implements LeadershipTransferMessage {}
+    record Leave(boolean forced, CompletableFuture<Done> done)
+            implements LeadershipTransferMessage {}
 }

@@ -34,7 +34,7 @@ public interface ReplicaMessage {
     record SnapshotDue() implements ReplicaMessage {}
 
     /** Initializes a replica whose journal is empty. */
-    record Begin(Local.Start start) implements ReplicaMessage {}
+    record Initialize(Local.Start start) implements ReplicaMessage {}
 
     /** Process the next message in the inbox. */
     record Next() implements ReplicaMessage {}
@@ -78,13 +78,14 @@ public interface ReplicaMessage {
     record Tell(Message message) implements ReplicaMessage {}
 
     /** A digest or snapshot was taken. The machine's state may have been replaced since. */
-    record Taken(long beginning, Local message) implements ReplicaMessage {}
+    record Taken(long generation, Local message) implements ReplicaMessage {}
 
     /** The machine's state was read from a snapshot. */
-    record Restored(long beginning, SnapshotId snapshot, Runnable goOn) implements ReplicaMessage {}
+    record Restored(long generation, SnapshotId snapshot, Runnable resume)
+            implements ReplicaMessage {}
 
     /** The machine's state cannot be read from its snapshot. */
-    record Unrestored(long beginning, SnapshotId snapshot, String reason)
+    record RestoreFailed(long generation, SnapshotId snapshot, String reason)
             implements ReplicaMessage {}
 
     /**
@@ -92,13 +93,13 @@ public interface ReplicaMessage {
      *
      * @param stored the snapshot, if its chunks are in the store
      */
-    record Unwritten(
-            long beginning, SnapshotFailure failure, Optional<SnapshotId> stored, Throwable cause)
+    record SnapshotWriteFailed(
+            long generation, SnapshotFailure failure, Optional<SnapshotId> stored, Throwable cause)
             implements ReplicaMessage {}
 
     /** A snapshot from another replica is intact, but the machine's codec cannot decode it. */
     record Undecodable(SnapshotId snapshot, Throwable cause) implements ReplicaMessage {}
 
     /** Requests the state of this replica. */
-    record Look(ActorRef<ReplicaView> replyTo) implements ReplicaMessage {}
+    record GetView(ActorRef<ReplicaView> replyTo) implements ReplicaMessage {}
 }

@@ -31,17 +31,17 @@ public interface RouterMessage {
      * A leader's announcement.
      *
      * @param epoch the last epoch that a quorum granted to the leader
-     * @param takesBundles whether the leader accepts batches; earlier releases do not
-     * @param lastCall whether it is draining, and waits for {@link LeaderMessage.NothingFollows}
-     * @param changesMembers whether it supports membership changes; earlier releases do not
+     * @param acceptsBatches whether the leader accepts batches; earlier releases do not
+     * @param draining whether it is draining, and waits for {@link LeaderMessage.NothingFollows}
+     * @param supportsMemberChanges whether it supports membership changes; earlier releases do not
      */
     record ServingChanged(
             Term epoch,
             ServingState serving,
             ActorRef<LeaderMessage> leader,
-            boolean takesBundles,
-            boolean lastCall,
-            boolean changesMembers)
+            boolean acceptsBatches,
+            boolean draining,
+            boolean supportsMemberChanges)
             implements RouterMessage, Wire {
         public ServingChanged(
                 Term epoch,

@@ -85,8 +85,8 @@ public final class WireSerializer extends SerializerWithStringManifest {
 
     @Override
     public String manifest(Object message) {
-        boolean once = message instanceof LeaderMessage.Submit m && m.session().isPresent();
-        if (once) return IN_SESSION;
+        boolean inSession = message instanceof LeaderMessage.Submit m && m.session().isPresent();
+        if (inSession) return IN_SESSION;
         return FormatVersion.manifest(Manifests.of(MANIFESTS, message), version(message));
     }
 
@@ -120,18 +120,18 @@ public final class WireSerializer extends SerializerWithStringManifest {
         if (message instanceof LeaderMessage.StepDown m) return order(m.id(), m.replyTo());
         if (message instanceof LeaderMessage.Confirm m) return order(m.id(), m.replyTo());
         if (message instanceof LeaderMessage.Query m) {
-            WireProto.Request asked = request(m.id(), m.query(), m.replyTo());
+            WireProto.Request request = request(m.id(), m.query(), m.replyTo());
             boolean plain = !m.byLease() && !m.closes();
             return plain
-                    ? asked.toByteArray()
-                    : asked.toBuilder()
+                    ? request.toByteArray()
+                    : request.toBuilder()
                             .setByLease(m.byLease())
                             .setCloses(m.closes())
                             .build()
                             .toByteArray();
         }
         if (message instanceof LeaderMessage.Batch m) {
-            return RequestBatches.encode(m.requests(), m.takesAnswers(), this);
+            return RequestBatches.encode(m.requests(), m.acceptsBatchedResponses(), this);
         }
         if (message instanceof LeaderMessage.NothingFollows m) {
             return WireProto.NothingFollows.newBuilder()
@@ -188,7 +188,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
                     answered(MessageCodec.decode(bytes));
             case "W1:Deliver", "W2:Deliver", "W3:Deliver", "W4:Deliver" ->
                     deliver(WireProto.Deliver.parseFrom(bytes));
-            case "W1:Hand" -> hand(MessageCodec.decode(bytes));
+            case "W1:Hand" -> deliverChunk(MessageCodec.decode(bytes));
             case "W1:Submit" -> submit(WireProto.Request.parseFrom(bytes));
             case IN_SESSION -> submit(WireProto.SessionRequest.parseFrom(bytes));
             case "W1:ChangeMembers" -> changeMembers(WireProto.Request.parseFrom(bytes));
@@ -215,7 +215,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
             case "W1:Transfer" -> transfer(WireProto.Transfer.parseFrom(bytes));
             case "W1:Transferred" -> transferred(WireProto.Transferred.parseFrom(bytes));
             case "W1:TakeOver" -> WireValues.takeOver(WireProto.TakeOver.parseFrom(bytes));
-            case "W1:MakeRoom" -> WireValues.makeRoom(WireProto.MakeRoom.parseFrom(bytes));
+            case "W1:MakeRoom" -> WireValues.yieldLeadership(WireProto.MakeRoom.parseFrom(bytes));
             case "W1:Report" -> report(WireProto.Report.parseFrom(bytes));
             case "W1:Reported" ->
                     new StatusMessage.Reported(
@@ -229,7 +229,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
         throw new IllegalArgumentException("not a response: " + message.getClass().getSimpleName());
     }
 
-    private static ReplicaMessage.DeliverChunk hand(Message message) {
+    private static ReplicaMessage.DeliverChunk deliverChunk(Message message) {
         if (message instanceof SnapshotChunkMessage snapshotChunkMessage) {
             return new ReplicaMessage.DeliverChunk(snapshotChunkMessage);
         }
@@ -356,10 +356,10 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 .setEpoch(m.epoch().value())
                 .setServing(WireValues.record(m.serving()))
                 .setLeader(text(m.leader()))
-                .setTakesBundles(m.takesBundles())
-                .setBundlesInOrder(m.takesBundles())
-                .setLastCall(m.lastCall())
-                .setChangesMembers(m.changesMembers())
+                .setTakesBundles(m.acceptsBatches())
+                .setBundlesInOrder(m.acceptsBatches())
+                .setLastCall(m.draining())
+                .setChangesMembers(m.supportsMemberChanges())
                 .build();
     }
 

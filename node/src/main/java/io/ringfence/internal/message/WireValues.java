@@ -286,7 +286,7 @@ final class WireValues {
                 .build();
     }
 
-    static LeadershipTransferMessage.YieldLeadership makeRoom(WireProto.MakeRoom r) {
+    static LeadershipTransferMessage.YieldLeadership yieldLeadership(WireProto.MakeRoom r) {
         ProtoValues.present(r.hasAt() && r.hasSuccessor());
         return new LeadershipTransferMessage.YieldLeadership(
                 member(r.getAt()), ReplicaId.of(r.getSuccessor()));

@@ -6,7 +6,7 @@ import java.util.Locale;
 public final class Labels {
     private Labels() {}
 
-    public static String of(Enum<?> word) {
-        return word.name().toLowerCase(Locale.ROOT);
+    public static String of(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
     }
 }

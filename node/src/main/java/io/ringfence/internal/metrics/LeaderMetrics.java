@@ -40,13 +40,13 @@ public final class LeaderMetrics {
     private final Map<LeaderPhase, Counter> entered = new EnumMap<>(LeaderPhase.class);
 
     /** The meters for each peer. They exist only while the leader replicates. */
-    private final List<Meter> ofReplicas = new ArrayList<>();
+    private final List<Meter> peerMeters = new ArrayList<>();
 
     /** The entry of the last membership change when the peer meters were created. */
-    private EntryId shownMembersAt = EntryId.ZERO;
+    private EntryId peerMetersAt = EntryId.ZERO;
 
-    private final List<Meter> ofFailover = new ArrayList<>();
-    private volatile Optional<LeaderState> shown = Optional.empty();
+    private final List<Meter> failoverMeters = new ArrayList<>();
+    private volatile Optional<LeaderState> leaderState = Optional.empty();
 
     LeaderMetrics(MeterFactory meterFactory, Tags tags) {
         this.meterFactory = meterFactory;
@@ -109,7 +109,7 @@ public final class LeaderMetrics {
     }
 
     private double replicated(ToDoubleFunction<Replication> value) {
-        return shown.flatMap(LeaderState::replication).map(value::applyAsDouble).orElse(0.0);
+        return leaderState.flatMap(LeaderState::replication).map(value::applyAsDouble).orElse(0.0);
     }
 
     private double pending(Replication replication) {
@@ -117,56 +117,57 @@ public final class LeaderMetrics {
     }
 
     /** Called after each step of the leader. */
-    public void leads(LeaderState state) {
-        Optional<LeaderState> before = shown;
-        shown = Optional.of(state);
+    public void update(LeaderState state) {
+        Optional<LeaderState> before = leaderState;
+        leaderState = Optional.of(state);
         if (before.isEmpty() || before.get().phase() != state.phase()) {
             entered.get(state.phase()).increment();
         }
-        long again =
+        long newRetries =
                 state.retryState().retries() - before.map(b -> b.retryState().retries()).orElse(0L);
-        if (again > 0) retries.increment((double) again);
+        if (newRetries > 0) retries.increment((double) newRetries);
         long late = state.lateAnswers() - before.map(LeaderState::lateAnswers).orElse(0L);
         if (late > 0) lateAnswers.increment((double) late);
         long leased = state.readsByLease() - before.map(LeaderState::readsByLease).orElse(0L);
         if (leased > 0) byLease.increment((double) leased);
-        if (state.replication().isPresent()) showReplicas(state.replication().get().membership());
-        else if (!ofReplicas.isEmpty()) hideReplicas();
+        if (state.replication().isPresent())
+            { registerPeerMeters(state.replication().get().membership()); }
+        else if (!peerMeters.isEmpty()) removePeerMeters();
     }
 
     /** Called when the leader has stopped. */
-    public void leadsNoMore() {
-        shown = Optional.empty();
-        hideReplicas();
+    public void clear() {
+        leaderState = Optional.empty();
+        removePeerMeters();
     }
 
-    private void showReplicas(Membership membership) {
-        if (!ofReplicas.isEmpty() && membership.named().equals(shownMembersAt)) return;
-        hideReplicas();
-        shownMembersAt = membership.named();
+    private void registerPeerMeters(Membership membership) {
+        if (!peerMeters.isEmpty() && membership.changedBy().equals(peerMetersAt)) return;
+        removePeerMeters();
+        peerMetersAt = membership.changedBy();
         for (ReplicaId peer : membership.members().all()) {
             Tags of = tags.and("peer", peer.name());
-            ofReplicas.add(
+            peerMeters.add(
                     meterFactory.gauge(
                             "ringfence.member",
                             of.and(member(peer, membership.members())),
                             "1 for each member, labelled with its current role and its target"
                                     + " role.",
                             () -> 1));
-            ofReplicas.add(
+            peerMeters.add(
                     meterFactory.gauge(
                             "ringfence.lag.entries",
                             of,
                             "Entries of the leader's log that the replica has not acknowledged "
                                     + "yet.",
-                            () -> ofPeer(peer, LeaderMetrics::lag)));
-            ofReplicas.add(
+                            () -> peerValue(peer, LeaderMetrics::lag)));
+            peerMeters.add(
                     meterFactory.gauge(
                             "ringfence.inflight.appends",
                             of,
                             "Appends that the replica has not acknowledged yet.",
-                            () -> ofPeer(peer, (r, p) -> p.inFlight().size())));
-            ofReplicas.add(
+                            () -> peerValue(peer, (r, p) -> p.inFlight().size())));
+            peerMeters.add(
                     meterFactory.gauge(
                             Gauge.builder("ringfence.peer.silence", () -> silence(peer))
                                     .baseUnit("seconds")
@@ -189,13 +190,14 @@ public final class LeaderMetrics {
         return members.before().containsKey(peer) ? "voter" : "joining";
     }
 
-    private void hideReplicas() {
-        ofReplicas.forEach(meterFactory::remove);
-        ofReplicas.clear();
+    private void removePeerMeters() {
+        peerMeters.forEach(meterFactory::remove);
+        peerMeters.clear();
     }
 
-    private double ofPeer(ReplicaId peer, ToDoubleBiFunction<Replication, Progress> value) {
-        return shown.flatMap(LeaderState::replication)
+    private double peerValue(ReplicaId peer, ToDoubleBiFunction<Replication, Progress> value) {
+        return leaderState
+                .flatMap(LeaderState::replication)
                 .filter(r -> r.progress().containsKey(peer))
                 .map(r -> value.applyAsDouble(r, r.progress().get(peer)))
                 .orElse(Double.NaN);
@@ -206,17 +208,17 @@ public final class LeaderMetrics {
     }
 
     private double silence(ReplicaId peer) {
-        long now = shown.map(s -> s.clock().nowMillis()).orElse(0L);
-        return ofPeer(peer, (r, p) -> (now - p.heardAtMillis()) / 1_000.0);
+        long now = leaderState.map(s -> s.clock().nowMillis()).orElse(0L);
+        return peerValue(peer, (r, p) -> (now - p.heardAtMillis()) / 1_000.0);
     }
 
     /** The current time, for measuring a duration later. */
-    public long begin() {
+    public long now() {
         return clock.monotonicTime();
     }
 
-    public void committed(long begun) {
-        commit.record(clock.monotonicTime() - begun, TimeUnit.NANOSECONDS);
+    public void committed(long startNanos) {
+        commit.record(clock.monotonicTime() - startNanos, TimeUnit.NANOSECONDS);
     }
 
     /** Whether a state machine's reply counts as a {@link #fencedToken}. */
@@ -229,15 +231,15 @@ public final class LeaderMetrics {
         fencedTokens.increment();
     }
 
-    public void read(long begun) {
-        read.record(clock.monotonicTime() - begun, TimeUnit.NANOSECONDS);
+    public void read(long startNanos) {
+        read.record(clock.monotonicTime() - startNanos, TimeUnit.NANOSECONDS);
     }
 
     public void failedOver(Failover last) {
         failovers.increment();
-        ofFailover.forEach(meterFactory::remove);
-        ofFailover.clear();
-        last.millis().forEach((phase, millis) -> ofFailover.add(phaseGauge(phase, millis)));
+        failoverMeters.forEach(meterFactory::remove);
+        failoverMeters.clear();
+        last.millis().forEach((phase, millis) -> failoverMeters.add(phaseGauge(phase, millis)));
     }
 
     private Gauge phaseGauge(Failover.Phase phase, long millis) {

@@ -51,7 +51,7 @@ public final class MeterFactory {
     }
 
     /** Also records in that registry from now on. */
-    public void into(MeterRegistry other) {
+    public void addRegistry(MeterRegistry other) {
         registry.add(other);
     }
 
@@ -95,8 +95,8 @@ public final class MeterFactory {
         return gauge(Gauge.builder(name, value).tags(tags).description(description));
     }
 
-    public Gauge gauge(Gauge.Builder<?> shown) {
-        Gauge gauge = shown.register(registry);
+    public Gauge gauge(Gauge.Builder<?> builder) {
+        Gauge gauge = builder.register(registry);
         gauges.add(gauge);
         return gauge;
     }
@@ -107,7 +107,7 @@ public final class MeterFactory {
     }
 
     /** Called when the actor system has terminated. */
-    public void end() {
+    public void close() {
         gauges.forEach(registry::remove);
         gauges.clear();
         List<MeterRegistry> others = new ArrayList<>(registry.getRegistries());

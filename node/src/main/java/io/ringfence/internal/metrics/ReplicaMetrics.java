@@ -110,17 +110,17 @@ public final class ReplicaMetrics {
     }
 
     /** The current time, for measuring a duration later. */
-    public long begin() {
+    public long now() {
         return clock.monotonicTime();
     }
 
-    private long since(long begun) {
-        return clock.monotonicTime() - begun;
+    private long since(long startNanos) {
+        return clock.monotonicTime() - startNanos;
     }
 
-    public void persisted(List<Event> events, long begun) {
+    public void persisted(List<Event> events, long startNanos) {
         if (events.isEmpty()) return;
-        persist.record(since(begun), TimeUnit.NANOSECONDS);
+        persist.record(since(startNanos), TimeUnit.NANOSECONDS);
         for (Event event : events) {
             if (event instanceof Event.EntriesAppended e) appended(e.entries());
         }
@@ -158,8 +158,8 @@ public final class ReplicaMetrics {
         criticals.increment();
     }
 
-    public void snapshotWritten(long bytes, long begun) {
-        snapshotWrite.record(since(begun), TimeUnit.NANOSECONDS);
+    public void snapshotWritten(long bytes, long startNanos) {
+        snapshotWrite.record(since(startNanos), TimeUnit.NANOSECONDS);
         written.increment((double) bytes);
     }
 
@@ -175,13 +175,13 @@ public final class ReplicaMetrics {
     /** Call before a decision. Returns the start time for {@link #decided}. */
     public long deciding() {
         leaderCalls.enter("decide");
-        return begin();
+        return now();
     }
 
     /** Call after a decision. Logs a slow one, which delays all requests and heartbeats. */
-    public void decided(EntryId command, long begun) {
+    public void decided(EntryId command, long startNanos) {
         leaderCalls.exit();
-        long took = since(begun);
+        long took = since(startNanos);
         decide.record(took, TimeUnit.NANOSECONDS);
         if (took < SLOW_DECISION_NANOS) return;
         LOG.warn(

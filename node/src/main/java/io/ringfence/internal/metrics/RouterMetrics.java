@@ -42,16 +42,16 @@ public final class RouterMetrics {
     public ClientRequest measured(ClientRequest request) {
         // An internal request, which the reader sends periodically.
         if (request.kind() == ClientRequest.Kind.CONFIRM) return request;
-        long begun = clock.monotonicTime();
+        long startNanos = clock.monotonicTime();
         pending.incrementAndGet();
-        return request.to(
+        return request.withOutcomeConsumer(
                 outcome -> {
-                    ended(request.kind(), outcome, clock.monotonicTime() - begun);
+                    recordOutcome(request.kind(), outcome, clock.monotonicTime() - startNanos);
                     request.outcome().accept(outcome);
                 });
     }
 
-    private void ended(ClientRequest.Kind kind, Outcome<Payload> outcome, long nanos) {
+    private void recordOutcome(ClientRequest.Kind kind, Outcome<Payload> outcome, long nanos) {
         pending.decrementAndGet();
         latencies
                 .get(kind)

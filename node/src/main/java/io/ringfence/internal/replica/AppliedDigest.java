@@ -33,7 +33,7 @@ final class AppliedDigest {
         }
     }
 
-    void goOnFrom(Digest digest) {
+    void resumeFrom(Digest digest) {
         value = digest.toByteArray();
     }
 
@@ -51,7 +51,7 @@ final class AppliedDigest {
             terms.putLong(limits.ttlMillis()).putInt(limits.sessionsMax());
             sha256.update(terms.putInt(limits.repliesMax()).putLong(limits.replyBytesMax()).flip());
             // Entries that earlier builds can write must keep their digest.
-            if (opening.takesRoom()) sha256.update((byte) 1);
+            if (opening.evictsIdle()) sha256.update((byte) 1);
         } else if (entry.content() instanceof Content.CloseSession closing) {
             ByteBuffer session = ByteBuffer.allocate(2 * Long.BYTES);
             session.putLong(closing.session().epoch().value());
@@ -76,9 +76,15 @@ final class AppliedDigest {
 
     private static String text(Members members) {
         StringBuilder text = new StringBuilder();
-        members.voters().forEach((r, life) -> text.append(r).append(' ').append(life).append(';'));
+        members.voters()
+                .forEach(
+                        (r, incarnation) ->
+                                text.append(r).append(' ').append(incarnation).append(';'));
         text.append('|');
-        members.before().forEach((r, life) -> text.append(r).append(' ').append(life).append(';'));
+        members.before()
+                .forEach(
+                        (r, incarnation) ->
+                                text.append(r).append(' ').append(incarnation).append(';'));
         text.append('|');
         members.learners()
                 .forEach(

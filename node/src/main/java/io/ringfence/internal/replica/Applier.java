@@ -39,7 +39,7 @@ final class Applier<S, C, R> {
     private static final int RESULTS_MAX = 1_024;
 
     /** Shared by all replicas in this process. */
-    private static final AtomicLong BEGINNINGS = new AtomicLong();
+    private static final AtomicLong GENERATIONS = new AtomicLong();
 
     private final ReplicaMetrics metrics;
     private final SnapshotChunks chunks;
@@ -51,7 +51,7 @@ final class Applier<S, C, R> {
     private Optional<List<Runnable>> waiting = Optional.empty();
 
     /** Changes with each reset or restore, so that late results for an old state are ignored. */
-    private long beginning;
+    private long generation;
 
     /** Why the state machine has halted; empty while it runs. */
     private Optional<String> halted = Optional.empty();
@@ -64,7 +64,7 @@ final class Applier<S, C, R> {
     private final PriorityQueue<ReplicaMessage.RunQuery> queries =
             new PriorityQueue<>(Comparator.comparing(ReplicaMessage.RunQuery::at));
     private final LeaderReservations<S, C, R> reservations;
-    private final LeaderWishes wishes;
+    private final LocalLeaderRequests leaderRequests;
 
     Applier(
             Machine<S, C, R> machine,
@@ -72,15 +72,15 @@ final class Applier<S, C, R> {
             ActorRef<ReplicaMessage> replica,
             ReplicaMetrics metrics,
             LeaderReservations<S, C, R> reservations,
-            LeaderWishes wishes) {
-        this.wishes = wishes;
+            LocalLeaderRequests leaderRequests) {
+        this.leaderRequests = leaderRequests;
         this.metrics = metrics;
         this.reservations = reservations;
         this.machine = machine;
         this.chunks = chunks;
         this.replica = replica;
         this.taker = new SnapshotTaker(chunks, replica, metrics);
-        wishes.results().ifPresent(reservations::begin);
+        leaderRequests.results().ifPresent(reservations::startEpoch);
     }
 
     EntryId applied() {
@@ -93,18 +93,18 @@ final class Applier<S, C, R> {
 
     /** Resets the state machine to before the first entry, and cancels work on the old state. */
     void reset() {
-        beginning = BEGINNINGS.incrementAndGet();
+        generation = GENERATIONS.incrementAndGet();
         halted = Optional.empty();
         haltedLogs.release();
         taker.cancel();
         earlyDigests.clear();
         waiting = Optional.empty();
-        machine = machine.anew();
+        machine = machine.reset();
         queries.addAll(reservations.release());
     }
 
     /** The replica's actor has stopped. */
-    void end() {
+    void stop() {
         haltedLogs.release();
     }
 
@@ -121,30 +121,30 @@ final class Applier<S, C, R> {
             return;
         }
         waiting = Optional.of(new ArrayList<>());
-        long beginning = this.beginning;
+        long generation = this.generation;
         Machine<S, C, R> empty = machine;
         chunks.read(snapshot.id(), records -> empty.decode(records, snapshot.position()))
                 .whenComplete(
                         (state, failure) ->
                                 replica.tell(
                                         failure != null && SnapshotChunks.isDamage(failure)
-                                                ? new ReplicaMessage.Unrestored(
-                                                        beginning,
+                                                ? new ReplicaMessage.RestoreFailed(
+                                                        generation,
                                                         snapshot.id(),
                                                         SnapshotChunks.cause(failure).toString())
                                                 : new ReplicaMessage.Restored(
-                                                        beginning,
+                                                        generation,
                                                         snapshot.id(),
-                                                        () -> goOn(state, snapshot, failure))));
+                                                        () -> resume(state, snapshot, failure))));
     }
 
     /** False if the state has been reset or restored since. */
-    boolean isCurrent(long asked) {
-        return asked == beginning;
+    boolean isCurrent(long expected) {
+        return expected == generation;
     }
 
     /** A failure here is not disk damage but a problem of this node, and stops the node. */
-    private void goOn(Machine.Image<S> state, Snapshot snapshot, Throwable failure) {
+    private void resume(Machine.Image<S> state, Snapshot snapshot, Throwable failure) {
         if (failure != null) {
             int written = snapshot.state().version();
             int known = machine.snapshots(snapshot.position().format()).version();
@@ -180,7 +180,8 @@ final class Applier<S, C, R> {
                     Digest chain = earlyDigests.getOrDefault(at.index(), machine.chain());
                     Fingerprint taken = new Fingerprint(at, chain, Digest.NONE);
                     replica.tell(
-                            new ReplicaMessage.Taken(beginning, new Local.FingerprintTaken(taken)));
+                            new ReplicaMessage.Taken(
+                                    generation, new Local.FingerprintTaken(taken)));
                 });
     }
 
@@ -190,7 +191,7 @@ final class Applier<S, C, R> {
                 () ->
                         taker.take(
                                 new SnapshotTaker.Request(
-                                        beginning, at, machine.chain(), machine.content())));
+                                        generation, at, machine.chain(), machine.content())));
     }
 
     SnapshotTaker taker() {
@@ -198,30 +199,30 @@ final class Applier<S, C, R> {
     }
 
     /** Runs at once and in order, so that a read never uses an earlier epoch's reservation. */
-    void take(ReplicaMessage.ToMachine command) {
+    void handle(ReplicaMessage.ToMachine command) {
         if (command instanceof ReplicaMessage.RunQuery m) run(m);
         else if (command instanceof ReplicaMessage.ReportResults m) report(m);
         else if (command instanceof ReplicaMessage.Reserved m) onReserved(m.settled());
         else if (command instanceof ReplicaMessage.HandOverState m) {
-            wishes.state(Optional.of(m));
+            leaderRequests.state(Optional.of(m));
             handOver();
         }
     }
 
     /** Gives the leader its initial speculative state, once its no-op entry is applied. */
     private void handOver() {
-        if (wishes.state().isEmpty() || waiting.isPresent() || halted.isPresent()) return;
-        ReplicaMessage.HandOverState wanted = wishes.state().get();
+        if (leaderRequests.state().isEmpty() || waiting.isPresent() || halted.isPresent()) return;
+        ReplicaMessage.HandOverState wanted = leaderRequests.state().get();
         if (machine.applied().index().isBefore(wanted.fence().index())) return;
-        machine.ahead(wanted.bytesMax(), metrics)
+        machine.speculativeState(wanted.bytesMax(), metrics)
                 .map(state -> new MachineMessage.StateTaken(machine.applied(), state))
                 .ifPresent(taken -> wanted.to().tell(new LeaderMessage.StateTaken(taken)));
-        wishes.state(Optional.empty());
+        leaderRequests.state(Optional.empty());
     }
 
     private void report(ReplicaMessage.ReportResults wanted) {
-        wishes.results(wanted);
-        reservations.begin(wanted);
+        leaderRequests.results(wanted);
+        reservations.startEpoch(wanted);
     }
 
     private void run(ReplicaMessage.RunQuery query) {
@@ -286,12 +287,12 @@ final class Applier<S, C, R> {
                 metrics.calls().exit();
             }
             if (isWanted(entry)) {
-                reply.map(this::result).or(() -> marked(entry)).ifPresent(results::add);
+                reply.map(this::result).or(() -> markerResult(entry)).ifPresent(results::add);
             }
-            if (results.size() == RESULTS_MAX) results = told(results);
+            if (results.size() == RESULTS_MAX) results = sendResults(results);
         }
-        if (results.isEmpty()) machine.tellChanges();
-        else told(results);
+        if (results.isEmpty()) machine.publishChanges();
+        else sendResults(results);
         answerQueries();
         handOver();
     }
@@ -302,33 +303,33 @@ final class Applier<S, C, R> {
     }
 
     /** The response to a snapshot request names the marker entry; the snapshot follows later. */
-    private static Optional<LeaderMessage.Result> marked(Entry entry) {
+    private static Optional<LeaderMessage.Result> markerResult(Entry entry) {
         if (!(entry.content() instanceof Content.SnapshotMarker)) return Optional.empty();
         Outcome<Payload> outcome = new Outcome.Done<>(Payload.EMPTY, entry.id());
         return Optional.of(new LeaderMessage.Result(entry.id(), outcome, false));
     }
 
     /** Publishes the changes first, so that a client that has its response can also see them. */
-    private List<LeaderMessage.Result> told(List<LeaderMessage.Result> results) {
-        machine.tellChanges();
-        wishes.results().ifPresent(l -> l.to().tell(new LeaderMessage.Results(results)));
+    private List<LeaderMessage.Result> sendResults(List<LeaderMessage.Result> results) {
+        machine.publishChanges();
+        leaderRequests.results().ifPresent(l -> l.to().tell(new LeaderMessage.Results(results)));
         return new ArrayList<>();
     }
 
     private boolean isWanted(Entry entry) {
-        return wishes.results().filter(l -> l.epoch().equals(entry.epoch())).isPresent();
+        return leaderRequests.results().filter(l -> l.epoch().equals(entry.epoch())).isPresent();
     }
 
     private void answerQueries() {
         if (waiting.isPresent()) return;
-        if (halted.isPresent()) refuseQueries(halted.get());
+        if (halted.isPresent()) rejectQueries(halted.get());
         while (!queries.isEmpty() && !queries.peek().at().isAfter(applied().index())) {
             ReplicaMessage.RunQuery next = queries.poll();
             metrics.calls().enter("query");
             try {
                 reservations
                         .answer(next, machine)
-                        .ifPresent(outcome -> LeaderReservations.tell(next, outcome));
+                        .ifPresent(outcome -> LeaderReservations.respond(next, outcome));
             } finally {
                 metrics.calls().exit();
             }
@@ -336,9 +337,9 @@ final class Applier<S, C, R> {
     }
 
     /** A halted replica's state grows ever more stale, and must not pass for a recent one. */
-    private void refuseQueries(String reason) {
+    private void rejectQueries(String reason) {
         Outcome<Payload> refused = new Outcome.Rejected<>(new Rejection.NotServing(reason));
-        queries.forEach(query -> LeaderReservations.tell(query, refused));
+        queries.forEach(query -> LeaderReservations.respond(query, refused));
         queries.clear();
     }
 }

@@ -85,7 +85,7 @@ public final class ChangeHistory<R> {
     }
 
     /** Restarts the history after that entry, when the state was reset or restored. */
-    void begin(EntryId after) {
+    void restartAfter(EntryId after) {
         synchronized (this) {
             forgetUpTo(after.index());
             reached = after.index();
@@ -139,7 +139,7 @@ public final class ChangeHistory<R> {
     }
 
     /** Makes the changes up to this entry visible to readers. */
-    void reach(EntryId applied) {
+    void publishUpTo(EntryId applied) {
         synchronized (this) {
             reached = applied.index();
         }
@@ -149,8 +149,8 @@ public final class ChangeHistory<R> {
     /** At most {@link #READ_MAX} changes, from that index on. */
     synchronized Section<R> read(Index from) {
         Index end = reached.next().max(from);
-        int begin = place(from);
-        int behind = place(end);
+        int begin = positionOf(from);
+        int behind = positionOf(end);
         int count = Math.min(behind - begin, READ_MAX);
         Index next = begin + count < behind ? Index.of(kept.index(begin + count)) : end;
         return new Section<>(
@@ -158,7 +158,7 @@ public final class ChangeHistory<R> {
     }
 
     /** The position of the first change at or after that index; the size if there is none. */
-    private int place(Index index) {
+    private int positionOf(Index index) {
         int low = 0;
         int high = kept.size();
         while (low < high) {

@@ -51,7 +51,7 @@ final class ChangeRing<R> {
 
     /** Later changes are encoded by that codec. The earlier ones keep theirs. */
     void use(Codec<?, R> next) {
-        for (int place = 0; place < size; place++) get(place);
+        for (int position = 0; position < size; position++) get(position);
         codec = next;
     }
 
@@ -60,20 +60,22 @@ final class ChangeRing<R> {
     }
 
     /** The log index of a change. The oldest change is at position 0. */
-    long index(int place) {
-        return field(place, INDEX);
+    long index(int position) {
+        return field(position, INDEX);
     }
 
     /** The encoded size of a change. */
-    int bytes(int place) {
-        return (int) field(place, BYTES);
+    int bytes(int position) {
+        return (int) field(position, BYTES);
     }
 
-    KeptChange<R> get(int place) {
-        int slot = slot(place);
+    KeptChange<R> get(int position) {
+        int slot = slot(position);
         if (objects.get(slot) == null) {
-            EntryId at = EntryId.of(field(place, EPOCH), index(place));
-            objects.set(slot, new KeptChange<>(at, read(field(place, START), bytes(place)), codec));
+            EntryId at = EntryId.of(field(position, EPOCH), index(position));
+            objects.set(
+                    slot,
+                    new KeptChange<>(at, read(field(position, START), bytes(position)), codec));
         }
         return objects.get(slot);
     }
@@ -103,12 +105,12 @@ final class ChangeRing<R> {
         }
     }
 
-    private int slot(int place) {
-        return (oldest + place) & (objects.size() - 1);
+    private int slot(int position) {
+        return (oldest + position) & (objects.size() - 1);
     }
 
-    private long field(int place, int field) {
-        return fields[slot(place) * FIELDS + field];
+    private long field(int position, int field) {
+        return fields[slot(position) * FIELDS + field];
     }
 
     private long bufferedBytes() {
@@ -118,9 +120,9 @@ final class ChangeRing<R> {
     private void resizeSlots(int capacity) {
         long[] moved = new long[capacity * FIELDS];
         List<KeptChange<R>> movedObjects = new ArrayList<>(Collections.nCopies(capacity, null));
-        for (int place = 0; place < size; place++) {
-            System.arraycopy(fields, slot(place) * FIELDS, moved, place * FIELDS, FIELDS);
-            movedObjects.set(place, objects.get(slot(place)));
+        for (int position = 0; position < size; position++) {
+            System.arraycopy(fields, slot(position) * FIELDS, moved, position * FIELDS, FIELDS);
+            movedObjects.set(position, objects.get(slot(position)));
         }
         fields = moved;
         objects = movedObjects;

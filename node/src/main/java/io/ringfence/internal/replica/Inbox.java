@@ -9,7 +9,7 @@ import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.ringfence.internal.message.ReplicaMessage;
-import io.ringfence.internal.message.ReplicaMessage.Begin;
+import io.ringfence.internal.message.ReplicaMessage.Initialize;
 import io.ringfence.internal.message.ReplicaMessage.Deliver;
 import io.ringfence.internal.message.ReplicaMessage.DeliverAll;
 import io.ringfence.internal.message.ReplicaMessage.Next;
@@ -36,7 +36,7 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
     private final Queue<ReplicaMessage> waiting = new ArrayDeque<>();
     private final Runnable ended;
     private boolean open;
-    private boolean called;
+    private boolean wakeUpPending;
 
     /** The replica has read its journal. */
     private boolean recovered;
@@ -81,12 +81,12 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
         open = true;
         recovered = true;
         lost.ifPresent(cause -> self.tell(new OwnedReplica.Lost(cause)));
-        callNext();
+        scheduleNext();
     }
 
-    private void callNext() {
-        if (!open || called || waiting.isEmpty()) return;
-        called = true;
+    private void scheduleNext() {
+        if (!open || wakeUpPending || waiting.isEmpty()) return;
+        wakeUpPending = true;
         self.tell(new Next());
     }
 
@@ -95,7 +95,7 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
             TypedActorContext<ReplicaMessage> context,
             ReplicaMessage command,
             ReceiveTarget<ReplicaMessage> replica) {
-        if (command instanceof Begin) return replica.apply(context, command);
+        if (command instanceof Initialize) return replica.apply(context, command);
         if (command instanceof ToMachine m) {
             machine.accept(m);
             return Behaviors.same();
@@ -105,7 +105,7 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
         if (open && waiting.isEmpty()) return take(context, command, replica);
         if (waiting.size() < capacity) {
             waiting.add(command);
-            if (isAppend(command)) hear(waiting.stream());
+            if (isAppend(command)) offerAppends(waiting.stream());
         } else {
             context.asJava().getSystem().deadLetters().tell(command);
         }
@@ -130,11 +130,11 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
 
     private Behavior<ReplicaMessage> takeNext(
             TypedActorContext<ReplicaMessage> context, ReceiveTarget<ReplicaMessage> replica) {
-        called = false;
+        wakeUpPending = false;
         // The wake-up may stem from the inbox before a restart, whose messages are gone.
         if (!open || waiting.isEmpty()) return Behaviors.same();
         Behavior<ReplicaMessage> after = take(context, next(), replica);
-        callNext();
+        scheduleNext();
         return after;
     }
 
@@ -144,7 +144,7 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
             ReplicaMessage command,
             ReceiveTarget<ReplicaMessage> replica) {
         Behavior<ReplicaMessage> after = replica.apply(context, command);
-        if (!open) hear(Stream.concat(Stream.of(newest(command)), waiting.stream()));
+        if (!open) offerAppends(Stream.concat(Stream.of(newest(command)), waiting.stream()));
         return after;
     }
 
@@ -153,7 +153,7 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
         return all.messages().get(all.messages().size() - 1);
     }
 
-    private void hear(Stream<ReplicaMessage> commands) {
+    private void offerAppends(Stream<ReplicaMessage> commands) {
         ahead.accept(
                 commands.filter(Inbox::isAppend)
                         .map(m -> (Message.Append) ((Deliver) m).message())

@@ -14,23 +14,23 @@ import java.util.Optional;
  * leader on another node does not replace the live one.
  */
 final class KnownLeaders {
-    private record Speaker(LeaderId id, ActorRef<LeaderMessage> ref) {}
+    private record Contact(LeaderId id, ActorRef<LeaderMessage> ref) {}
 
-    private final Map<ReplicaId, Speaker> byLocalReplica = new HashMap<>();
+    private final Map<ReplicaId, Contact> byLocalReplica = new HashMap<>();
 
-    void heard(LeaderId id, ActorRef<LeaderMessage> ref) {
-        byLocalReplica.put(id.replica(), new Speaker(id, ref));
+    void remember(LeaderId id, ActorRef<LeaderMessage> ref) {
+        byLocalReplica.put(id.replica(), new Contact(id, ref));
     }
 
     /** Empty if another leader on the same node has contacted this replica since. */
-    Optional<ActorRef<LeaderMessage>> whereIs(LeaderId id) {
+    Optional<ActorRef<LeaderMessage>> addressOf(LeaderId id) {
         return Optional.ofNullable(byLocalReplica.get(id.replica()))
                 .filter(last -> last.id().equals(id))
-                .map(Speaker::ref);
+                .map(Contact::ref);
     }
 
     /** Notifies only the leader on this node. A remote one just gets no responses for a while. */
-    void tellOfLocalReplica(ReplicaId localReplica, Failure failure) {
+    void notifyLocalLeader(ReplicaId localReplica, Failure failure) {
         Optional.ofNullable(byLocalReplica.get(localReplica))
                 .ifPresent(here -> here.ref().tell(new LeaderMessage.LocalReplicaFailed(failure)));
     }

@@ -35,7 +35,7 @@ final class LeaderReservations<S, C, R> {
     private boolean due;
 
     /** Whether a command that reserves more is in flight. */
-    private boolean asked;
+    private boolean reserving;
 
     /** {@code settled} receives the outcomes of the reserving commands. */
     LeaderReservations(Duration ahead, ActorRef<RouterMessage> settled) {
@@ -52,11 +52,11 @@ final class LeaderReservations<S, C, R> {
     }
 
     /** Starts an epoch. Queries that waited in an earlier one have already been completed. */
-    void begin(ReplicaMessage.ReportResults serving) {
+    void startEpoch(ReplicaMessage.ReportResults serving) {
         leader = Optional.of(serving);
         held = Optional.empty();
         due = true;
-        asked = false;
+        reserving = false;
         waiting.clear();
     }
 
@@ -71,7 +71,10 @@ final class LeaderReservations<S, C, R> {
                                 held(machine)
                                         .flatMap(left -> left.use(state, clockMillis, wanted))
                                         .map(use -> used(use, machine.codec()))
-                                        .orElseGet(() -> Optional.of(machine.ask(state, wanted))));
+                                        .orElseGet(
+                                                () ->
+                                                        Optional.of(
+                                                                machine.callQuery(state, wanted))));
         if (answer.isEmpty()) waiting.add(query);
         return answer;
     }
@@ -93,8 +96,8 @@ final class LeaderReservations<S, C, R> {
 
     /** One command at a time. Its request id is the epoch, so that stale outcomes are ignored. */
     private void reserve(Payload command) {
-        if (asked) return;
-        asked = true;
+        if (reserving) return;
+        reserving = true;
         ReplicaMessage.ReportResults to = leader.orElseThrow();
         long epoch = to.epoch().value();
         to.to().tell(new LeaderMessage.Submit(epoch, command, Optional.empty(), settled));
@@ -106,10 +109,10 @@ final class LeaderReservations<S, C, R> {
         List<ReplicaMessage.RunQuery> released = release();
         Optional<Rejection> rejection = add(m.outcome(), machine);
         if (rejection.isEmpty()) {
-            return released.stream().map(LeaderReservations::thatWaited).toList();
+            return released.stream().map(LeaderReservations::afterWaiting).toList();
         }
         Outcome<Payload> outcome = new Outcome.Rejected<>(rejection.get());
-        released.forEach(query -> tell(query, outcome));
+        released.forEach(query -> respond(query, outcome));
         return List.of();
     }
 
@@ -131,12 +134,12 @@ final class LeaderReservations<S, C, R> {
         }
     }
 
-    static void tell(ReplicaMessage.RunQuery query, Outcome<Payload> outcome) {
+    static void respond(ReplicaMessage.RunQuery query, Outcome<Payload> outcome) {
         query.replyTo().tell(new LeaderMessage.QueryAnswered(query.request(), outcome));
     }
 
     /** A query that waited may use the new reservation, whatever the clock says. */
-    private static ReplicaMessage.RunQuery thatWaited(ReplicaMessage.RunQuery q) {
+    private static ReplicaMessage.RunQuery afterWaiting(ReplicaMessage.RunQuery q) {
         return new ReplicaMessage.RunQuery(
                 q.request(), q.at(), q.query(), OptionalLong.of(0), q.replyTo());
     }
@@ -145,7 +148,7 @@ final class LeaderReservations<S, C, R> {
     List<ReplicaMessage.RunQuery> release() {
         List<ReplicaMessage.RunQuery> released = List.copyOf(waiting);
         waiting.clear();
-        asked = false;
+        reserving = false;
         return released;
     }
 }

@@ -28,7 +28,7 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Sessions;
@@ -110,8 +110,8 @@ public final class Machine<S, C, R> {
     }
 
     /** A new instance in the initial state. Also clears the change history. */
-    Machine<S, C, R> anew() {
-        changes.begin(EntryId.ZERO);
+    Machine<S, C, R> reset() {
+        changes.restartAfter(EntryId.ZERO);
         return new Machine<>(rules, replyBytesMax, changes, decisions);
     }
 
@@ -120,7 +120,7 @@ public final class Machine<S, C, R> {
 
     /** A new instance with the snapshot's content, positioned after its entry. */
     Machine<S, C, R> at(Image<S> restored, Snapshot snapshot) {
-        Machine<S, C, R> machine = anew();
+        Machine<S, C, R> machine = reset();
         machine.state = restored.state();
         machine.sessions = restored.sessions();
         machine.effects = restored.effects();
@@ -129,8 +129,8 @@ public final class Machine<S, C, R> {
         machine.stampMillis = snapshot.position().stampMillis();
         machine.version = snapshot.position().version();
         machine.useFormat(snapshot.position().format());
-        machine.appliedDigest.goOnFrom(snapshot.chain());
-        changes.begin(snapshot.at());
+        machine.appliedDigest.resumeFrom(snapshot.chain());
+        changes.restartAfter(snapshot.at());
         return machine;
     }
 
@@ -145,7 +145,7 @@ public final class Machine<S, C, R> {
      *
      * @param bytesMax see {@link EventDecider}
      */
-    Optional<StateAhead> ahead(int bytesMax, ReplicaMetrics metrics) {
+    Optional<SpeculativeState> speculativeState(int bytesMax, ReplicaMetrics metrics) {
         if (!(rules instanceof EventSourcedMachine<S, C, ?, R> machine)) return Optional.empty();
         EventDecider<S, C> decider = new EventDecider<>(machine, bytesMax, metrics, decisions);
         return Optional.of(new DecidingState<>(decider, state, sessions, format, effects));
@@ -157,7 +157,7 @@ public final class Machine<S, C, R> {
     }
 
     private void checkKnown(int version, int format) {
-        int known = MachineFormats.known(rules);
+        int known = MachineFormats.highestSupported(rules);
         if (format > known) throw CannotApply.ofFormat(format, known);
         if (version > rules.version()) throw CannotApply.ofVersion(version, rules.version());
     }
@@ -188,7 +188,7 @@ public final class Machine<S, C, R> {
      *
      * @throws RuntimeException if the query cannot be decoded or watched
      */
-    public PendingWatch news(WatchFormat.OfChanges watch) {
+    public PendingWatch startWatch(WatchFormat.ChangesWatch watch) {
         // Watches use the first instance, whose format is stale after a restart or a restore.
         Codec<C, R> codec = MachineFormats.in(changes.format(), rules.codec());
         C query = codec.decodeCommand(watch.query().toByteArray());
@@ -197,8 +197,8 @@ public final class Machine<S, C, R> {
     }
 
     /** Makes the applied entries visible to watches and outbox handlers. */
-    void tellChanges() {
-        changes.reach(applied);
+    void publishChanges() {
+        changes.publishUpTo(applied);
         decisions.effects().applied(effects);
     }
 
@@ -226,7 +226,7 @@ public final class Machine<S, C, R> {
         if (entry.content() instanceof Content.CloseSession c) {
             sessions = sessions.close(c.session());
             Outcome<Payload> closed = new Outcome.Done<>(Payload.EMPTY, entry.id());
-            return Optional.of(Reply.told(entry.id(), closed));
+            return Optional.of(Reply.outcome(entry.id(), closed));
         }
         if (entry.content() instanceof Content.VersionRaised c) {
             checkKnown(c.version(), c.format());
@@ -249,16 +249,16 @@ public final class Machine<S, C, R> {
         Optional<DecidingState<?>> computed = decisions.after(entry.id());
         if (decided.session().isEmpty()) {
             change(entry, decided, computed);
-            return Reply.told(entry.id(), replies.outcome(what));
+            return Reply.outcome(entry.id(), replies.outcome(what));
         }
         InSession session = decided.session().get();
         Sessions.Verdict verdict = sessions.admit(session, entry.stampMillis());
         if (verdict instanceof Sessions.Verdict.Execute) {
             change(entry, decided, computed);
             sessions = verdict.after().remember(session, what);
-            return Reply.told(entry.id(), replies.outcome(what));
+            return Reply.outcome(entry.id(), replies.outcome(what));
         }
-        return Reply.told(entry.id(), known(verdict).orElseThrow());
+        return Reply.outcome(entry.id(), known(verdict).orElseThrow());
     }
 
     private void change(Entry entry, Content.Decided decided, Optional<DecidingState<?>> computed) {
@@ -312,20 +312,20 @@ public final class Machine<S, C, R> {
     private Reply<R> opened(Entry entry, Content.OpenSession opening) {
         Sessions.Verdict verdict =
                 sessions.open(
-                        entry.id(), entry.stampMillis(), opening.limits(), opening.takesRoom());
+                        entry.id(), entry.stampMillis(), opening.limits(), opening.evictsIdle());
         sessions = verdict.after();
         if (verdict instanceof Sessions.Verdict.Refuse v) {
-            return Reply.told(entry.id(), new Outcome.Rejected<>(v.rejection()));
+            return Reply.outcome(entry.id(), new Outcome.Rejected<>(v.rejection()));
         }
         Payload terms = SessionFormat.encode(opening.limits());
-        return Reply.told(entry.id(), new Outcome.Done<>(terms, entry.id()));
+        return Reply.outcome(entry.id(), new Outcome.Done<>(terms, entry.id()));
     }
 
     /** Executes a session's command at most once, and stores its outcome for retries. */
     private Reply<R> once(Entry entry, Payload payload, InSession session) {
         Sessions.Verdict verdict = sessions.admit(session, entry.stampMillis());
         Optional<Outcome<Payload>> known = known(verdict);
-        if (known.isPresent()) return Reply.told(entry.id(), known.get());
+        if (known.isPresent()) return Reply.outcome(entry.id(), known.get());
         Execution<R> execution = execute(entry, payload);
         Replies.Kept kept = replies.toRemember(execution.reply(), version);
         Reply<R> reply = execution.commit();
@@ -371,7 +371,7 @@ public final class Machine<S, C, R> {
 
     @SuppressWarnings("unchecked") // the leader on this node decodes with the same codec
     private C read(Entry entry, Payload payload) {
-        Object read = entry.takeRead();
+        Object read = entry.takeDecoded();
         return read == null ? codec().decodeCommand(payload.toByteArray()) : (C) read;
     }
 
@@ -406,11 +406,11 @@ public final class Machine<S, C, R> {
 
     /** Runs a query on the current state. */
     Outcome<Payload> query(Payload query) {
-        return answer(query, (now, asked) -> Optional.of(ask(now, asked))).orElseThrow();
+        return answer(query, (now, asked) -> Optional.of(callQuery(now, asked))).orElseThrow();
     }
 
     /** Calls the state machine's query handler, and propagates its exceptions. */
-    R ask(S now, C query) {
+    R callQuery(S now, C query) {
         R answer =
                 rules instanceof EventSourcedMachine<S, C, ?, R> machine
                         ? machine.rules().query(now, context(applied, stampMillis), query)
@@ -419,10 +419,10 @@ public final class Machine<S, C, R> {
     }
 
     /** Runs a query with a custom handler; empty if the handler has no result yet. */
-    Optional<Outcome<Payload>> answer(Payload query, BiFunction<S, C, Optional<R>> finding) {
+    Optional<Outcome<Payload>> answer(Payload query, BiFunction<S, C, Optional<R>> handler) {
         try {
             C decoded = codec().decodeCommand(query.toByteArray());
-            return finding.apply(state, decoded).map(result -> replies.answer(result, applied));
+            return handler.apply(state, decoded).map(result -> replies.answer(result, applied));
         } catch (Throwable e) {
             return Optional.of(new Outcome.Rejected<>(rejection("answering a query", e)));
         }

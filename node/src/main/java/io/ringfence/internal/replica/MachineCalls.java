@@ -32,7 +32,7 @@ final class MachineCalls {
 
     @SuppressWarnings("unchecked") // the leader on this node decodes with the same codec
     <E> List<E> decode(EventSourcedMachine<?, ?, E, ?> machine, Entry entry, List<Payload> events) {
-        Object read = entry.takeRead();
+        Object read = entry.takeDecoded();
         try {
             return read == null ? machine.decode(events) : (List<E>) read;
         } catch (Throwable e) {

@@ -49,7 +49,7 @@ final class OperatorReports {
     }
 
     /** Logs a report; returns false for any other action. */
-    boolean tell(Action action) {
+    boolean report(Action action) {
         if (action instanceof Action.ReportDiscarded a) {
             metrics.discarded(a.entries().count());
             log.warn(

@@ -52,11 +52,11 @@ public final class OwnedReplica {
             ReplicaActor.Siblings siblings) {
         return Behaviors.supervise(
                         Behaviors.<ReplicaMessage>setup(
-                                context -> begin(context, data, replica, siblings)))
+                                context -> awaitOwnership(context, data, replica, siblings)))
                 .onFailure(DataLost.class, SupervisorStrategy.restart().withLoggingEnabled(false));
     }
 
-    private static Behavior<ReplicaMessage> begin(
+    private static Behavior<ReplicaMessage> awaitOwnership(
             ActorContext<ReplicaMessage> context,
             Supplier<CompletionStage<DataOwnership.Held>> data,
             Function<DataOwnership.Held, Behavior<ReplicaMessage>> replica,
@@ -74,7 +74,7 @@ public final class OwnedReplica {
                 .onMessage(
                         Owned.class,
                         m -> {
-                            m.held().over().thenAccept(cause -> self.tell(new Lost(cause)));
+                            m.held().lost().thenAccept(cause -> self.tell(new Lost(cause)));
                             return replica.apply(m.held());
                         })
                 .onMessage(
@@ -83,21 +83,23 @@ public final class OwnedReplica {
                             siblings.group().tell(new GroupActorMessage.Duplicate(m.by()));
                             return Behaviors.same();
                         })
-                .onMessage(ReplicaMessage.ToMachine.class, m -> meanwhile(m, siblings.wishes()))
+                .onMessage(
+                        ReplicaMessage.ToMachine.class,
+                        m -> whileWaiting(m, siblings.leaderRequests()))
                 .onAnyMessage(ignored())
                 .build();
     }
 
     /** The leader on this node sends these messages only once. */
-    private static Behavior<ReplicaMessage> meanwhile(
-            ReplicaMessage.ToMachine message, LeaderWishes wishes) {
+    private static Behavior<ReplicaMessage> whileWaiting(
+            ReplicaMessage.ToMachine message, LocalLeaderRequests leaderRequests) {
         if (message instanceof ReplicaMessage.HandOverState m) {
-            wishes.state(Optional.of(m));
+            leaderRequests.state(Optional.of(m));
         } else if (message instanceof ReplicaMessage.ReportResults m) {
-            wishes.results(m);
+            leaderRequests.results(m);
         } else if (message instanceof ReplicaMessage.RunQuery m) {
             String reason = "the replica on this node waits for the lock on its data";
-            LeaderReservations.tell(m, new Outcome.Rejected<>(new Rejection.NotServing(reason)));
+            LeaderReservations.respond(m, new Outcome.Rejected<>(new Rejection.NotServing(reason)));
         }
         return Behaviors.same();
     }

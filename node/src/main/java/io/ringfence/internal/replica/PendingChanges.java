@@ -17,36 +17,36 @@ import java.util.function.Function;
 final class PendingChanges<R> implements PendingWatch {
     private final ChangeHistory<R> history;
     private final Function<R, Optional<R>> watched;
-    private final WatchFormat.OfChanges asked;
+    private final WatchFormat.ChangesWatch request;
     private Index next;
 
     PendingChanges(
             ChangeHistory<R> history,
             Function<R, Optional<R>> watched,
-            WatchFormat.OfChanges asked) {
+            WatchFormat.ChangesWatch request) {
         this.history = history;
         this.watched = watched;
-        this.asked = asked;
-        this.next = asked.from().max(Index.of(1));
+        this.request = request;
+        this.next = request.from().max(Index.of(1));
     }
 
     @Override
-    public Optional<Outcome<Payload>> look() {
+    public Optional<Outcome<Payload>> poll() {
         while (true) {
             ChangeHistory.Section<R> section = history.read(next);
             if (next.isBefore(section.first())) {
                 Rejection gone = new Rejection.ChangesGone(section.first());
                 return Optional.of(new Outcome.Rejected<>(gone));
             }
-            List<Change<Payload>> told = take(section);
-            if (!told.isEmpty()) return Optional.of(told(told));
+            List<Change<Payload>> matching = take(section);
+            if (!matching.isEmpty()) return Optional.of(response(matching));
             if (section.changes().isEmpty()) return Optional.empty();
         }
     }
 
     /** Collects as many matching changes as fit into one response, and advances the position. */
     private List<Change<Payload>> take(ChangeHistory.Section<R> section) {
-        List<Change<Payload>> told = new ArrayList<>();
+        List<Change<Payload>> matching = new ArrayList<>();
         long bytes = 0;
         for (KeptChange<R> kept : section.changes()) {
             Change<R> change = kept.change();
@@ -55,27 +55,27 @@ final class PendingChanges<R> implements PendingWatch {
             bytes += kept.bytes();
             if (bytes > history.changeBytesMax()) {
                 next = change.at().index();
-                return told;
+                return matching;
             }
-            told.add(history.encoded(new Change<>(change.at(), what.get())));
+            matching.add(history.encoded(new Change<>(change.at(), what.get())));
         }
         next = section.next();
-        return told;
+        return matching;
     }
 
     @Override
-    public Optional<WatchFormat.OfChanges> elsewhere() {
-        return asked.hereOnly()
+    public Optional<WatchFormat.ChangesWatch> elsewhere() {
+        return request.hereOnly()
                 ? Optional.empty()
-                : Optional.of(new WatchFormat.OfChanges(asked.query(), next));
+                : Optional.of(new WatchFormat.ChangesWatch(request.query(), next));
     }
 
     @Override
-    public Outcome<Payload> none() {
-        return told(List.of());
+    public Outcome<Payload> onTimeout() {
+        return response(List.of());
     }
 
-    private Outcome<Payload> told(List<Change<Payload>> changes) {
+    private Outcome<Payload> response(List<Change<Payload>> changes) {
         EntryId at = changes.isEmpty() ? EntryId.ZERO : changes.get(changes.size() - 1).at();
         return new Outcome.Done<>(WatchFormat.encode(new Changes<>(changes, next)), at);
     }

@@ -8,13 +8,13 @@ import java.util.Optional;
 /** A watch that waits for something newer than its client has. For one thread at a time. */
 public interface PendingWatch {
     /** The response, once there is one. */
-    Optional<Outcome<Payload>> look();
+    Optional<Outcome<Payload>> poll();
 
     /** The response after a timeout. */
-    Outcome<Payload> none();
+    Outcome<Payload> onTimeout();
 
     /** The request for other nodes, if this one no longer has the changes. */
-    default Optional<WatchFormat.OfChanges> elsewhere() {
+    default Optional<WatchFormat.ChangesWatch> elsewhere() {
         return Optional.empty();
     }
 }

@@ -30,19 +30,19 @@ import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
-import io.ringfence.internal.message.ReplicaMessage.Begin;
+import io.ringfence.internal.message.ReplicaMessage.Initialize;
 import io.ringfence.internal.message.ReplicaMessage.Deliver;
 import io.ringfence.internal.message.ReplicaMessage.DeliverAll;
 import io.ringfence.internal.message.ReplicaMessage.DeliverChunk;
-import io.ringfence.internal.message.ReplicaMessage.Look;
+import io.ringfence.internal.message.ReplicaMessage.GetView;
 import io.ringfence.internal.message.ReplicaMessage.ReadChunk;
 import io.ringfence.internal.message.ReplicaMessage.Restored;
 import io.ringfence.internal.message.ReplicaMessage.SnapshotDue;
 import io.ringfence.internal.message.ReplicaMessage.Taken;
 import io.ringfence.internal.message.ReplicaMessage.Tell;
 import io.ringfence.internal.message.ReplicaMessage.Undecodable;
-import io.ringfence.internal.message.ReplicaMessage.Unrestored;
-import io.ringfence.internal.message.ReplicaMessage.Unwritten;
+import io.ringfence.internal.message.ReplicaMessage.RestoreFailed;
+import io.ringfence.internal.message.ReplicaMessage.SnapshotWriteFailed;
 import io.ringfence.internal.message.ReplicaMessage.Wake;
 import io.ringfence.internal.message.ReplicaView;
 import io.ringfence.internal.message.RouterMessage;
@@ -75,9 +75,9 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     public record Siblings(
             ActorRef<RouterMessage> router,
             ActorRef<GroupActorMessage> group,
-            LeaderWishes wishes) {
+            LocalLeaderRequests leaderRequests) {
         public Siblings(ActorRef<RouterMessage> router, ActorRef<GroupActorMessage> group) {
-            this(router, group, new LeaderWishes());
+            this(router, group, new LocalLeaderRequests());
         }
     }
 
@@ -92,7 +92,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private final SnapshotChunks chunks;
     private final Applier<?, ?, ?> applier;
     private final Snapshots snapshots;
-    private final Departure departure;
+    private final RemovalDetector removalDetector;
     private final OperatorReports reports;
     private final Retention retention;
     private final SkippedSnapshots skipped;
@@ -145,35 +145,36 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                         context.getSelf(),
                         metrics,
                         LeaderReservations.of(context, shared),
-                        siblings.wishes());
+                        siblings.leaderRequests());
         this.inbox =
                 new Inbox(
                         context.getSelf(),
                         shared.settings().stashCapacity(),
-                        applier::take,
-                        this::hear,
+                        applier::handle,
+                        this::applyEarly,
                         this::onEnded);
         this.snapshots = new Snapshots(context, shared, chunks, applier, stateMachine);
         this.reports = new OperatorReports(shared, context.getLog());
         Config config = context.getSystem().settings().config();
         boolean reader = Rosters.isReader(config);
-        this.departure = new Departure(shared, siblings.router(), Rosters.mayJoin(config), reader);
+        this.removalDetector =
+                new RemovalDetector(shared, siblings.router(), Rosters.mayJoin(config), reader);
         this.retention = storage.retention(config);
         this.skipped = SkippedSnapshots.of(config);
         this.rules = rules(shared, reader);
     }
 
     private void onEnded() {
-        chunks.end();
-        applier.end();
+        chunks.stop();
+        applier.stop();
     }
 
     private static ReplicaRules rules(GroupContext shared, boolean reader) {
         Follower.Times times = shared.settings().times();
-        SnapshotSettings cuts = shared.settings().snapshots();
+        SnapshotSettings snapshotSettings = shared.settings().snapshots();
         Program program =
                 new Program(reader, shared.decisions().version(), shared.decisions().format());
-        return ReplicaRules.of(shared.roster(), times, cuts, program);
+        return ReplicaRules.of(shared.roster(), times, snapshotSettings, program);
     }
 
     /** Akka's own retention stays off. */
@@ -214,31 +215,33 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     public CommandHandler<ReplicaMessage, Event, ReplicaState> commandHandler() {
         return newCommandHandlerBuilder()
                 .forAnyState()
-                .onCommand(Begin.class, (s, m) -> decide(s, m.start()))
+                .onCommand(Initialize.class, (s, m) -> decide(s, m.start()))
                 .onCommand(Deliver.class, (s, m) -> onDeliver(s, List.of(m)))
                 .onCommand(DeliverAll.class, (s, m) -> onDeliver(s, m.messages()))
                 .onCommand(DeliverChunk.class, (s, m) -> decide(s, m.snapshotChunkMessage()))
-                .onCommand(ReadChunk.class, (s, m) -> decide(s, snapshots.asked(m)))
+                .onCommand(ReadChunk.class, (s, m) -> decide(s, snapshots.localRead(m)))
                 .onCommand(Tell.class, (s, m) -> decide(s, m.message()))
                 .onCommand(Taken.class, this::onTaken)
                 .onCommand(Restored.class, m -> Effect().none().thenRun(now -> onRestored(now, m)))
-                .onCommand(Unrestored.class, this::onUnrestored)
-                .onCommand(Unwritten.class, m -> Effect().none().thenRun(s -> snapshots.on(s, m)))
+                .onCommand(RestoreFailed.class, this::onUnrestored)
+                .onCommand(
+                        SnapshotWriteFailed.class,
+                        m -> Effect().none().thenRun(s -> snapshots.on(s, m)))
                 .onCommand(Undecodable.class, m -> Effect().none().thenRun(() -> snapshots.on(m)))
                 .onCommand(
                         SnapshotDue.class, m -> Effect().none().thenRun(applier.taker()::release))
                 .onCommand(Wake.class, (s, m) -> onWake(s))
-                .onCommand(Look.class, this::onCheck)
+                .onCommand(GetView.class, this::onCheck)
                 .build();
     }
 
     /** All messages are from one leader, and share a single write. */
-    private Effect<Event, ReplicaState> onDeliver(ReplicaState state, List<Deliver> said) {
-        Deliver first = said.get(0);
+    private Effect<Event, ReplicaState> onDeliver(ReplicaState state, List<Deliver> deliveries) {
+        Deliver first = deliveries.get(0);
         if (first.message() instanceof Message.FromLeader m) {
-            knownLeaders.heard(m.leader(), first.leader());
+            knownLeaders.remember(m.leader(), first.leader());
         }
-        List<Message> messages = said.stream().map(Deliver::message).toList();
+        List<Message> messages = deliveries.stream().map(Deliver::message).toList();
         if (refusesBootstrap(state, messages)) return Effect().none();
         catchUpWithTime();
         volatileState = volatileState.skipping(skipped.now());
@@ -254,23 +257,23 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 messages.stream()
                                 .anyMatch(
                                         m -> m instanceof Message.Found f && !f.founding().isAnew())
-                        ? TypeProblems.refusal(shared.group(), stateMachine)
+                        ? TypeProblems.rejectionReason(shared.group(), stateMachine)
                         : Optional.empty();
-        refusal.map(GroupActorMessage.BootstrapRefused::new).ifPresent(siblings.group()::tell);
+        refusal.map(GroupActorMessage.BootstrapRejected::new).ifPresent(siblings.group()::tell);
         return refusal.isPresent();
     }
 
     private Effect<Event, ReplicaState> onWake(ReplicaState state) {
-        ticks.passed(rules.isCalm(volatileState));
-        departure
-                .noticed(rules.hears(state, volatileState).isPresent())
+        ticks.afterTick(rules.isIdle(volatileState));
+        removalDetector
+                .poll(rules.liveLeader(state, volatileState).isPresent())
                 .ifPresent(siblings.group()::tell);
         return decide(state, shared.timers().tick());
     }
 
     private void catchUpWithTime() {
         long now = shared.timers().nowMillis();
-        if (ticks.isOld(volatileState.nowMillis(), now)) {
+        if (ticks.isStale(volatileState.nowMillis(), now)) {
             volatileState = rules.at(volatileState, now);
         }
     }
@@ -285,7 +288,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     /** The durability rule, in one place: persist, and only then act. */
     private EffectBuilder<Event, ReplicaState> carryOut(
             Decision decision, Optional<ActorRef<LeaderMessage>> leader) {
-        long begun = metrics.begin();
+        long begun = metrics.now();
         long begunMillis = shared.timers().nowMillis();
         if (!decision.events().isEmpty()) beginWrite(decision);
         return Effect()
@@ -296,7 +299,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                             decision.events().forEach(event -> retention.onWritten(context, event));
                             reports.wrote(shared.timers().nowMillis() - begunMillis);
                             decision.actions().forEach(action -> perform(after, action, leader));
-                            show(after);
+                            publish(after);
                             inbox.open();
                         });
     }
@@ -304,31 +307,31 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private void beginWrite(Decision decision) {
         inbox.close();
         for (Action action : decision.actions()) {
-            if (action instanceof Action.Reply a) shared.answers(a.answer(), false);
+            if (action instanceof Action.Reply a) shared.recordResponse(a.response(), false);
         }
     }
 
     /** Entries that a majority has do not wait for the current write (ADR 0031). */
-    private void hear(List<Message.Append> waiting) {
+    private void applyEarly(List<Message.Append> waiting) {
         long digestEvery = shared.settings().snapshots().fingerprintEveryEntries();
-        rules.meanwhile(written, volatileState, waiting)
+        rules.committedEarly(written, volatileState, waiting)
                 .ifPresent(early -> applier.applyEarly(early, digestEvery));
     }
 
     private void perform(
             ReplicaState after, Action action, Optional<ActorRef<LeaderMessage>> leader) {
         if (action instanceof Action.Reply a) {
-            metrics.answered(a.answer());
-            shared.answers(a.answer(), true);
-            leader.or(() -> knownLeaders.whereIs(a.answer().leader()))
-                    .ifPresent(to -> answer(to, a.answer()));
+            metrics.answered(a.response());
+            shared.recordResponse(a.response(), true);
+            leader.or(() -> knownLeaders.addressOf(a.response().leader()))
+                    .ifPresent(to -> respond(to, a.response()));
         } else if (action instanceof Action.Keep a) {
             keep(a.volatileState(), leader);
         } else if (action instanceof Action.Apply a) {
             applier.apply(after.log(), a.commitIndex());
         } else if (action instanceof Action.Reset) {
             applier.reset();
-        } else if (!reports.tell(action)) {
+        } else if (!reports.report(action)) {
             if (action instanceof Action.TakeSnapshot a) onSnapshotStarts(after, a.at().id());
             snapshots.perform(after, action);
         }
@@ -341,11 +344,11 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     }
 
     /** Proves ownership first: a process that was superseded during a pause must not respond. */
-    private void answer(ActorRef<LeaderMessage> to, Response answer) {
+    private void respond(ActorRef<LeaderMessage> to, Response answer) {
         storage.ownership().prove(() -> to.tell(new LeaderMessage.Answered(answer)));
     }
 
-    private void show(ReplicaState state) {
+    private void publish(ReplicaState state) {
         EntryId applied = applier.applied();
         EntryId last = state.log().lastId();
         // The state machine may be ahead of the log. Readers see the lower of the two positions.
@@ -354,21 +357,21 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     }
 
     private Effect<Event, ReplicaState> onTaken(ReplicaState state, Taken m) {
-        if (!applier.isCurrent(m.beginning())) return Effect().none();
+        if (!applier.isCurrent(m.generation())) return Effect().none();
         applier.taker().writeNext();
         return decide(state, m.message());
     }
 
     private void onRestored(ReplicaState state, Restored m) {
-        if (!applier.isCurrent(m.beginning())) return;
-        m.goOn().run();
-        show(state);
+        if (!applier.isCurrent(m.generation())) return;
+        m.resume().run();
+        publish(state);
         context.getLog()
                 .info("{}: restored the state from snapshot {}", shared.replica(), m.snapshot());
     }
 
-    private Effect<Event, ReplicaState> onUnrestored(ReplicaState state, Unrestored m) {
-        if (!applier.isCurrent(m.beginning())) return Effect().none();
+    private Effect<Event, ReplicaState> onUnrestored(ReplicaState state, RestoreFailed m) {
+        if (!applier.isCurrent(m.generation())) return Effect().none();
         return decide(state, new Local.SnapshotLost(m.snapshot(), m.reason()));
     }
 
@@ -382,19 +385,20 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                         siblings.router().tell(new RouterMessage.LeaderLearnt(now.term(), ref));
                         LeaderId id = now.leader().orElseThrow();
                         siblings.group()
-                                .tell(new GroupActorMessage.LeaderHeard(id, now.term(), ref));
+                                .tell(new GroupActorMessage.LeaderDiscovered(id, now.term(), ref));
                     });
         }
     }
 
-    private Effect<Event, ReplicaState> onCheck(ReplicaState state, Look m) {
+    private Effect<Event, ReplicaState> onCheck(ReplicaState state, GetView m) {
         catchUpWithTime();
-        Optional<String> hears = rules.hears(state, volatileState).map(l -> l.replica().name());
+        Optional<String> liveLeader =
+                rules.liveLeader(state, volatileState).map(l -> l.replica().name());
         ReplicaView view =
                 new ReplicaView(
                         state,
                         volatileState,
-                        hears,
+                        liveLeader,
                         applier.applied(),
                         applier.chain(),
                         metrics.discarded(),
@@ -406,7 +410,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     public SignalHandler<ReplicaState> signalHandler() {
         return newSignalHandlerBuilder()
                 .onSignal(RecoveryCompleted.instance(), this::onRecovered)
-                .onSignal(RecoveryFailed.class, (state, failed) -> onUnrecovered(failed))
+                .onSignal(RecoveryFailed.class, (state, failed) -> onRecoveryFailed(failed))
                 .onSignal(SnapshotCompleted.class, (state, stored) -> onStored(stored))
                 .onSignal(PreRestart.instance(), state -> onJournalFailed())
                 .build();
@@ -418,18 +422,18 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
      * would count as alive for ever.
      */
     private void onRecovered(ReplicaState state) {
-        ticks.begin();
+        ticks.start();
         retention.onRecovered();
         volatileState = VolatileState.NONE;
         written = state;
         applier.reset();
         Decision decision = rules.on(state, volatileState, new Local.Recovered());
         decision.actions().forEach(action -> perform(state, action, Optional.empty()));
-        show(state);
+        publish(state);
         context.getLog().info("recovered: {}", ReplicaLines.replica(state, volatileState));
         // Responses carry the incarnation, so the inbox stays closed until there is one.
         if (state.incarnation().isEmpty()) {
-            context.getSelf().tell(new Begin(new Local.Start(UUID.randomUUID().toString())));
+            context.getSelf().tell(new Initialize(new Local.Start(UUID.randomUUID().toString())));
         } else {
             inbox.open();
         }
@@ -439,7 +443,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         retention.onStored(context, stored.getSnapshotMetadata().sequenceNr());
     }
 
-    private void onUnrecovered(RecoveryFailed failed) {
+    private void onRecoveryFailed(RecoveryFailed failed) {
         context.getLog()
                 .warn(
                         "{} could not be recovered: {}",
@@ -447,7 +451,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                         failed.getFailure().toString());
         if (PermanentFailure.is(failed.getFailure())) {
             Failure failure = new Failure.Permanent(failed.getFailure().toString());
-            knownLeaders.tellOfLocalReplica(shared.replica(), failure);
+            knownLeaders.notifyLocalLeader(shared.replica(), failure);
         }
         siblings.group().tell(new GroupActorMessage.RecoveryFailed(failed.getFailure()));
     }
@@ -457,6 +461,6 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         inbox.recover();
         volatileState = VolatileState.NONE;
         Failure failure = new Failure.Transient("its journal could not be written or read");
-        knownLeaders.tellOfLocalReplica(shared.replica(), failure);
+        knownLeaders.notifyLocalLeader(shared.replica(), failure);
     }
 }

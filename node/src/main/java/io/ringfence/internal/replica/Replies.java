@@ -40,7 +40,7 @@ record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors 
     Kept toRemember(Reply<R> reply, int version) {
         if (reply.thrown().isPresent()) {
             Throwable thrown = reply.thrown().get();
-            Remembered what = new Remembered.Failed(ExceptionText.remembered(thrown, format));
+            Remembered what = new Remembered.Failed(ExceptionText.forSession(thrown, format));
             return new Kept(what, failed(FailureText.of(thrown)));
         }
         try {
@@ -52,7 +52,7 @@ record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors 
             if (CannotApply.dependsOnJvm(e)) throw CannotApply.ofJvm(ENCODING, e);
             // A codec's message may show a value in an order that differs between JVMs.
             boolean asReleased = format == DataFormat.FIRST && e instanceof RuntimeException;
-            String why = asReleased ? ExceptionText.steadily(e) : e.getClass().getName();
+            String why = asReleased ? ExceptionText.deterministic(e) : e.getClass().getName();
             return new Kept(new Remembered.Lost(NO_BYTES + why), first);
         }
     }
@@ -61,14 +61,14 @@ record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors 
         if (what instanceof Remembered.Kept r) return done(r.reply(), r.at());
         if (what instanceof Remembered.Failed r) return failed(r.message());
         if (what instanceof Remembered.Lost r) {
-            return new Outcome.Unknown<>(FailureText.cut(r.why()));
+            return new Outcome.Unknown<>(FailureText.truncate(r.why()));
         }
         throw new AssertionError("no outcome of " + what);
     }
 
     /** The outcome of a command that was applied, for its client. */
     Outcome<Payload> outcome(Reply<R> reply) {
-        if (reply.told().isPresent()) return reply.told().get();
+        if (reply.outcome().isPresent()) return reply.outcome().get();
         if (reply.thrown().isPresent()) return failed(FailureText.of(reply.thrown().get()));
         try {
             return done(encoded(reply.result()), reply.entry());
@@ -103,6 +103,6 @@ record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors 
     }
 
     private static Outcome<Payload> failed(String message) {
-        return new Outcome.Rejected<>(new Rejection.Failed(FailureText.cut(message)));
+        return new Outcome.Rejected<>(new Rejection.Failed(FailureText.truncate(message)));
     }
 }

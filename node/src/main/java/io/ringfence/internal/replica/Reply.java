@@ -10,10 +10,10 @@ import java.util.Optional;
  *
  * @param result null when it failed, or was not executed
  * @param thrown by the state machine
- * @param told the final outcome, if it is already known, for example from the session
+ * @param outcome the final outcome, if it is already known, for example from the session
  */
 record Reply<R>(
-        EntryId entry, R result, Optional<Throwable> thrown, Optional<Outcome<Payload>> told) {
+        EntryId entry, R result, Optional<Throwable> thrown, Optional<Outcome<Payload>> outcome) {
     static <R> Reply<R> of(EntryId entry, R result) {
         return new Reply<>(entry, result, Optional.empty(), Optional.empty());
     }
@@ -22,7 +22,7 @@ record Reply<R>(
         return new Reply<>(entry, null, Optional.of(e), Optional.empty());
     }
 
-    static <R> Reply<R> told(EntryId entry, Outcome<Payload> outcome) {
+    static <R> Reply<R> outcome(EntryId entry, Outcome<Payload> outcome) {
         return new Reply<>(entry, null, Optional.empty(), Optional.of(outcome));
     }
 }

@@ -50,7 +50,7 @@ final class SnapshotChunks {
 
     private final ReplicaId replica;
     private final Executor executor;
-    private final Consumer<Local> tell;
+    private final Consumer<Local> toRules;
     private final CompletableFuture<ChunkStore> store;
     private final AtomicBoolean storeClosed = new AtomicBoolean();
     private volatile boolean closed;
@@ -59,18 +59,18 @@ final class SnapshotChunks {
     /**
      * @param opening opens the store, and may block
      * @param executor with threads that may block
-     * @param tell passes results to the replica's rules; thread-safe
+     * @param toRules passes results to the replica's rules; thread-safe
      */
     SnapshotChunks(
             ReplicaId replica,
             Supplier<ChunkStore> opening,
             Executor executor,
-            Consumer<Local> tell) {
+            Consumer<Local> toRules) {
         this.replica = replica;
         this.executor = executor;
-        this.tell = tell;
+        this.toRules = toRules;
         this.store =
-                persistently(
+                withRetries(
                                 "opening its chunk store",
                                 () -> CompletableFuture.supplyAsync(opening, executor))
                         .exceptionally(SnapshotChunks::unopened);
@@ -145,9 +145,9 @@ final class SnapshotChunks {
                             new SnapshotVerifier(
                                     () -> SnapshotReader.of(s, snapshot),
                                     snapshot.bytes(),
-                                    HeapRoom::now,
+                                    HeapBudget::now,
                                     () -> closed || cancelled.getAsBoolean());
-                    return persistently(
+                    return withRetries(
                             "reading a snapshot back",
                             () ->
                                     CompletableFuture.supplyAsync(
@@ -155,13 +155,13 @@ final class SnapshotChunks {
                 });
     }
 
-    /** Like {@link SnapshotReader#whole}, on a thread that may block. */
+    /** Like {@link SnapshotReader#readAll}, on a thread that may block. */
     <T> CompletionStage<T> read(SnapshotId id, Function<SnapshotReader, T> making) {
-        return inTurn(
+        return enqueue(
                 "reading a snapshot",
                 s ->
                         CompletableFuture.supplyAsync(
-                                () -> SnapshotReader.whole(s, ChunkNames.of(id), making),
+                                () -> SnapshotReader.readAll(s, ChunkNames.of(id), making),
                                 executor));
     }
 
@@ -225,11 +225,11 @@ final class SnapshotChunks {
         String what = "checking a snapshot";
         report(
                 what,
-                inTurn(what, s -> CompletableFuture.supplyAsync(() -> flaw(s, id), executor))
+                enqueue(what, s -> CompletableFuture.supplyAsync(() -> flaw(s, id), executor))
                         .thenAccept(
                                 flaw -> {
                                     if (flaw.isEmpty()) decode(id, codec, undecodable);
-                                    else tell.accept(new Local.SnapshotChecked(id, flaw));
+                                    else toRules.accept(new Local.SnapshotChecked(id, flaw));
                                 }));
     }
 
@@ -242,7 +242,7 @@ final class SnapshotChunks {
                                 Optional<String> flaw =
                                         Optional.ofNullable(failure)
                                                 .map(e -> cause(e).getMessage());
-                                tell.accept(new Local.SnapshotChecked(id, flaw));
+                                toRules.accept(new Local.SnapshotChecked(id, flaw));
                             } else {
                                 undecodable.accept(cause(failure));
                             }
@@ -259,7 +259,7 @@ final class SnapshotChunks {
     }
 
     /** The requested chunk, or why it is not available. Other requests do not wait for it. */
-    CompletionStage<SnapshotChunkMessage> piece(SnapshotChunkMessage.FetchChunk m) {
+    CompletionStage<SnapshotChunkMessage> readChunk(SnapshotChunkMessage.FetchChunk m) {
         return store.thenCompose(s -> s.read(ChunkNames.of(m.snapshot()), m.chunk()))
                 .handle(
                         (bytes, failure) ->
@@ -277,7 +277,7 @@ final class SnapshotChunks {
     }
 
     /** The replica has stopped, or restarts with other data. Does not block. */
-    void end() {
+    void stop() {
         closed = true;
         store.thenAcceptAsync(this::closeOnce, executor);
     }
@@ -293,18 +293,18 @@ final class SnapshotChunks {
     }
 
     /** Runs after all earlier requests, and retries while the database is unavailable. */
-    private <T> CompletionStage<T> inTurn(
+    private <T> CompletionStage<T> enqueue(
             String what, Function<ChunkStore, CompletionStage<T>> work) {
         CompletionStage<T> done =
                 last.handle((before, failure) -> null)
                         .thenCompose(before -> store)
-                        .thenCompose(s -> persistently(what, () -> work.apply(s)));
+                        .thenCompose(s -> withRetries(what, () -> work.apply(s)));
         last = done;
         return done;
     }
 
     /** Retries only while the database is unavailable; any other error fails the future. */
-    private <T> CompletableFuture<T> persistently(String what, Supplier<CompletionStage<T>> work) {
+    private <T> CompletableFuture<T> withRetries(String what, Supplier<CompletionStage<T>> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         attempt(what, work, result, 0);
         return result;
@@ -321,10 +321,10 @@ final class SnapshotChunks {
                             if (failure == null) {
                                 if (failures > 0) LOG.info("{}: {}: done", replica, what);
                                 result.complete(value);
-                            } else if (closed || !isPassing(failure)) {
+                            } else if (closed || !isTransient(failure)) {
                                 result.completeExceptionally(cause(failure));
                             } else {
-                                waits(what, failure, failures);
+                                warnOfRetry(what, failure, failures);
                                 CompletableFuture.delayedExecutor(
                                                 RETRY_MILLIS, TimeUnit.MILLISECONDS, executor)
                                         .execute(() -> attempt(what, work, result, failures + 1));
@@ -332,7 +332,7 @@ final class SnapshotChunks {
                         });
     }
 
-    private void waits(String what, Throwable failure, int failures) {
+    private void warnOfRetry(String what, Throwable failure, int failures) {
         if (failures % LOGGED_EVERY != 0) return;
         LOG.warn(
                 "{}: {} waits for the database, and is tried every {} ms; {} s so far: {}",
@@ -343,7 +343,7 @@ final class SnapshotChunks {
                 cause(failure).getMessage());
     }
 
-    private static boolean isPassing(Throwable failure) {
+    private static boolean isTransient(Throwable failure) {
         return cause(failure) instanceof ChunkFailure.Unavailable;
     }
 
@@ -356,11 +356,11 @@ final class SnapshotChunks {
             String what,
             Function<ChunkStore, CompletionStage<T>> work,
             Function<T, Local> message) {
-        report(what, inTurn(what, work).thenAccept(value -> tell.accept(message.apply(value))));
+        report(what, enqueue(what, work).thenAccept(value -> toRules.accept(message.apply(value))));
     }
 
     private <T> void report(String what, Function<ChunkStore, CompletionStage<T>> work) {
-        report(what, inTurn(what, work));
+        report(what, enqueue(what, work));
     }
 
     private void report(String what, CompletionStage<?> stage) {

@@ -21,7 +21,7 @@ final class SnapshotSlices {
     private SnapshotSlices() {}
 
     /** Throws {@link SnapshotVerifier.Unverifiable} if a slice is undecodable, or too large. */
-    static void decode(SnapshotCodec<?> codec, Iterator<byte[]> records, HeapRoom room) {
+    static void decode(SnapshotCodec<?> codec, Iterator<byte[]> records, HeapBudget room) {
         List<byte[]> header = take(records, HEADER_RECORDS, room);
         do {
             List<byte[]> slice = new ArrayList<>(header);
@@ -30,7 +30,7 @@ final class SnapshotSlices {
         } while (records.hasNext());
     }
 
-    private static List<byte[]> take(Iterator<byte[]> records, int countMax, HeapRoom room) {
+    private static List<byte[]> take(Iterator<byte[]> records, int countMax, HeapBudget room) {
         List<byte[]> taken = new ArrayList<>();
         long bytes = 0;
         while (taken.size() < countMax && bytes <= room.sliceBytes() && records.hasNext()) {
@@ -41,9 +41,9 @@ final class SnapshotSlices {
         return taken;
     }
 
-    private static void decode(SnapshotCodec<?> codec, List<byte[]> records, HeapRoom room) {
+    private static void decode(SnapshotCodec<?> codec, List<byte[]> records, HeapBudget room) {
         if (!room.fits(records.stream().mapToLong(record -> record.length).sum())) {
-            throw new SnapshotVerifier.Unverifiable(new HeapRoom.Exhausted());
+            throw new SnapshotVerifier.Unverifiable(new HeapBudget.Exhausted());
         }
         Slice slice = new Slice(records.iterator());
         try {

@@ -29,10 +29,11 @@ final class SnapshotTaker {
     /**
      * A snapshot to write.
      *
-     * @param beginning identifies the state that the content is from, see {@link Applier#isCurrent}
+     * @param generation identifies the state that the content is from, see {@link
+     *     Applier#isCurrent}
      * @param chain the running digest over the applied entries
      */
-    record Request(long beginning, LogPosition at, Digest chain, SnapshotContent<?> content) {}
+    record Request(long generation, LogPosition at, Digest chain, SnapshotContent<?> content) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
 
@@ -98,7 +99,7 @@ final class SnapshotTaker {
     private final class Attempt {
         private final Request request;
         private final int version;
-        private final long beganAt = metrics.begin();
+        private final long beganAt = metrics.now();
 
         /** Has no value, so that the taker does not keep an old state alive. */
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -125,8 +126,8 @@ final class SnapshotTaker {
             if (!ended.complete(null)) return;
             if (coverage == Coverage.SLICES) warnOfSlices(request.content().codec());
             metrics.snapshotWritten(written.bytes(), beganAt);
-            Local message = told(request.at(), request.chain(), version, written);
-            replica.tell(new ReplicaMessage.Taken(request.beginning(), message));
+            Local message = writtenMessage(request.at(), request.chain(), version, written);
+            replica.tell(new ReplicaMessage.Taken(request.generation(), message));
         }
 
         private void fail(
@@ -137,7 +138,8 @@ final class SnapshotTaker {
             Throwable cause = SnapshotChunks.cause(failure);
             SnapshotFailure described = describing.apply(request.at().id(), cause);
             replica.tell(
-                    new ReplicaMessage.Unwritten(request.beginning(), described, stored, cause));
+                    new ReplicaMessage.SnapshotWriteFailed(
+                            request.generation(), described, stored, cause));
         }
     }
 
@@ -150,7 +152,8 @@ final class SnapshotTaker {
                 codec.getClass().getName());
     }
 
-    private static Local told(LogPosition at, Digest chain, int version, ChunkedSnapshot written) {
+    private static Local writtenMessage(
+            LogPosition at, Digest chain, int version, ChunkedSnapshot written) {
         return new Local.SnapshotWritten(
                 new Snapshot(
                         at,

@@ -33,7 +33,7 @@ final class SnapshotVerifier {
 
     private final Supplier<SnapshotReader> readers;
     private final long bytes;
-    private final Supplier<HeapRoom> room;
+    private final Supplier<HeapBudget> room;
     private final BooleanSupplier cancelled;
 
     /**
@@ -45,7 +45,7 @@ final class SnapshotVerifier {
     SnapshotVerifier(
             Supplier<SnapshotReader> readers,
             long bytes,
-            Supplier<HeapRoom> room,
+            Supplier<HeapBudget> room,
             BooleanSupplier cancelled) {
         this.readers = readers;
         this.bytes = bytes;
@@ -64,7 +64,7 @@ final class SnapshotVerifier {
             read(content, whole);
             return Coverage.WHOLE;
         }
-        if (withinRoom(HeapRoom::forCopy, now -> read(content, now.guarding(whole)))) {
+        if (withinRoom(HeapBudget::forCopy, now -> read(content, now.guarding(whole)))) {
             return Coverage.WHOLE;
         }
         read(content, records -> SnapshotSlices.decode(codec, records, room.get()));
@@ -102,20 +102,20 @@ final class SnapshotVerifier {
     }
 
     /** False if the copy of the state did not fit. */
-    private boolean withinRoom(UnaryOperator<HeapRoom> purpose, Consumer<HeapRoom> copying) {
+    private boolean withinRoom(UnaryOperator<HeapBudget> purpose, Consumer<HeapBudget> copying) {
         if (room.get().isSmall(bytes)) return attempt(purpose, copying);
         synchronized (LARGE_COPY) {
             return attempt(purpose, copying);
         }
     }
 
-    private boolean attempt(UnaryOperator<HeapRoom> purpose, Consumer<HeapRoom> copying) {
-        HeapRoom now = purpose.apply(room.get());
+    private boolean attempt(UnaryOperator<HeapBudget> purpose, Consumer<HeapBudget> copying) {
+        HeapBudget now = purpose.apply(room.get());
         if (!now.fits(bytes)) return false;
         try {
             copying.accept(now);
             return true;
-        } catch (HeapRoom.Exhausted e) {
+        } catch (HeapBudget.Exhausted e) {
             return false;
         }
     }

@@ -71,7 +71,7 @@ final class Snapshots {
     }
 
     /** Registers a local reader, and returns the request that fetches its chunk. */
-    Message asked(ReplicaMessage.ReadChunk m) {
+    Message localRead(ReplicaMessage.ReadChunk m) {
         readers.computeIfAbsent(
                         new Part(m.snapshot(), m.chunk()), part -> new CompletableFuture<>())
                 .whenComplete(
@@ -83,7 +83,7 @@ final class Snapshots {
                 shared.replica(), Term.ZERO, LeaderId.SPENT, m.snapshot(), m.chunk());
     }
 
-    private void hand(SnapshotChunkMessage m) {
+    private void completeLocalRead(SnapshotChunkMessage m) {
         CompletableFuture<Payload> reader = readers.remove(new Part(m.snapshot(), m.chunk()));
         if (reader == null) return;
         if (m instanceof SnapshotChunkMessage.ChunkFetched fetched) {
@@ -111,11 +111,11 @@ final class Snapshots {
             chunks.store(a.snapshot(), a.chunk(), a.bytes());
         } else if (action instanceof Action.CheckSnapshot a) {
             check(state, a.snapshot());
-        } else if (action instanceof Action.SendPiece a) {
+        } else if (action instanceof Action.SendChunkMessage a) {
             send(a.to(), a.message());
         } else if (action instanceof Action.SendChunk a) {
-            ReplicaId to = a.asked().from();
-            chunks.piece(a.asked()).thenAccept(message -> send(to, message));
+            ReplicaId to = a.request().from();
+            chunks.readChunk(a.request()).thenAccept(message -> send(to, message));
         } else {
             throw new AssertionError("no way to do " + action);
         }
@@ -128,7 +128,8 @@ final class Snapshots {
     private void check(ReplicaState state, Snapshot snapshot) {
         LogPosition at = snapshot.position();
         boolean later =
-                at.version() > machine.version() || at.format() > MachineFormats.known(machine);
+                at.version() > machine.version()
+                        || at.format() > MachineFormats.highestSupported(machine);
         if (later || state.snapshots().ids().contains(snapshot.id())) {
             chunks.check(snapshot);
             return;
@@ -147,13 +148,13 @@ final class Snapshots {
     }
 
     /** The rules never learn of a failed snapshot, so the log is not compacted. */
-    void on(ReplicaState state, ReplicaMessage.Unwritten m) {
-        if (!applier.isCurrent(m.beginning())) return;
+    void on(ReplicaState state, ReplicaMessage.SnapshotWriteFailed m) {
+        if (!applier.isCurrent(m.generation())) return;
         m.stored().filter(id -> !state.snapshots().ids().contains(id)).ifPresent(chunks::drop);
         report(m.failure(), m.cause());
         applier.taker().writeNext();
         // A recovery source retries, because its group cannot be bootstrapped without the snapshot.
-        if (state.beginsAs().isPresent()) later(new Local.Recovered());
+        if (state.pendingFirstEntry().isPresent()) later(new Local.Recovered());
     }
 
     private void report(SnapshotFailure failure, Throwable cause) {
@@ -170,7 +171,7 @@ final class Snapshots {
     /** Thread-safe. A lost chunk is requested again. */
     private void send(ReplicaId to, SnapshotChunkMessage message) {
         if (to.equals(shared.replica())) {
-            hand(message);
+            completeLocalRead(message);
             return;
         }
         shared.metrics().replica().sent(message);

@@ -55,12 +55,12 @@ public final class StoppedReplica implements AutoCloseable {
         ActorSystem<Tell> system =
                 ActorSystem.create(new Shell(group, replica, journal, recovered), SYSTEM, config);
         StoppedReplica opened = new StoppedReplica(system, recovered);
-        opened.endsWithTheSystem(recovered);
+        opened.failOnTermination(recovered);
         return opened;
     }
 
     /** Fails the future when the actor system terminates. */
-    private void endsWithTheSystem(CompletableFuture<ReplicaState> waiting) {
+    private void failOnTermination(CompletableFuture<ReplicaState> waiting) {
         system.getWhenTerminated()
                 .thenRun(
                         () ->
@@ -84,7 +84,7 @@ public final class StoppedReplica implements AutoCloseable {
      */
     public ReplicaState tell(Local message) {
         CompletableFuture<ReplicaState> written = new CompletableFuture<>();
-        endsWithTheSystem(written);
+        failOnTermination(written);
         system.tell(new Tell(message, written));
         return written.join();
     }

@@ -46,7 +46,7 @@ public final class ClientGatewayActor {
             ActorRef<ClientWire.ToNode> self,
             boolean leads,
             ActorRef<ServiceNewsActor.Command> news) {
-        if (m.takesNews()) news.tell(new ServiceNewsActor.Connects(m.replyTo()));
+        if (m.acceptsNotifications()) news.tell(new ServiceNewsActor.Connects(m.replyTo()));
         m.replyTo().tell(new ClientWire.Connected(self, true, leads));
         return Behaviors.same();
     }
@@ -56,15 +56,15 @@ public final class ClientGatewayActor {
             Consumer<List<ClientRequest>> taker,
             ServiceAnswers answers) {
         if (message instanceof ClientWire.Request m) {
-            taker.accept(List.of(ask(m, answer -> m.replyTo().tell(answer))));
+            taker.accept(List.of(toClientRequest(m, answer -> m.replyTo().tell(answer))));
         } else if (message instanceof ClientWire.Batch m) {
             List<ClientRequest> requests = new ArrayList<>(m.requests().size());
             for (ClientWire.Request one : m.requests()) {
-                Consumer<ClientWire.Answered> told =
-                        m.takesAnswers()
+                Consumer<ClientWire.Response> respond =
+                        m.acceptsResponseBatch()
                                 ? answer -> answers.add(one.replyTo(), answer)
                                 : answer -> one.replyTo().tell(answer);
-                requests.add(ask(one, told));
+                requests.add(toClientRequest(one, respond));
             }
             taker.accept(requests);
         }
@@ -73,29 +73,30 @@ public final class ClientGatewayActor {
 
     private static ClientRequest.Kind kindOf(ClientWire.PlainRequest m) {
         if (m.closes()) return ClientRequest.Kind.CLOSE_SESSION;
-        return m.changes() ? ClientRequest.Kind.COMMAND : ClientRequest.Kind.QUERY;
+        return m.isWrite() ? ClientRequest.Kind.COMMAND : ClientRequest.Kind.QUERY;
     }
 
-    private static ClientRequest ask(ClientWire.Request asked, Consumer<ClientWire.Answered> told) {
-        Duration within = Duration.ofMillis(asked.withinMillis());
+    private static ClientRequest toClientRequest(
+            ClientWire.Request request, Consumer<ClientWire.Response> respond) {
+        Duration within = Duration.ofMillis(request.withinMillis());
         Consumer<Outcome<Payload>> outcome =
-                o -> told.accept(new ClientWire.Answered(asked.id(), o));
-        if (asked instanceof ClientWire.PlainRequest m) {
+                o -> respond.accept(new ClientWire.Response(request.id(), o));
+        if (request instanceof ClientWire.PlainRequest m) {
             return new ClientRequest(kindOf(m), m.payload(), within, outcome);
         }
-        if (asked instanceof ClientWire.ReadRequest m) {
+        if (request instanceof ClientWire.ReadRequest m) {
             return ClientRequest.query(m.query(), m.consistency(), within, outcome);
         }
-        if (asked instanceof ClientWire.SessionRequest m) {
+        if (request instanceof ClientWire.SessionRequest m) {
             return ClientRequest.inSession(m.session(), m.payload(), within, outcome);
         }
-        if (asked instanceof ClientWire.OpenSessionRequest) {
+        if (request instanceof ClientWire.OpenSessionRequest) {
             return new ClientRequest(
                     ClientRequest.Kind.OPEN_SESSION, Payload.EMPTY, within, outcome);
         }
-        if (asked instanceof ClientWire.WatchRequest m) {
+        if (request instanceof ClientWire.WatchRequest m) {
             return new ClientRequest(ClientRequest.Kind.WATCH, m.watch(), within, outcome);
         }
-        throw new AssertionError("unknown request " + asked);
+        throw new AssertionError("unknown request " + request);
     }
 }

@@ -13,7 +13,7 @@ final class Freshness {
     /** How many confirmations to keep. A replica that needs an older one is far behind anyway. */
     private static final int KEPT = 16;
 
-    private record Confirmed(Tick asked, Index committed) {}
+    private record Confirmed(Tick requestedAt, Index committed) {}
 
     private final Tick start;
     private final Deque<Confirmed> newest = new ArrayDeque<>();
@@ -23,8 +23,8 @@ final class Freshness {
     }
 
     /** Records the commit index that was requested at the time {@code requestedAt}. */
-    void confirmed(Tick asked, Index committed) {
-        newest.addFirst(new Confirmed(asked, committed));
+    void confirmed(Tick requestedAt, Index committed) {
+        newest.addFirst(new Confirmed(requestedAt, committed));
         if (newest.size() > KEPT) newest.removeLast();
     }
 
@@ -36,16 +36,16 @@ final class Freshness {
      */
     long ageMillis(Index applied, long stampMillis, Tick now) {
         for (Confirmed c : newest) {
-            if (!c.committed().isAfter(applied)) return passed(c.asked(), now);
+            if (!c.committed().isAfter(applied)) return elapsedMillis(c.requestedAt(), now);
         }
-        return Math.max(passed(start, now), now.wallMillis() - stampMillis);
+        return Math.max(elapsedMillis(start, now), now.wallMillis() - stampMillis);
     }
 
     /**
      * Uses the clock that shows more elapsed time: the monotonic clock stops while the machine is
      * suspended, and the wall clock may be set back.
      */
-    private static long passed(Tick since, Tick now) {
+    private static long elapsedMillis(Tick since, Tick now) {
         long monotonic = now.nowMillis() - since.nowMillis();
         return Math.max(monotonic, now.wallMillis() - since.wallMillis());
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.Executor;
  */
 final class PeerChanges {
     /** With two CPUs, Akka's completion stages would start a thread for each callback. */
-    private static final Executor HERE = Runnable::run;
+    private static final Executor SAME_THREAD = Runnable::run;
 
     private final ActorSystem<?> system;
     private final GroupContext shared;
@@ -41,7 +41,7 @@ final class PeerChanges {
      * @param here this node's own rejection
      */
     CompletionStage<Outcome<Payload>> changes(
-            WatchFormat.OfChanges watch, Rejection.ChangesGone here) {
+            WatchFormat.ChangesWatch watch, Rejection.ChangesGone here) {
         Payload relayed = WatchFormat.encode(watch.relayed());
         List<CompletableFuture<Outcome<Payload>>> answers =
                 GroupNodes.of(system, shared).others(shared.replica()).stream()
@@ -51,11 +51,11 @@ final class PeerChanges {
         for (CompletableFuture<Outcome<Payload>> answer : answers) {
             answer.thenAccept(
                     outcome -> {
-                        if (leadsOn(watch, outcome)) first.complete(outcome);
+                        if (hasNewChanges(watch, outcome)) first.complete(outcome);
                     });
         }
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenRun(() -> first.complete(last(watch, here, answers)));
+                .thenRun(() -> first.complete(combine(watch, here, answers)));
         return first;
     }
 
@@ -63,22 +63,22 @@ final class PeerChanges {
         ActorRef<ClientWire.ToNode> gateway =
                 ActorRefResolver.get(system)
                         .resolveActorRef(address + ClientWire.pathOf(shared.group()));
-        Duration patience = shared.settings().statusTimeout();
+        Duration timeout = shared.settings().statusTimeout();
         return AskPattern.<ClientWire.ToNode, ClientWire.ToService>ask(
                         gateway,
                         replyTo -> new ClientWire.WatchRequest(0, watch, 0, replyTo),
-                        patience,
+                        timeout,
                         system.scheduler())
                 .handleAsync(
-                        (told, failure) ->
-                                told instanceof ClientWire.Answered answered
+                        (response, failure) ->
+                                response instanceof ClientWire.Response answered
                                         ? answered.outcome()
-                                        : silent(address),
-                        HERE)
+                                        : noResponse(address),
+                        SAME_THREAD)
                 .toCompletableFuture();
     }
 
-    private Outcome<Payload> silent(String address) {
+    private Outcome<Payload> noResponse(String address) {
         String reason =
                 ("%s did not report within %d ms whether it has these changes,"
                                 + " which this node no longer keeps")
@@ -87,25 +87,25 @@ final class PeerChanges {
     }
 
     /** A node that is behind has no changes to offer, but has lost none either. */
-    private static boolean leadsOn(WatchFormat.OfChanges watch, Outcome<Payload> outcome) {
+    private static boolean hasNewChanges(WatchFormat.ChangesWatch watch, Outcome<Payload> outcome) {
         return outcome instanceof Outcome.Done<Payload> done
                 && WatchFormat.changes(done.result()).next().isAfter(watch.from());
     }
 
     /** Combines all responses. May run before the callback of the last one, so checks it again. */
-    private static Outcome<Payload> last(
-            WatchFormat.OfChanges watch,
+    private static Outcome<Payload> combine(
+            WatchFormat.ChangesWatch watch,
             Rejection.ChangesGone here,
             List<CompletableFuture<Outcome<Payload>>> answers) {
-        Rejection.ChangesGone most = here;
+        Rejection.ChangesGone oldest = here;
         for (CompletableFuture<Outcome<Payload>> answer : answers) {
-            if (leadsOn(watch, answer.join())) return answer.join();
+            if (hasNewChanges(watch, answer.join())) return answer.join();
         }
         for (CompletableFuture<Outcome<Payload>> answer : answers) {
             if (!(answer.join() instanceof Outcome.Rejected<Payload> o)) continue;
             if (!(o.rejection() instanceof Rejection.ChangesGone there)) return o;
-            if (there.first().isBefore(most.first())) most = there;
+            if (there.first().isBefore(oldest.first())) oldest = there;
         }
-        return new Outcome.Rejected<>(most);
+        return new Outcome.Rejected<>(oldest);
     }
 }

@@ -41,70 +41,74 @@ import java.util.OptionalLong;
  */
 public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
     /** The leader's response to the confirmation request with that number and send time. */
-    private record Confirmed(long number, Tick asked, Outcome<Payload> outcome)
+    private record Confirmed(long number, Tick requestedAt, Outcome<Payload> outcome)
             implements ReaderMessage {}
 
-    private record Ran(LeaderMessage.QueryAnswered answer) implements ReaderMessage {}
+    private record QueryResult(LeaderMessage.QueryAnswered answer) implements ReaderMessage {}
 
     private record Wake() implements ReaderMessage {}
 
     /**
      * A pending read.
      *
-     * @param questions the number of confirmation requests sent before it arrived
+     * @param confirmsBefore the number of confirmation requests sent before it arrived
      * @param first whether it follows an idle period, and so waits for a confirmation
      * @param running whether it was passed to the replica
      */
     private record Reading(
-            ClientRequest request, Tick taken, long questions, boolean first, boolean running) {
-        private boolean isOver(Tick now) {
+            ClientRequest request,
+            Tick receivedAt,
+            long confirmsBefore,
+            boolean first,
+            boolean running) {
+        private boolean isExpired(Tick now) {
             return age(now) >= request.within().toMillis();
         }
 
         private long age(Tick now) {
-            return now.nowMillis() - taken.nowMillis();
+            return now.nowMillis() - receivedAt.nowMillis();
         }
 
         private Reading run() {
-            return new Reading(request, taken, questions, first, true);
+            return new Reading(request, receivedAt, confirmsBefore, first, true);
         }
     }
 
     /** The polling interval, and so the usual bound on staleness. */
-    private static final Duration PERIOD = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(2);
 
     /** Polling continues this long after a read, so that the next read need not wait. */
-    private static final Duration ATTENTION = Duration.ofSeconds(10);
+    private static final Duration KEEP_POLLING = Duration.ofSeconds(10);
 
     /** How long the first read after an idle period waits for a confirmation. */
-    private static final Duration WORD = Duration.ofMillis(100);
+    private static final Duration FIRST_CONFIRM_WAIT = Duration.ofMillis(100);
 
     private final GroupContext shared;
     private final TimerScheduler<ReaderMessage> timers;
     private final ActorRef<ReplicaMessage> replica;
     private final ActorRef<RouterMessage> router;
-    private final ActorRef<LeaderMessage.QueryAnswered> ears;
+    private final ActorRef<LeaderMessage.QueryAnswered> queryAdapter;
     private final Map<Long, Reading> readings = new LinkedHashMap<>();
     private final Freshness freshness;
-    private long questions;
-    private boolean asking;
-    private Tick lastAsked;
-    private Tick lastTaken;
+    private long confirmsSent;
+    private boolean confirmInFlight;
+    private Tick lastConfirmSent;
+    private Tick lastReadAt;
     private Optional<Confirmed> confirmed = Optional.empty();
-    private long last;
+    private long lastId;
 
     public static Behavior<ReaderMessage> create(
             GroupContext shared, ActorRef<ReplicaMessage> replica, ActorRef<RouterMessage> router) {
-        Behavior<ReaderMessage> begun =
+        Behavior<ReaderMessage> behavior =
                 Behaviors.setup(
                         context ->
                                 Behaviors.withTimers(
                                         timers ->
                                                 new ReaderActor(
                                                         context, timers, shared, replica, router)));
-        return Behaviors.supervise(begun).onFailure(SupervisorStrategy.restart());
+        return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart());
     }
 
     private ReaderActor(
@@ -119,12 +123,13 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         this.timers = timers;
         this.replica = replica;
         this.router = router;
-        this.ears = context.messageAdapter(LeaderMessage.QueryAnswered.class, Ran::new);
-        this.lastAsked = shared.timers().tick();
-        this.lastTaken = lastAsked;
-        this.freshness = new Freshness(lastAsked);
+        this.queryAdapter =
+                context.messageAdapter(LeaderMessage.QueryAnswered.class, QueryResult::new);
+        this.lastConfirmSent = shared.timers().tick();
+        this.lastReadAt = lastConfirmSent;
+        this.freshness = new Freshness(lastConfirmSent);
         // Random, so that late responses to an earlier instance match no request.
-        this.last = lastAsked.chance() >>> 2;
+        this.lastId = lastConfirmSent.chance() >>> 2;
     }
 
     @Override
@@ -132,10 +137,10 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         return newReceiveBuilder()
                 .onMessage(Take.class, this::onTake)
                 .onMessage(Confirmed.class, this::onConfirmed)
-                .onMessage(Ran.class, this::onRan)
+                .onMessage(QueryResult.class, this::onQueryResult)
                 .onMessage(Wake.class, m -> onWake())
-                .onSignal(PreRestart.class, m -> onEnd("this node's reader failed"))
-                .onSignal(PostStop.class, m -> onEnd("this node stops"))
+                .onSignal(PreRestart.class, m -> rejectAll("this node's reader failed"))
+                .onSignal(PostStop.class, m -> rejectAll("this node stops"))
                 .build();
     }
 
@@ -146,49 +151,54 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
             request.outcome().accept(new Outcome.Rejected<>(new Rejection.Overloaded(retryAfter)));
             return this;
         }
-        lastTaken = shared.timers().tick();
+        lastReadAt = shared.timers().tick();
         boolean first = !timers.isTimerActive(new Wake());
         if (first) timers.startTimerWithFixedDelay(new Wake(), shared.settings().tick());
-        boolean recovering = request.within().compareTo(WORD.multipliedBy(3)) > 0;
+        boolean hasTimeToWait = request.within().compareTo(FIRST_CONFIRM_WAIT.multipliedBy(3)) > 0;
         readings.put(
-                ++last, new Reading(request, lastTaken, questions, first && recovering, false));
-        look(last);
+                ++lastId,
+                new Reading(request, lastReadAt, confirmsSent, first && hasTimeToWait, false));
+        tryRun(lastId);
         // Only the leader knows whether the awaited entry exists at all.
-        if (readings.containsKey(last) && !readings.get(last).running()) confirm();
+        if (readings.containsKey(lastId) && !readings.get(lastId).running()) confirm();
         return this;
     }
 
-    private void look(long id) {
+    private void tryRun(long id) {
         Reading reading = readings.get(id);
         // The client has to retry at another node.
         Optional<String> stopped = shared.published().stopped();
         if (stopped.isPresent()) {
-            end(id, notServing(stopped.get()));
+            complete(id, notServing(stopped.get()));
             return;
         }
         Optional<PublishedState.View> view = shared.published().replica();
-        if (reading.running() || view.isEmpty() || awaitsWord(reading)) return;
+        if (reading.running() || view.isEmpty() || awaitsConfirmation(reading)) return;
         Verdict verdict =
                 ReplicaReads.judge(view.get().state(), view.get().applied(), wanted(reading));
         if (verdict instanceof Verdict.Refuse v) {
-            end(id, new Outcome.Rejected<>(v.rejection()));
+            complete(id, new Outcome.Rejected<>(v.rejection()));
         } else if (verdict instanceof Verdict.Run v) {
             readings.put(id, reading.run());
             Payload query = reading.request().payload();
             replica.tell(
-                    new ReplicaMessage.RunQuery(id, v.at(), query, OptionalLong.empty(), ears));
+                    new ReplicaMessage.RunQuery(
+                            id, v.at(), query, OptionalLong.empty(), queryAdapter));
         }
     }
 
-    private boolean awaitsWord(Reading reading) {
-        boolean heard = confirmed.filter(c -> c.number() > reading.questions()).isPresent();
-        return reading.first() && !heard && reading.age(shared.timers().tick()) < WORD.toMillis();
+    private boolean awaitsConfirmation(Reading reading) {
+        boolean isConfirmed =
+                confirmed.filter(c -> c.number() > reading.confirmsBefore()).isPresent();
+        return reading.first()
+                && !isConfirmed
+                && reading.age(shared.timers().tick()) < FIRST_CONFIRM_WAIT.toMillis();
     }
 
     private ReplicaReads.Wanted wanted(Reading reading) {
         Optional<Index> committed =
                 confirmed
-                        .filter(c -> c.number() > reading.questions())
+                        .filter(c -> c.number() > reading.confirmsBefore())
                         .map(c -> ((Outcome.Done<Payload>) c.outcome()).at().index());
         return new ReplicaReads.Wanted(
                 reading.request().consistency().epoch(),
@@ -198,45 +208,46 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
 
     /** Requests the leader's commit index (Raft's ReadIndex), one request at a time. */
     private void confirm() {
-        if (asking) return;
-        asking = true;
-        long number = ++questions;
+        if (confirmInFlight) return;
+        confirmInFlight = true;
+        long number = ++confirmsSent;
         Tick now = shared.timers().tick();
-        lastAsked = now;
+        lastConfirmSent = now;
         ActorRef<ReaderMessage> self = getContext().getSelf();
         ClientRequest request =
                 new ClientRequest(
                         ClientRequest.Kind.CONFIRM,
                         Payload.EMPTY,
-                        PATIENCE,
+                        CONFIRM_TIMEOUT,
                         outcome -> self.tell(new Confirmed(number, now, outcome)));
         router.tell(new RouterMessage.Take(request));
     }
 
     private Behavior<ReaderMessage> onConfirmed(Confirmed m) {
-        asking = false;
+        confirmInFlight = false;
         if (!(m.outcome() instanceof Outcome.Done<Payload> done)) return this;
         confirmed = Optional.of(m);
-        freshness.confirmed(m.asked(), done.at().index());
+        freshness.confirmed(m.requestedAt(), done.at().index());
         checkAll();
         // Reads that arrived after this request was sent need a new one.
-        if (readings.values().stream().anyMatch(r -> !r.running() && r.questions() >= m.number())) {
+        if (readings.values().stream()
+                .anyMatch(r -> !r.running() && r.confirmsBefore() >= m.number())) {
             confirm();
         }
         return this;
     }
 
     private void checkAll() {
-        List.copyOf(readings.keySet()).forEach(this::look);
+        List.copyOf(readings.keySet()).forEach(this::tryRun);
     }
 
-    private Behavior<ReaderMessage> onRan(Ran m) {
+    private Behavior<ReaderMessage> onQueryResult(QueryResult m) {
         Reading reading = readings.get(m.answer().request());
-        if (reading != null) end(m.answer().request(), aged(m.answer().outcome()));
+        if (reading != null) complete(m.answer().request(), withAge(m.answer().outcome()));
         return this;
     }
 
-    private Outcome<Payload> aged(Outcome<Payload> outcome) {
+    private Outcome<Payload> withAge(Outcome<Payload> outcome) {
         if (!(outcome instanceof Outcome.Done<Payload> done)) return outcome;
         long stamp = shared.published().replica().map(v -> stamp(v.state(), done)).orElse(0L);
         long age = freshness.ageMillis(done.at().index(), stamp, shared.timers().tick());
@@ -252,16 +263,17 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
     private Behavior<ReaderMessage> onWake() {
         Tick now = shared.timers().tick();
         List.copyOf(readings.entrySet()).stream()
-                .filter(entry -> entry.getValue().isOver(now))
-                .forEach(entry -> end(entry.getKey(), late(entry.getValue().request())));
+                .filter(entry -> entry.getValue().isExpired(now))
+                .forEach(entry -> complete(entry.getKey(), timedOut(entry.getValue().request())));
         checkAll();
-        boolean watched = now.nowMillis() - lastTaken.nowMillis() < ATTENTION.toMillis();
-        if (readings.isEmpty() && !watched) timers.cancel(new Wake());
-        else if (now.nowMillis() - lastAsked.nowMillis() >= PERIOD.toMillis()) confirm();
+        boolean recentlyRead = now.nowMillis() - lastReadAt.nowMillis() < KEEP_POLLING.toMillis();
+        if (readings.isEmpty() && !recentlyRead) timers.cancel(new Wake());
+        else if (now.nowMillis() - lastConfirmSent.nowMillis() >= POLL_INTERVAL.toMillis())
+            { confirm(); }
         return this;
     }
 
-    private static Outcome<Payload> late(ClientRequest request) {
+    private static Outcome<Payload> timedOut(ClientRequest request) {
         String waited = "the replica of this node did not answer within ";
         if (!request.consistency().index().equals(Index.ZERO)) {
             waited = "entry " + request.consistency().index() + " did not reach this node within ";
@@ -273,12 +285,12 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         return new Outcome.Rejected<>(new Rejection.NotServing(reason));
     }
 
-    private void end(long id, Outcome<Payload> outcome) {
+    private void complete(long id, Outcome<Payload> outcome) {
         readings.remove(id).request().outcome().accept(outcome);
     }
 
-    private Behavior<ReaderMessage> onEnd(String reason) {
-        List.copyOf(readings.keySet()).forEach(id -> end(id, notServing(reason)));
+    private Behavior<ReaderMessage> rejectAll(String reason) {
+        List.copyOf(readings.keySet()).forEach(id -> complete(id, notServing(reason)));
         return this;
     }
 }

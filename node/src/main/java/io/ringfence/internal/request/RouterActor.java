@@ -57,13 +57,13 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     private record Dispatch() implements RouterMessage {}
 
     /** The serving leader has not repeated its announcement in time. */
-    private record Unheard() implements RouterMessage {}
+    private record AnnouncementTimeout() implements RouterMessage {}
 
     /** The messages that queued up during a pause of this process have been read. */
     private record BacklogRead() implements RouterMessage {}
 
     /** The leader has stopped, and its last responses have had time to arrive. */
-    private record Silent(ActorRef<?> leader) implements RouterMessage {}
+    private record LeaderGone(ActorRef<?> leader) implements RouterMessage {}
 
     /** The leader was replaced a moment ago, while it still held requests. */
     private record Replaced(ActorRef<?> leader) implements RouterMessage {}
@@ -74,13 +74,14 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     private record StillEnded(String address) implements RouterMessage {}
 
     /** A leader's announcement: where it is, if anywhere, and whether it serves. */
-    private record Word(
+    private record Announcement(
             Optional<ActorRef<LeaderMessage>> leader,
             ServingState serving,
-            boolean takesBundles,
-            boolean changesMembers) {
-        static Word none(String reason) {
-            return new Word(Optional.empty(), new ServingState.NotServing(reason), false, false);
+            boolean acceptsBatches,
+            boolean supportsMemberChanges) {
+        static Announcement none(String reason) {
+            return new Announcement(
+                    Optional.empty(), new ServingState.NotServing(reason), false, false);
         }
     }
 
@@ -88,19 +89,21 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
      * Akka sends death watch notifications on another connection, so they may overtake the actor's
      * last messages.
      */
-    private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
+    private static final Duration LAST_RESPONSES_WAIT = Duration.ofSeconds(1);
 
     /** A leader repeats its announcement every 2 s. */
-    private static final Duration UNHEARD = Duration.ofSeconds(5);
+    private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(5);
 
     /** The time to read what a leader's process sent before it exited. */
-    private static final Duration ECHO = Duration.ofMillis(200);
+    private static final Duration LATE_MESSAGES_WAIT = Duration.ofMillis(200);
 
-    /** The time to learn whether a new process started listening within {@link #ECHO}. */
-    private static final Duration RETURN = Duration.ofMillis(500);
+    /**
+     * The time to learn whether a new process started listening within {@link #LATE_MESSAGES_WAIT}.
+     */
+    private static final Duration RESTART_WAIT = Duration.ofMillis(500);
 
     private static final Duration BACKLOG = Duration.ofSeconds(1);
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final ServingState CUT_OFF =
             new ServingState.NotServing("this node receives no heartbeats from the leader");
 
@@ -116,28 +119,28 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     private final PendingRequests<ActorRef<LeaderMessage>> pendingRequests;
     // Survives a restart, because subscribers do not subscribe again.
     private final Set<ActorRef<ServingState>> subscribers;
-    private boolean gathering;
-    private Optional<ActorRef<?>> leaving = Optional.empty();
+    private boolean dispatchScheduled;
+    private Optional<ActorRef<?>> drainingLeader = Optional.empty();
 
     /** Leaders whose processes have exited. Their late announcements are ignored. */
-    private final Set<ActorRef<?>> silenced = new HashSet<>();
+    private final Set<ActorRef<?>> ignoredLeaders = new HashSet<>();
 
     /** The leaders known at each address when its process exited. Kept only briefly. */
-    private final Map<String, Set<ActorRef<LeaderMessage>>> ended = new HashMap<>();
+    private final Map<String, Set<ActorRef<LeaderMessage>>> leadersAtExit = new HashMap<>();
 
-    private LeaderHint<Word> hint =
-            new LeaderHint<>(Term.ZERO, Word.none("no leader was heard yet"));
+    private LeaderHint<Announcement> hint =
+            new LeaderHint<>(Term.ZERO, Announcement.none("no leader was heard yet"));
 
     public static Behavior<RouterMessage> create(GroupContext shared) {
         Set<ActorRef<ServingState>> subscribers = new LinkedHashSet<>();
-        Behavior<RouterMessage> begun =
+        Behavior<RouterMessage> behavior =
                 Behaviors.setup(
                         context ->
                                 Behaviors.withTimers(
                                         timers ->
                                                 new RouterActor(
                                                         context, timers, shared, subscribers)));
-        return Behaviors.supervise(begun).onFailure(SupervisorStrategy.restart());
+        return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart());
     }
 
     private RouterActor(
@@ -169,9 +172,9 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
                 .onMessage(AwaitOutcomes.class, this::onAwaitOutcomes)
                 .onMessage(AwaitServing.class, this::onAwaitServing)
                 .onMessage(Poison.class, this::onPoison)
-                .onMessage(Unheard.class, m -> onUnheard())
+                .onMessage(AnnouncementTimeout.class, m -> onAnnouncementTimeout())
                 .onMessage(BacklogRead.class, m -> this)
-                .onMessage(Silent.class, m -> onSilent(m.leader()))
+                .onMessage(LeaderGone.class, m -> onLeaderGone(m.leader()))
                 .onMessage(Replaced.class, this::onReplaced)
                 .onMessage(Forget.class, this::onForget)
                 .onMessage(ProcessEnded.class, this::onProcessEnded)
@@ -180,8 +183,8 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
                 .onMessage(Wake.class, m -> onWake())
                 .onMessage(LeaderEnded.class, m -> onLeaderEnded(m.leader()))
                 .onSignal(Terminated.class, this::onSubscriberEnded)
-                .onSignal(PreRestart.class, m -> onEnd("this node's router failed"))
-                .onSignal(PostStop.class, m -> onEnd("this node stops"))
+                .onSignal(PreRestart.class, m -> abandonAll("this node's router failed"))
+                .onSignal(PostStop.class, m -> abandonAll("this node stops"))
                 .build();
     }
 
@@ -193,8 +196,8 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         for (ClientRequest each : requests) {
             add(shared.metrics().router().measured(each), nowMillis);
         }
-        if (!gathering) getContext().getSelf().tell(new Dispatch());
-        gathering = true;
+        if (!dispatchScheduled) getContext().getSelf().tell(new Dispatch());
+        dispatchScheduled = true;
         return this;
     }
 
@@ -209,20 +212,23 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
 
     /** Sends waiting requests to the leader, if one serves. */
     private Behavior<RouterMessage> dispatch() {
-        gathering = false;
-        Word word = hint.word();
-        if (word.leader().isEmpty() || !(word.serving() instanceof ServingState.Serving)) {
+        dispatchScheduled = false;
+        Announcement announcement = hint.word();
+        if (announcement.leader().isEmpty()
+                || !(announcement.serving() instanceof ServingState.Serving)) {
             return this;
         }
-        ActorRef<LeaderMessage> leader = word.leader().get();
-        for (var bundle :
-                RequestBatches.of(pendingRequests.handAllTo(leader), word.takesBundles())) {
-            if (!word.changesMembers() && bundle.get(0).request().isOfMembers()) {
-                pendingRequests.settle(bundle.get(0).id(), OLDER_LEADER);
+        ActorRef<LeaderMessage> leader = announcement.leader().get();
+        for (var batch :
+                RequestBatches.of(
+                        pendingRequests.assignAllTo(leader), announcement.acceptsBatches())) {
+            if (!announcement.supportsMemberChanges()
+                    && batch.get(0).request().isMembershipRequest()) {
+                pendingRequests.settle(batch.get(0).id(), OLDER_LEADER);
                 continue;
             }
             List<LeaderMessage> requests =
-                    bundle.stream().map(e -> request(e.id(), e.request())).toList();
+                    batch.stream().map(e -> request(e.id(), e.request())).toList();
             leader.tell(requests.size() == 1 ? requests.get(0) : new LeaderMessage.Batch(requests));
         }
         return this;
@@ -260,50 +266,59 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     }
 
     private Behavior<RouterMessage> onServingChanged(ServingChanged m) {
-        if (pendingRequests.hasEnded(m.leader()) || silenced.contains(m.leader())) return this;
-        hear(m);
+        if (pendingRequests.hasEnded(m.leader()) || ignoredLeaders.contains(m.leader()))
+            { return this; }
+        onAnnouncement(m);
         // Arrives after all requests sent to that leader, and no more will be sent.
-        if (m.lastCall()) {
+        if (m.draining()) {
             m.leader().tell(new LeaderMessage.NothingFollows(shared.replica()));
-            leaving = Optional.of(m.leader());
+            drainingLeader = Optional.of(m.leader());
         }
         return this;
     }
 
     @SuppressWarnings("ReferenceEquality") // compares identity on purpose
-    private Behavior<RouterMessage> hear(ServingChanged m) {
-        Word word =
-                new Word(
-                        Optional.of(m.leader()), m.serving(), m.takesBundles(), m.changesMembers());
-        LeaderHint<Word> next = hint.told(m.epoch(), word);
-        if (next.word() == word) return follow(next);
+    private Behavior<RouterMessage> onAnnouncement(ServingChanged m) {
+        Announcement announcement =
+                new Announcement(
+                        Optional.of(m.leader()),
+                        m.serving(),
+                        m.acceptsBatches(),
+                        m.supportsMemberChanges());
+        LeaderHint<Announcement> next = hint.told(m.epoch(), announcement);
+        if (next.word() == announcement) return follow(next);
         // A candidate's reason for not serving is only shown, and does not affect routing.
         boolean idle = hint.word().leader().isEmpty();
-        if (idle && m.serving() instanceof ServingState.NotServing) show(m.serving());
+        if (idle && m.serving() instanceof ServingState.NotServing) publish(m.serving());
         return this;
     }
 
     @SuppressWarnings("ReferenceEquality") // compares identity on purpose
     private Behavior<RouterMessage> onLeaderLearnt(LeaderLearnt m) {
-        if (pendingRequests.hasEnded(m.leader()) || silenced.contains(m.leader())) return this;
+        if (pendingRequests.hasEnded(m.leader()) || ignoredLeaders.contains(m.leader()))
+            { return this; }
         ServingState begins = new ServingState.NotServing("epoch " + m.epoch() + " begins");
-        LeaderHint<Word> next =
-                hint.learnt(m.epoch(), new Word(Optional.of(m.leader()), begins, false, false));
+        LeaderHint<Announcement> next =
+                hint.learnt(
+                        m.epoch(), new Announcement(Optional.of(m.leader()), begins, false, false));
         return next == hint ? this : follow(next);
     }
 
-    private Behavior<RouterMessage> follow(LeaderHint<Word> next) {
+    private Behavior<RouterMessage> follow(LeaderHint<Announcement> next) {
         boolean moved = !next.word().leader().equals(hint.word().leader());
         hint = next;
         if (moved) {
             next.word().leader().ifPresent(leaders::watch);
             pendingRequests.takeBack("another leader was announced");
-            next.word().leader().ifPresent(this::awaitOthersThan);
+            next.word().leader().ifPresent(this::expireOtherLeaders);
         }
         boolean serves = next.word().serving() instanceof ServingState.Serving;
-        if (serves) timers.startSingleTimer(new Unheard(), UNHEARD);
-        else timers.cancel(new Unheard());
-        show(serves && timers.isTimerActive(new BacklogRead()) ? CUT_OFF : next.word().serving());
+        if (serves) timers.startSingleTimer(new AnnouncementTimeout(), ANNOUNCEMENT_TIMEOUT);
+        else timers.cancel(new AnnouncementTimeout());
+        publish(
+                serves && timers.isTimerActive(new BacklogRead())
+                        ? CUT_OFF
+                        : next.word().serving());
         return dispatch();
     }
 
@@ -311,11 +326,11 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
      * A replaced leader may be paused or partitioned, and its node stays a member for a long time.
      * A leader that hands over responds to every request that it accepted, so it gets more time.
      */
-    private void awaitOthersThan(ActorRef<LeaderMessage> leader) {
-        for (ActorRef<LeaderMessage> holder : pendingRequests.holders()) {
+    private void expireOtherLeaders(ActorRef<LeaderMessage> leader) {
+        for (ActorRef<LeaderMessage> holder : pendingRequests.receivers()) {
             if (holder.equals(leader)) continue;
-            boolean handsOver = leaving.filter(holder::equals).isPresent();
-            plan(handsOver ? UNHEARD : LAST_ANSWERS, new Replaced(holder));
+            boolean handsOver = drainingLeader.filter(holder::equals).isPresent();
+            schedule(handsOver ? ANNOUNCEMENT_TIMEOUT : LAST_RESPONSES_WAIT, new Replaced(holder));
         }
     }
 
@@ -329,13 +344,13 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
      * This node may be partitioned, or was paused while the others moved on. Only a fresh
      * announcement disproves that, and after a pause the stale ones are read first.
      */
-    private Behavior<RouterMessage> onUnheard() {
+    private Behavior<RouterMessage> onAnnouncementTimeout() {
         timers.startSingleTimer(new BacklogRead(), BACKLOG);
-        show(CUT_OFF);
+        publish(CUT_OFF);
         return this;
     }
 
-    private void show(ServingState serving) {
+    private void publish(ServingState serving) {
         ServingState before = shared.published().serving();
         boolean poisoned = before instanceof ServingState.Poisoned;
         if (poisoned || before.equals(serving)) return;
@@ -353,7 +368,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
 
     private Behavior<RouterMessage> onAwaitOutcomes(AwaitOutcomes m) {
         if (pendingRequests.size() == 0) m.done().complete(Done.getInstance());
-        if (!m.done().isDone()) plan(LOOK, m);
+        if (!m.done().isDone()) schedule(POLL_INTERVAL, m);
         return this;
     }
 
@@ -361,12 +376,12 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         if (hint.word().serving() instanceof ServingState.Serving) {
             m.done().complete(Done.getInstance());
         }
-        if (!m.done().isDone()) plan(LOOK, m);
+        if (!m.done().isDone()) schedule(POLL_INTERVAL, m);
         return this;
     }
 
     private Behavior<RouterMessage> onPoison(Poison m) {
-        show(new ServingState.Poisoned(m.cause()));
+        publish(new ServingState.Poisoned(m.cause()));
         return this;
     }
 
@@ -377,12 +392,12 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
 
     private Behavior<RouterMessage> onLeaderEnded(ActorRef<?> leader) {
         pendingRequests.ended(leader);
-        plan(PendingRequests.LAST_WORDS, new Forget(leader));
+        schedule(PendingRequests.LATE_MESSAGE_WINDOW, new Forget(leader));
         boolean ours = hint.word().leader().filter(leader::equals).isPresent();
-        if (ours) follow(hint.told(hint.epoch(), Word.none("the leader is gone")));
+        if (ours) follow(hint.told(hint.epoch(), Announcement.none("the leader is gone")));
         // A leader that hands over responds to every accepted request before it stops.
-        if (leaving.filter(leader::equals).isEmpty()) return onSilent(leader);
-        plan(LAST_ANSWERS, new Silent(leader));
+        if (drainingLeader.filter(leader::equals).isEmpty()) return onLeaderGone(leader);
+        schedule(LAST_RESPONSES_WAIT, new LeaderGone(leader));
         return this;
     }
 
@@ -394,46 +409,47 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     /** Comes long before the node's removal. A leader that is still alive is followed again. */
     private Behavior<RouterMessage> onProcessEnded(ProcessEnded m) {
         Set<ActorRef<LeaderMessage>> known = leadersAt(m.address());
-        ended.put(m.address(), known);
-        plan(RETURN, new StillEnded(m.address()));
-        return lose(known);
+        leadersAtExit.put(m.address(), known);
+        schedule(RESTART_WAIT, new StillEnded(m.address()));
+        return markLost(known);
     }
 
     private Behavior<RouterMessage> onProcessReturned(ProcessReturned m) {
-        ended.remove(m.address());
+        leadersAtExit.remove(m.address());
         return this;
     }
 
     private Behavior<RouterMessage> onStillEnded(StillEnded m) {
-        Set<ActorRef<LeaderMessage>> known = ended.remove(m.address());
+        Set<ActorRef<LeaderMessage>> known = leadersAtExit.remove(m.address());
         if (known == null) return this;
-        Set<ActorRef<LeaderMessage>> heardSince = leadersAt(m.address());
-        heardSince.removeAll(known);
-        return lose(heardSince);
+        Set<ActorRef<LeaderMessage>> discoveredSince = leadersAt(m.address());
+        discoveredSince.removeAll(known);
+        return markLost(discoveredSince);
     }
 
     /** The current leader and the leaders that hold requests, if they are at that address. */
     private Set<ActorRef<LeaderMessage>> leadersAt(String address) {
-        Set<ActorRef<LeaderMessage>> leaders = pendingRequests.holders();
+        Set<ActorRef<LeaderMessage>> leaders = pendingRequests.receivers();
         hint.word().leader().ifPresent(leaders::add);
         leaders.removeIf(leader -> !leader.path().address().toString().equals(address));
         return leaders;
     }
 
-    private Behavior<RouterMessage> lose(Set<ActorRef<LeaderMessage>> leaders) {
-        silenced.addAll(leaders);
-        leaders.forEach(leader -> plan(ECHO, new Silent(leader)));
+    private Behavior<RouterMessage> markLost(Set<ActorRef<LeaderMessage>> leaders) {
+        ignoredLeaders.addAll(leaders);
+        leaders.forEach(leader -> schedule(LATE_MESSAGES_WAIT, new LeaderGone(leader)));
         boolean ours = hint.word().leader().filter(leaders::contains).isPresent();
         if (!ours) return this;
-        return follow(hint.told(hint.epoch(), Word.none("the process of the leader has ended")));
+        return follow(
+                hint.told(hint.epoch(), Announcement.none("the process of the leader has ended")));
     }
 
-    private void plan(Duration after, RouterMessage message) {
+    private void schedule(Duration after, RouterMessage message) {
         getContext().scheduleOnce(after, getContext().getSelf(), message);
     }
 
-    private Behavior<RouterMessage> onSilent(ActorRef<?> leader) {
-        silenced.remove(leader);
+    private Behavior<RouterMessage> onLeaderGone(ActorRef<?> leader) {
+        ignoredLeaders.remove(leader);
         pendingRequests.gone(leader, "the leader that had the request is gone");
         return dispatch();
     }
@@ -444,7 +460,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         return dispatch();
     }
 
-    private Behavior<RouterMessage> onEnd(String reason) {
+    private Behavior<RouterMessage> abandonAll(String reason) {
         pendingRequests.giveUp(reason);
         return this;
     }

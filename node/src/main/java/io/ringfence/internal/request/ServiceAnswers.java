@@ -15,20 +15,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Sends responses to remote clients, and batches those that are ready together. Thread-safe. */
 final class ServiceAnswers {
-    private record One(ActorRef<ClientWire.ToService> to, ClientWire.Answered answer) {}
+    private record Pending(ActorRef<ClientWire.ToService> to, ClientWire.Response answer) {}
 
     private final Executor dispatcher;
-    private final Queue<One> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean called = new AtomicBoolean();
+    private final Queue<Pending> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean sendScheduled = new AtomicBoolean();
 
     /** Takes the responding actors' dispatcher, so that they finish their current work first. */
     ServiceAnswers(Executor dispatcher) {
         this.dispatcher = dispatcher;
     }
 
-    void add(ActorRef<ClientWire.ToService> to, ClientWire.Answered answer) {
-        waiting.add(new One(to, answer));
-        if (!called.compareAndSet(false, true)) return;
+    void add(ActorRef<ClientWire.ToService> to, ClientWire.Response answer) {
+        waiting.add(new Pending(to, answer));
+        if (!sendScheduled.compareAndSet(false, true)) return;
         try {
             dispatcher.execute(this::send);
         } catch (RejectedExecutionException e) {
@@ -38,18 +38,18 @@ final class ServiceAnswers {
     }
 
     private void send() {
-        called.set(false);
-        Map<ActorRef<ClientWire.ToService>, List<ClientWire.Answered>> all = new LinkedHashMap<>();
-        for (One one = waiting.poll(); one != null; one = waiting.poll()) {
+        sendScheduled.set(false);
+        Map<ActorRef<ClientWire.ToService>, List<ClientWire.Response>> all = new LinkedHashMap<>();
+        for (Pending one = waiting.poll(); one != null; one = waiting.poll()) {
             all.computeIfAbsent(one.to(), service -> new ArrayList<>()).add(one.answer());
         }
         all.forEach(ServiceAnswers::send);
     }
 
-    private static void send(ActorRef<ClientWire.ToService> to, List<ClientWire.Answered> answers) {
-        for (List<ClientWire.Answered> some :
+    private static void send(ActorRef<ClientWire.ToService> to, List<ClientWire.Response> answers) {
+        for (List<ClientWire.Response> some :
                 RequestBatches.split(answers, a -> RequestBatches.size(a.outcome()))) {
-            to.tell(some.size() == 1 ? some.get(0) : new ClientWire.AnsweredAll(some));
+            to.tell(some.size() == 1 ? some.get(0) : new ClientWire.ResponseBatch(some));
         }
     }
 }

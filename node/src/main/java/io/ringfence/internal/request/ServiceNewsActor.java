@@ -30,7 +30,7 @@ final class ServiceNewsActor extends AbstractBehavior<ServiceNewsActor.Command> 
 
     private record Ended(ActorRef<?> service) implements Command {}
 
-    private record ServingTold(ServingState serving) implements Command {}
+    private record ServingChanged(ServingState serving) implements Command {}
 
     private final ActorRef<ClientWire.ToNode> gateway;
     private final BooleanSupplier leads;
@@ -63,15 +63,17 @@ final class ServiceNewsActor extends AbstractBehavior<ServiceNewsActor.Command> 
                 .tell(new EventStream.Subscribe<>(ProcessProbes.Ended.class, ended));
         router.tell(
                 new RouterMessage.SubscribeServing(
-                        context.messageAdapter(ServingState.class, ServingTold::new)));
+                        context.messageAdapter(ServingState.class, ServingChanged::new)));
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Connects.class, this::onConnects)
-                .onMessage(ProcessEnded.class, m -> tell(new ClientWire.ProcessEnded(m.address())))
-                .onMessage(ServingTold.class, this::onServingTold)
+                .onMessage(
+                        ProcessEnded.class,
+                        m -> broadcast(new ClientWire.ProcessEnded(m.address())))
+                .onMessage(ServingChanged.class, this::onServingChanged)
                 .onMessage(Ended.class, this::onEnded)
                 .build();
     }
@@ -81,12 +83,12 @@ final class ServiceNewsActor extends AbstractBehavior<ServiceNewsActor.Command> 
         return this;
     }
 
-    private Behavior<Command> onServingTold(ServingTold m) {
+    private Behavior<Command> onServingChanged(ServingChanged m) {
         boolean here = m.serving() instanceof ServingState.Serving && leads.getAsBoolean();
-        return here ? tell(new ClientWire.Connected(gateway, true, true)) : this;
+        return here ? broadcast(new ClientWire.Connected(gateway, true, true)) : this;
     }
 
-    private Behavior<Command> tell(ClientWire.ToService news) {
+    private Behavior<Command> broadcast(ClientWire.ToService news) {
         services.forEach(service -> service.tell(news));
         return this;
     }

@@ -16,13 +16,13 @@ final class ServingHistory {
     private static final int KEPT_MAX = 100;
 
     /** Distinguishes the sequence numbers of this history from those of other histories. */
-    private final long teller;
+    private final long historyId;
 
     private final Deque<ServingState> states = new ArrayDeque<>();
     private long last;
 
-    ServingHistory(long chance) {
-        this.teller = chance == 0 ? 1 : chance;
+    ServingHistory(long random) {
+        this.historyId = random == 0 ? 1 : random;
     }
 
     /** For remote clients, a failed leader only means that the group is not serving. */
@@ -32,31 +32,32 @@ final class ServingHistory {
         if (states.size() > KEPT_MAX) states.removeFirst();
     }
 
-    PendingWatch since(WatchFormat.OfServing watch) {
+    PendingWatch since(WatchFormat.ServingWatch watch) {
         return new PendingWatch() {
             @Override
-            public Optional<Outcome<Payload>> look() {
-                return isNew(watch) ? Optional.of(told(watch)) : Optional.empty();
+            public Optional<Outcome<Payload>> poll() {
+                return isNew(watch) ? Optional.of(response(watch)) : Optional.empty();
             }
 
             @Override
-            public Outcome<Payload> none() {
-                return told(watch);
+            public Outcome<Payload> onTimeout() {
+                return response(watch);
             }
         };
     }
 
-    private boolean isNew(WatchFormat.OfServing watch) {
-        return !states.isEmpty() && (watch.teller() != teller || watch.seen() != last);
+    private boolean isNew(WatchFormat.ServingWatch watch) {
+        return !states.isEmpty() && (watch.sourceId() != historyId || watch.seen() != last);
     }
 
     /** A client that last polled another node, or too long ago, gets only the current state. */
-    private Outcome<Payload> told(WatchFormat.OfServing watch) {
+    private Outcome<Payload> response(WatchFormat.ServingWatch watch) {
         long missed = last - watch.seen();
-        boolean known = watch.teller() == teller && missed >= 0 && missed <= states.size();
+        boolean known = watch.sourceId() == historyId && missed >= 0 && missed <= states.size();
         long wanted = known ? missed : Math.min(1, states.size());
-        List<ServingState> told = states.stream().skip(states.size() - wanted).toList();
-        Payload encoded = WatchFormat.encode(new WatchFormat.ServingStates(teller, last, told));
+        List<ServingState> missedStates = states.stream().skip(states.size() - wanted).toList();
+        Payload encoded =
+                WatchFormat.encode(new WatchFormat.ServingStates(historyId, last, missedStates));
         return new Outcome.Done<>(encoded, EntryId.ZERO);
     }
 }

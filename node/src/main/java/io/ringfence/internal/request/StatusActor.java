@@ -30,11 +30,12 @@ import java.util.Optional;
 
 /** Collects the status of a group's replicas, and keeps the last known status of each. */
 public final class StatusActor extends AbstractBehavior<StatusMessage> {
-    private record Seen(ReplicaView view, ActorRef<Reported> replyTo) implements StatusMessage {}
+    private record LocalView(ReplicaView view, ActorRef<Reported> replyTo)
+            implements StatusMessage {}
 
-    private record Silent(ActorRef<Reported> replyTo) implements StatusMessage {}
+    private record LocalTimeout(ActorRef<Reported> replyTo) implements StatusMessage {}
 
-    private record Heard(long round, ReplicaId replica, Optional<ReplicaStatus> status)
+    private record PeerStatus(long round, ReplicaId replica, Optional<ReplicaStatus> status)
             implements StatusMessage {}
 
     private record Known(ReplicaStatus status, long atMillis) {}
@@ -73,10 +74,10 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
     public Receive<StatusMessage> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Report.class, this::onReport)
-                .onMessage(Seen.class, this::onSeen)
-                .onMessage(Silent.class, this::onSilent)
+                .onMessage(LocalView.class, this::onLocalView)
+                .onMessage(LocalTimeout.class, this::onLocalTimeout)
                 .onMessage(ReportAll.class, this::onReportAll)
-                .onMessage(Heard.class, this::onHeard)
+                .onMessage(PeerStatus.class, this::onPeerStatus)
                 .build();
     }
 
@@ -85,21 +86,23 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
                 getContext(),
                 replica,
                 shared.settings().statusTimeout(),
-                ReplicaMessage.Look::new,
+                ReplicaMessage.GetView::new,
                 (ReplicaView view, Throwable failure) ->
-                        failure == null ? new Seen(view, m.replyTo()) : new Silent(m.replyTo()));
+                        failure == null
+                                ? new LocalView(view, m.replyTo())
+                                : new LocalTimeout(m.replyTo()));
         return this;
     }
 
-    private Behavior<StatusMessage> onSeen(Seen m) {
+    private Behavior<StatusMessage> onLocalView(LocalView m) {
         ReplicaStatus status = statusMapper.status(m.view());
-        learn(shared.replica(), status);
+        remember(shared.replica(), status);
         m.replyTo().tell(new Reported(status));
         return this;
     }
 
     /** The replica is writing or recovering. Its last known status is shown with its age. */
-    private Behavior<StatusMessage> onSilent(Silent m) {
+    private Behavior<StatusMessage> onLocalTimeout(LocalTimeout m) {
         m.replyTo().tell(new Reported(lastKnown(shared.replica())));
         return this;
     }
@@ -113,12 +116,12 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
             Optional<GroupNodes.Node> node = groupNodes.node(each);
             if (each.equals(shared.replica())) ask(round, each, getContext().getSelf());
             else if (node.isPresent()) ask(round, each, node.get().status());
-            else getContext().getSelf().tell(new Heard(round, each, Optional.empty()));
+            else getContext().getSelf().tell(new PeerStatus(round, each, Optional.empty()));
         }
         return this;
     }
 
-    private void ask(long round, ReplicaId asked, ActorRef<StatusMessage> of) {
+    private void ask(long round, ReplicaId replicaId, ActorRef<StatusMessage> of) {
         // The other side waits up to one status timeout for its replica, and always responds.
         Duration timeout = shared.settings().statusTimeout().multipliedBy(2);
         Asks.ask(
@@ -127,15 +130,17 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
                 timeout,
                 Report::new,
                 (Reported reported, Throwable failure) ->
-                        new Heard(
-                                round, asked, Optional.ofNullable(reported).map(Reported::status)));
+                        new PeerStatus(
+                                round,
+                                replicaId,
+                                Optional.ofNullable(reported).map(Reported::status)));
     }
 
-    private Behavior<StatusMessage> onHeard(Heard m) {
-        m.status().ifPresent(status -> learn(m.replica(), status));
+    private Behavior<StatusMessage> onPeerStatus(PeerStatus m) {
+        m.status().ifPresent(status -> remember(m.replica(), status));
         Round round = rounds.get(m.round());
         round.missing().remove(m.replica());
-        if (m.status().isEmpty()) silent(m.replica());
+        if (m.status().isEmpty()) markUnreachable(m.replica());
         if (round.missing().isEmpty()) {
             rounds.remove(m.round());
             List<ReplicaStatus> all = new ArrayList<>();
@@ -146,12 +151,12 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
     }
 
     /** A status that was already stale on its own node keeps its age. */
-    private void learn(ReplicaId of, ReplicaStatus status) {
+    private void remember(ReplicaId of, ReplicaStatus status) {
         if (status.ageMillis() < 0) return;
         known.put(of, new Known(status, shared.timers().nowMillis() - status.ageMillis()));
     }
 
-    private void silent(ReplicaId of) {
+    private void markUnreachable(ReplicaId of) {
         known.computeIfPresent(
                 of, (id, k) -> new Known(statusMapper.unreachable(k.status()), k.atMillis()));
     }
@@ -159,6 +164,6 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
     private ReplicaStatus lastKnown(ReplicaId of) {
         Known last = known.get(of);
         if (last == null) return statusMapper.unknown(of);
-        return statusMapper.aged(last.status(), shared.timers().nowMillis() - last.atMillis());
+        return statusMapper.withAge(last.status(), shared.timers().nowMillis() - last.atMillis());
     }
 }

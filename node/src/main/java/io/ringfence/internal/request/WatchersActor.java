@@ -43,7 +43,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
             long deadlineMillis,
             Executor afterOutcomes) {}
 
-    private static final String LEAVES = "this node leaves the cluster";
+    private static final String LEAVING = "this node leaves the cluster";
 
     /** Each watcher gets its own copy of a change, so many watchers are served in portions. */
     private static final long UNDELIVERED_BYTES_MAX = 4 << 20;
@@ -58,7 +58,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     private final AtomicBoolean applied = new AtomicBoolean();
 
     private List<Watcher> watchers = new ArrayList<>();
-    private boolean leaves;
+    private boolean leaving;
     private long undeliveredBytes;
     private long wakesAtMillis = Long.MAX_VALUE;
 
@@ -75,8 +75,9 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
             GroupContext shared,
             Machine<?, ?, ?> machine,
             ActorRef<RouterMessage> router) {
-        ActorRef<ServingState> ears = context.messageAdapter(ServingState.class, ServingSeen::new);
-        router.tell(new RouterMessage.SubscribeServing(ears));
+        ActorRef<ServingState> adapter =
+                context.messageAdapter(ServingState.class, ServingSeen::new);
+        router.tell(new RouterMessage.SubscribeServing(adapter));
         return Behaviors.withTimers(timers -> new WatchersActor(context, timers, shared, machine));
     }
 
@@ -110,27 +111,27 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
                 .onMessage(ServingSeen.class, this::onServingSeen)
                 .onMessage(Leave.class, m -> onLeave())
                 .onMessage(Wake.class, m -> onWake())
-                .onSignal(PreRestart.class, m -> end("this node's watches failed"))
-                .onSignal(PostStop.class, m -> end("this node stops"))
+                .onSignal(PreRestart.class, m -> rejectAll("this node's watches failed"))
+                .onSignal(PostStop.class, m -> rejectAll("this node stops"))
                 .build();
     }
 
     private Behavior<WatchersMessage> onTake(Take m) {
-        if (leaves) return reject(m.request(), notServing(LEAVES));
+        if (leaving) return reject(m.request(), notServing(LEAVING));
         if (watchers.size() >= shared.settings().requestsMax()) {
             long retryAfter = shared.settings().tick().toMillis();
             return reject(m.request(), new Rejection.Overloaded(retryAfter));
         }
         PendingWatch pendingWatch;
         try {
-            pendingWatch = news(m.request().payload());
+            pendingWatch = createWatch(m.request().payload());
         } catch (Throwable e) {
             return reject(m.request(), machine.rejection("starting a watch", e));
         }
         Watcher watcher =
                 new Watcher(
                         m.request(), pendingWatch, deadlineMillis(m.request()), m.afterOutcomes());
-        if (isTold(watcher)) return this;
+        if (tryComplete(watcher)) return this;
         watchers.add(watcher);
         if (watcher.deadlineMillis() < wakesAtMillis) wakeAt(watcher.deadlineMillis());
         return this;
@@ -142,10 +143,10 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         return shared.timers().nowMillis() + Math.min(waitMillis, Watches.WAIT_MAX.toMillis());
     }
 
-    private PendingWatch news(Payload payload) {
+    private PendingWatch createWatch(Payload payload) {
         WatchFormat.Watch watch = WatchFormat.watch(payload);
-        if (watch instanceof WatchFormat.OfChanges w) return machine.news(w);
-        if (watch instanceof WatchFormat.OfServing w) return serving.since(w);
+        if (watch instanceof WatchFormat.ChangesWatch w) return machine.startWatch(w);
+        if (watch instanceof WatchFormat.ServingWatch w) return serving.since(w);
         throw new AssertionError("unknown watch " + watch);
     }
 
@@ -154,18 +155,18 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         return this;
     }
 
-    private boolean isTold(Watcher watcher) {
+    private boolean tryComplete(Watcher watcher) {
         if (awaitsDelivery()) return false;
-        Optional<Outcome<Payload>> outcome = looked(watcher.pendingWatch());
+        Optional<Outcome<Payload>> outcome = poll(watcher.pendingWatch());
         // A peer node only wants to know which changes this node retains.
         if (outcome.isEmpty() && watcher.pendingWatch().elsewhere().isPresent()) {
             outcome = stalled().map(why -> new Outcome.Rejected<>(new Rejection.NotServing(why)));
         }
         if (outcome.isEmpty() && shared.timers().nowMillis() >= watcher.deadlineMillis()) {
-            outcome = Optional.of(watcher.pendingWatch().none());
+            outcome = Optional.of(watcher.pendingWatch().onTimeout());
         }
         if (outcome.isEmpty()) return false;
-        tell(watcher, outcome.get());
+        respond(watcher, outcome.get());
         if (outcome.get() instanceof Outcome.Done<Payload> done) sent(done.result(), watcher);
         return true;
     }
@@ -204,8 +205,8 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     }
 
     /** Reports changes as gone only if no other node has them either. */
-    private void tell(Watcher watcher, Outcome<Payload> outcome) {
-        Optional<WatchFormat.OfChanges> others = watcher.pendingWatch().elsewhere();
+    private void respond(Watcher watcher, Outcome<Payload> outcome) {
+        Optional<WatchFormat.ChangesWatch> others = watcher.pendingWatch().elsewhere();
         if (others.isPresent()
                 && outcome instanceof Outcome.Rejected<Payload> o
                 && o.rejection() instanceof Rejection.ChangesGone gone) {
@@ -216,9 +217,9 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     }
 
     /** An exception of the state machine ends only the watch that caused it. */
-    private Optional<Outcome<Payload>> looked(PendingWatch pendingWatch) {
+    private Optional<Outcome<Payload>> poll(PendingWatch pendingWatch) {
         try {
-            return pendingWatch.look();
+            return pendingWatch.poll();
         } catch (Throwable e) {
             return Optional.of(new Outcome.Rejected<>(machine.rejection("filtering a change", e)));
         }
@@ -226,21 +227,21 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
 
     private Behavior<WatchersMessage> onApplied() {
         applied.set(false);
-        return tellNews();
+        return completeReady();
     }
 
     private Behavior<WatchersMessage> onServingSeen(ServingSeen m) {
         serving.add(m.serving());
-        return tellNews();
+        return completeReady();
     }
 
-    private Behavior<WatchersMessage> tellNews() {
-        watchers.removeIf(this::isTold);
+    private Behavior<WatchersMessage> completeReady() {
+        watchers.removeIf(this::tryComplete);
         return this;
     }
 
     private Behavior<WatchersMessage> onWake() {
-        tellNews();
+        completeReady();
         wakesAtMillis = Long.MAX_VALUE;
         if (awaitsDelivery()) return this;
         watchers.stream().mapToLong(Watcher::deadlineMillis).min().ifPresent(this::wakeAt);
@@ -254,11 +255,11 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     }
 
     private Behavior<WatchersMessage> onLeave() {
-        leaves = true;
-        return end(LEAVES);
+        leaving = true;
+        return rejectAll(LEAVING);
     }
 
-    private Behavior<WatchersMessage> end(String reason) {
+    private Behavior<WatchersMessage> rejectAll(String reason) {
         watchers.forEach(w -> reject(w.request(), notServing(reason)));
         watchers = new ArrayList<>();
         return this;

@@ -30,7 +30,7 @@ final class ActorSystemRun {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
     private static final int WATCH_SECONDS = 1;
-    private static final CoordinatedShutdown.Reason STRANGER =
+    private static final CoordinatedShutdown.Reason INCOMPATIBLE_CONFIG =
             CoordinatedShutdown.incompatibleConfigurationDetectedReason();
 
     private final NodePlace place;
@@ -54,7 +54,7 @@ final class ActorSystemRun {
             HostSetup host,
             NodeProgram program) {
         Config config = Journal.configure(settings, database);
-        checked(config);
+        validate(config);
         try {
             ActorSystemSetup setup =
                     ActorSystemSetup.create(
@@ -65,11 +65,11 @@ final class ActorSystemRun {
             return new ActorSystemRun(place, database, program.create(setup), program);
         } catch (RuntimeException e) {
             throw new StartupException(
-                    "the actor system cannot start: " + ExceptionText.plainly(e), e);
+                    "the actor system cannot start: " + ExceptionText.message(e), e);
         }
     }
 
-    private static void checked(Config config) {
+    private static void validate(Config config) {
         try {
             RingfenceConfig.check(config);
         } catch (IllegalArgumentException e) {
@@ -81,9 +81,9 @@ final class ActorSystemRun {
         return system;
     }
 
-    void begin() {
+    void startProgram() {
         try {
-            program.begin(system);
+            program.startGroups(system);
         } catch (RuntimeException e) {
             if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) throw e;
             // The join timed out before startup had finished, which is handled like any shutdown.
@@ -97,7 +97,7 @@ final class ActorSystemRun {
         ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor();
         try {
             watch.scheduleWithFixedDelay(
-                    new LoggingRunnable(() -> lookAfter(databases, isolation)),
+                    new LoggingRunnable(() -> monitor(databases, isolation)),
                     WATCH_SECONDS,
                     WATCH_SECONDS,
                     TimeUnit.SECONDS);
@@ -112,12 +112,12 @@ final class ActorSystemRun {
     }
 
     /** Restarts a stopped embedded database, and leaves an isolated cluster. */
-    private void lookAfter(NodeDatabase databases, IsolationMonitor isolation) {
+    private void monitor(NodeDatabase databases, IsolationMonitor isolation) {
         if (CoordinatedShutdown.get(system).getShutdownReason().isPresent()) return;
         try {
             boolean moved = !databases.running().equals(database);
             if (moved) rejoin("the database has another address now");
-            else isolation.reasonToLeave(System.nanoTime()).ifPresent(this::leaveIsland);
+            else isolation.reasonToLeave(System.nanoTime()).ifPresent(this::downSelf);
         } catch (StartupException e) {
             LOG.warn("{}", e.getMessage());
         } catch (InterruptedException e) {
@@ -126,7 +126,7 @@ final class ActorSystemRun {
     }
 
     /** No other node could agree to this node's leaving, so it downs itself. */
-    private void leaveIsland(String reason) {
+    private void downSelf(String reason) {
         LOG.info("leaving this cluster: {}", reason);
         Cluster cluster = Cluster.get(system);
         cluster.manager().tell(new Down(cluster.selfMember().address()));
@@ -149,7 +149,7 @@ final class ActorSystemRun {
         Optional<CoordinatedShutdown.Reason> reason =
                 CoordinatedShutdown.get(system).getShutdownReason();
         if (reason.isPresent() && reason.get() instanceof Rejoin) return Afterwards.REJOIN;
-        if (reason.filter(STRANGER::equals).isPresent()) {
+        if (reason.filter(INCOMPATIBLE_CONFIG::equals).isPresent()) {
             LOG.error(
                     "the cluster at {} rejected this node, because its settings differ; the log of"
                             + " the node there names these settings, with both values",

@@ -41,26 +41,26 @@ import org.slf4j.LoggerFactory;
  */
 public final class IsolationMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(IsolationMonitor.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final Duration SPREAD = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT_MIN = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT_JITTER = Duration.ofSeconds(5);
 
     /** Of two isolated clusters, the one with the higher address soon joins the other. */
-    private static final Duration GOING = Duration.ofMillis(900);
+    private static final Duration HIGHER_ADDRESS_TIMEOUT = Duration.ofMillis(900);
 
-    private static final Duration AWAITING = Duration.ofSeconds(3);
+    private static final Duration OTHER_CLUSTER_TIMEOUT = Duration.ofSeconds(3);
 
     /**
      * A leader that is not a member here may be an {@link UnknownMember}, which rejoins by itself.
      * So a node that it serves stays for up to this long, if the cluster ever had another member
      * that could have admitted the leader.
      */
-    private static final Duration SERVED = Duration.ofSeconds(30);
+    private static final Duration SERVED_TIMEOUT = Duration.ofSeconds(30);
 
     /** A listener that does not respond for this long is either paused or not a Ringfence node. */
-    private static final Duration SILENCE = Duration.ofSeconds(60);
+    private static final Duration UNRESPONSIVE_TIMEOUT = Duration.ofSeconds(60);
 
     /** A leaving node needs no downing. An admitted node may be partitioned before it is up. */
-    private static final Set<MemberStatus> HERE =
+    private static final Set<MemberStatus> ACTIVE =
             Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
 
     private final NodePlace place;
@@ -69,8 +69,8 @@ public final class IsolationMonitor {
     private final ReachabilityState reachability;
 
     /** Randomized, so that two isolated nodes do not keep leaving at the same time. */
-    private final Duration patience =
-            PATIENCE.plusMillis(ThreadLocalRandom.current().nextLong(SPREAD.toMillis()));
+    private final Duration timeout =
+            TIMEOUT_MIN.plusMillis(ThreadLocalRandom.current().nextLong(TIMEOUT_JITTER.toMillis()));
 
     private final UnknownMember unknown = new UnknownMember();
     private long reachableSinceNanos = -1;
@@ -105,18 +105,19 @@ public final class IsolationMonitor {
 
     /** Whether other nodes have accepted connections for long enough without joining. */
     private boolean isAbandoned(Cluster cluster, long nowNanos) {
-        if (!HERE.contains(cluster.selfMember().status())) {
+        if (!ACTIVE.contains(cluster.selfMember().status())) {
             reachableSinceNanos = -1;
             return false;
         }
         hadOthers |= cluster.state().members().size() > 1;
-        boolean island = isIsland(reached(cluster));
+        boolean isolated = isIsolated(reached(cluster));
         // A process that pauses repeatedly may find the others unreachable at every check.
-        boolean interrupted = !isIsland(heardMeanwhile(cluster));
-        if (island && interrupted) reachableSinceNanos = -1;
-        List<String> founding = island ? List.of() : reachability.foundingGroups();
-        List<HostPort> there = island || !founding.isEmpty() ? listeningStrangers() : List.of();
-        if (there.isEmpty()) {
+        boolean interrupted = !isIsolated(reachedSinceLastCheck(cluster));
+        if (isolated && interrupted) reachableSinceNanos = -1;
+        List<String> founding = isolated ? List.of() : reachability.foundingGroups();
+        List<HostPort> listening =
+                isolated || !founding.isEmpty() ? listeningNonMembers() : List.of();
+        if (listening.isEmpty()) {
             reachableSinceNanos = -1;
             reachability.holdFounding(false);
             return false;
@@ -126,29 +127,29 @@ public final class IsolationMonitor {
             respondingSinceNanos = nowNanos;
             unservedSinceNanos = nowNanos;
         }
-        if (island) return isLeftBehind(cluster, there, nowNanos);
-        return isFoundedBy(askOthers(cluster, there, founding), nowNanos - reachableSinceNanos);
+        if (isolated) return isLeftBehind(cluster, listening, nowNanos);
+        return isFoundedBy(askOthers(cluster, listening, founding), nowNanos - reachableSinceNanos);
     }
 
     /** Takes the nodes that accept connections, but are not reachable members. */
-    private boolean isLeftBehind(Cluster cluster, List<HostPort> there, long nowNanos) {
+    private boolean isLeftBehind(Cluster cluster, List<HostPort> listening, long nowNanos) {
         reachability.holdFounding(true);
-        if (there.stream().allMatch(node -> isPausedMember(cluster, node))) {
+        if (listening.stream().allMatch(node -> isPausedMember(cluster, node))) {
             respondingSinceNanos = nowNanos;
             unservedSinceNanos = nowNanos;
-            return nowNanos - reachableSinceNanos >= SILENCE.toNanos();
+            return nowNanos - reachableSinceNanos >= UNRESPONSIVE_TIMEOUT.toNanos();
         }
         if (hadOthers && reachability.isServed()) unservedSinceNanos = nowNanos;
-        Map<String, Response> responses = askOthers(cluster, there, place.groups());
-        return nowNanos - unservedSinceNanos >= patience(responses).toNanos()
-                || nowNanos - respondingSinceNanos >= SERVED.toNanos();
+        Map<String, Response> responses = askOthers(cluster, listening, place.groups());
+        return nowNanos - unservedSinceNanos >= timeout(responses).toNanos()
+                || nowNanos - respondingSinceNanos >= SERVED_TIMEOUT.toNanos();
     }
 
     /** Requests the status from those nodes that are not members. */
     private Map<String, Response> askOthers(
-            Cluster cluster, List<HostPort> there, List<String> groups) {
+            Cluster cluster, List<HostPort> listening, List<String> groups) {
         List<String> others =
-                there.stream()
+                listening.stream()
                         .filter(node -> member(cluster, node).isEmpty())
                         .map(HostPort::toString)
                         .toList();
@@ -173,24 +174,26 @@ public final class IsolationMonitor {
     private boolean isFoundedBy(Map<String, Response> others, long waitedNanos) {
         boolean founded = others.values().stream().anyMatch(Response::hasFoundedGroup);
         boolean silent = !others.values().stream().allMatch(Response::complete);
-        boolean held = founded || (silent && waitedNanos < SILENCE.toNanos());
+        boolean held = founded || (silent && waitedNanos < UNRESPONSIVE_TIMEOUT.toNanos());
         if (held && !reachability.isFoundingHeld()) {
             LOG.info("not bootstrapping a group yet: it may exist at {}", others.keySet());
         }
         reachability.holdFounding(held);
-        return founded && waitedNanos >= AWAITING.toNanos();
+        return founded && waitedNanos >= OTHER_CLUSTER_TIMEOUT.toNanos();
     }
 
     /** Nodes without a cluster may be about to join this one. */
-    private Duration patience(Map<String, Response> others) {
+    private Duration timeout(Map<String, Response> others) {
         List<String> elsewhere =
                 others.keySet().stream().filter(node -> others.get(node).isInCluster()).toList();
-        if (elsewhere.isEmpty()) return patience;
+        if (elsewhere.isEmpty()) return timeout;
         String own = place.own();
-        return elsewhere.stream().allMatch(node -> node.compareTo(own) < 0) ? GOING : AWAITING;
+        return elsewhere.stream().allMatch(node -> node.compareTo(own) < 0)
+                ? HIGHER_ADDRESS_TIMEOUT
+                : OTHER_CLUSTER_TIMEOUT;
     }
 
-    private boolean isIsland(Set<Member> reached) {
+    private boolean isIsolated(Set<Member> reached) {
         Set<String> roles = new HashSet<>();
         for (Member member : reached) roles.addAll(member.getRoles());
         Set<ReplicaId> voters = reachability.voters();
@@ -209,7 +212,7 @@ public final class IsolationMonitor {
     }
 
     /** The members that this node reached at any moment since the previous check. */
-    private Set<Member> heardMeanwhile(Cluster cluster) {
+    private Set<Member> reachedSinceLastCheck(Cluster cluster) {
         Set<Member> members = reached(cluster);
         Set<String> heard = reachability.takeHeard();
         for (Member member : cluster.state().getMembers()) {
@@ -233,11 +236,11 @@ public final class IsolationMonitor {
         return reached;
     }
 
-    private List<HostPort> listeningStrangers() {
-        List<HostPort> strangers = new ArrayList<>(nodes.get());
+    private List<HostPort> listeningNonMembers() {
+        List<HostPort> nonMembers = new ArrayList<>(nodes.get());
         for (Member member : reached(Cluster.get(Adapter.toClassic(system)))) {
-            strangers.removeIf(seed -> member.address().hostPort().endsWith("@" + seed));
+            nonMembers.removeIf(seed -> member.address().hostPort().endsWith("@" + seed));
         }
-        return strangers.stream().filter(SeedOrder::answers).toList();
+        return nonMembers.stream().filter(SeedOrder::isListening).toList();
     }
 }

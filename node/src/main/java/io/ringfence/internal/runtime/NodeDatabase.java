@@ -16,26 +16,26 @@ import org.slf4j.LoggerFactory;
 public final class NodeDatabase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDatabase.class);
 
-    private static final Config AT_ONCE =
+    private static final Config NO_LOCK_WAIT =
             ConfigFactory.parseString("ringfence.session-lock.wait = 0 s");
 
     private final DataDirectory directory;
-    private final Optional<Database> given;
+    private final Optional<Database> external;
     private final Config config;
     private final StoreRecord store;
     private Optional<SessionLock> lock = Optional.empty();
     private Optional<EmbeddedPostgres> embedded = Optional.empty();
 
-    public NodeDatabase(DataDirectory directory, Optional<Database> given, Config config) {
+    public NodeDatabase(DataDirectory directory, Optional<Database> external, Config config) {
         this.directory = directory;
-        this.given = given;
+        this.external = external;
         this.config = config;
         this.store = new StoreRecord(directory.path(), directory.postgres());
     }
 
     /** Returns the current database, and starts the embedded server if necessary. Blocks. */
     synchronized Database running() throws InterruptedException {
-        if (given.isPresent()) return given.get();
+        if (external.isPresent()) return external.get();
         if (embedded.filter(EmbeddedPostgres::alive).isEmpty()) {
             if (embedded.isPresent()) LOG.warn("PostgreSQL has ended; starting it again");
             store.checkEmbedded();
@@ -50,31 +50,31 @@ public final class NodeDatabase implements AutoCloseable {
      *
      * @throws io.ringfence.persistence.ReplicaTaken when another process runs the replica
      */
-    Ownership owned(NodePlace place) throws InterruptedException {
-        return owned(place, config);
+    Ownership acquireOwnership(NodePlace place) throws InterruptedException {
+        return acquireOwnership(place, config);
     }
 
     /** Acquires ownership without waiting for another process's session to end. */
-    Ownership ownedAgain(NodePlace place) throws InterruptedException {
-        return owned(place, AT_ONCE.withFallback(config));
+    Ownership reacquireOwnership(NodePlace place) throws InterruptedException {
+        return acquireOwnership(place, NO_LOCK_WAIT.withFallback(config));
     }
 
-    private synchronized Ownership owned(NodePlace place, Config settings)
+    private synchronized Ownership acquireOwnership(NodePlace place, Config settings)
             throws InterruptedException {
-        if (given.isEmpty()) return Ownership.BY_DIRECTORY;
+        if (external.isEmpty()) return Ownership.BY_DIRECTORY;
         if (lock.filter(SessionLock::isHeld).isEmpty()) {
-            store.check(given.get(), place.persistenceIds());
+            store.check(external.get(), place.persistenceIds());
             lock =
                     Optional.of(
                             SessionLock.take(
-                                    given.get(), settings, place.groups(), place.replica()));
+                                    external.get(), settings, place.groups(), place.replica()));
         }
         return lock.get();
     }
 
     /** Records the store in the data directory, after its tables were prepared. */
     synchronized void recordStore() {
-        given.ifPresentOrElse(store::record, store::recordEmbedded);
+        external.ifPresentOrElse(store::record, store::recordEmbedded);
     }
 
     /** Stops the embedded server, or releases the lock. Call after the actor system terminated. */

@@ -39,7 +39,7 @@ public interface NodeProgram {
     }
 
     /** Starts the groups. The actor system may terminate meanwhile. */
-    void begin(ActorSystem<?> system);
+    void startGroups(ActorSystem<?> system);
 
     /** The Artery addresses of all nodes that are known now. May block. */
     List<HostPort> nodes();

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
     private static final Duration DATABASE_LIMIT = Duration.ofSeconds(30);
-    private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
     private final NodePlace place;
     private final NodeDatabase database;
@@ -61,7 +61,7 @@ public final class NodeRuntime {
      * @throws StartupException when the node cannot start
      */
     public void start() throws InterruptedException {
-        Database running = ready();
+        Database running = prepareDatabase();
         Config settings = program.settings(place.seeds());
         if (GuestConfig.isGuest(settings)) {
             for (String group : place.groups()) {
@@ -69,7 +69,7 @@ public final class NodeRuntime {
             }
         }
         program.check(group -> StoredState.read(group, place.replica(), settings, running));
-        current = start(running, settings(place.seeds(), false), database.owned(place));
+        current = start(running, settings(place.seeds(), false), database.acquireOwnership(place));
     }
 
     /**
@@ -79,13 +79,13 @@ public final class NodeRuntime {
      */
     public boolean run() throws InterruptedException {
         Afterwards afterwards = await();
-        while (afterwards == Afterwards.REJOIN && !shutdown.asked()) {
+        while (afterwards == Afterwards.REJOIN && !shutdown.requested()) {
             program.unavailable("the node has left the cluster, and is joining it again");
             LOG.info("joining the cluster again");
             current = startAgain(current.joinFailed());
             afterwards = await();
         }
-        if (afterwards != Afterwards.FAIL || shutdown.asked()) return true;
+        if (afterwards != Afterwards.FAIL || shutdown.requested()) return true;
         LOG.error(
                 "this replica cannot continue, and needs an operator; the reason is "
                         + "in the lines above");
@@ -96,31 +96,31 @@ public final class NodeRuntime {
         try {
             return current.await(database);
         } finally {
-            shutdown.runsNone();
+            shutdown.clearCurrent();
         }
     }
 
-    private Database ready() throws InterruptedException {
+    private Database prepareDatabase() throws InterruptedException {
         Database running = database.running();
         DatabaseReadiness.await(running, DATABASE_LIMIT);
-        database.owned(place);
+        database.acquireOwnership(place);
         Schema.prepare(running);
         database.recordStore();
         return running;
     }
 
     private ActorSystemRun start(boolean joinFailed) throws InterruptedException {
-        Database running = ready();
+        Database running = prepareDatabase();
         List<HostPort> seeds = program.isGuest() ? place.seeds() : inOrder(running, joinFailed);
         // Finding the cluster takes a while, in which the database session may end.
-        return start(running, settings(seeds, joinFailed), database.owned(place));
+        return start(running, settings(seeds, joinFailed), database.acquireOwnership(place));
     }
 
     /** After a failed join, listening seeds have had enough time, so the timeout is not raised. */
     private Config settings(List<HostPort> seeds, boolean joinFailed) {
         Config settings = program.settings(seeds);
         if (program.isGuest() || joinFailed) return settings;
-        return SeedOrder.withPatience(settings, place, seeds);
+        return SeedOrder.withSeedTimeout(settings, place, seeds);
     }
 
     private List<HostPort> inOrder(Database running, boolean joinFailed)
@@ -129,19 +129,20 @@ public final class NodeRuntime {
                 place,
                 joinFailed,
                 shutdown,
-                () -> SoleVoter.isHere(place, program.settings(place.seeds()), running));
+                () -> SoleVoter.isThisNode(place, program.settings(place.seeds()), running));
     }
 
     private ActorSystemRun start(Database running, Config settings, Ownership ownership) {
         HostSetup host =
-                new HostSetup(place.groups().size(), ownership, () -> database.ownedAgain(place));
+                new HostSetup(
+                        place.groups().size(), ownership, () -> database.reacquireOwnership(place));
         ActorSystemRun run = ActorSystemRun.start(place, settings, running, host, program);
-        shutdown.runs(run.system());
+        shutdown.setCurrent(run.system());
         try {
-            run.begin();
+            run.startProgram();
             return run;
         } catch (RuntimeException e) {
-            shutdown.runsNone();
+            shutdown.clearCurrent();
             run.system().terminate();
             throw e;
         }
@@ -160,11 +161,11 @@ public final class NodeRuntime {
             } catch (StartupException e) {
                 program.unavailable(e.getMessage());
                 LOG.warn("cannot join the cluster yet: {}", e.getMessage());
-                shutdown.pause(PAUSE);
+                shutdown.pause(RETRY_INTERVAL);
             } catch (RuntimeException e) {
                 program.unavailable("the node cannot start again yet: " + e);
                 LOG.warn("cannot join the cluster yet", e);
-                shutdown.pause(PAUSE);
+                shutdown.pause(RETRY_INTERVAL);
             }
         }
     }

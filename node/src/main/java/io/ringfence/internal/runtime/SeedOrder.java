@@ -28,12 +28,12 @@ import org.slf4j.LoggerFactory;
  */
 final class SeedOrder {
     private static final Logger LOG = LoggerFactory.getLogger(SeedOrder.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration WAIT_PER_SEED = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final int CONNECT_MILLIS = 300;
     private static final int CLOSE_MILLIS = 1_000;
     private static final String TIMEOUT = "akka.cluster.seed-node-timeout";
-    private static final int TIMEOUTS = 3;
+    private static final int TIMEOUT_FACTOR = 3;
 
     private SeedOrder() {}
 
@@ -50,29 +50,29 @@ final class SeedOrder {
         List<HostPort> before = seeds.subList(0, Math.max(0, indexOfOwn(place)));
         if (before.isEmpty()) return seeds;
         if (joinFailed) {
-            shutdown.pause(PATIENCE.multipliedBy(before.size() - 1L));
+            shutdown.pause(WAIT_PER_SEED.multipliedBy(before.size() - 1L));
             LOG.info(
                     "no cluster responds: bootstrapping one here, unless {} have formed one by now",
                     seeds);
-            return oursFirst(place);
+            return selfFirst(place);
         }
         List<HostPort> behind = seeds.subList(before.size() + 1, seeds.size());
-        Duration patience = PATIENCE.multipliedBy(before.size());
-        long begun = System.nanoTime();
-        boolean asked = false;
-        while (System.nanoTime() - begun < patience.toNanos()) {
-            if (before.stream().anyMatch(SeedOrder::answers)) return seeds;
-            if (behind.stream().anyMatch(SeedOrder::answers)) return oursFirst(place);
-            if (!asked && alone.getAsBoolean()) {
+        Duration timeout = WAIT_PER_SEED.multipliedBy(before.size());
+        long startNanos = System.nanoTime();
+        boolean checkedAlone = false;
+        while (System.nanoTime() - startNanos < timeout.toNanos()) {
+            if (before.stream().anyMatch(SeedOrder::isListening)) return seeds;
+            if (behind.stream().anyMatch(SeedOrder::isListening)) return selfFirst(place);
+            if (!checkedAlone && alone.getAsBoolean()) {
                 LOG.info("this node is the only voter of the group: bootstrapping the cluster");
-                return oursFirst(place);
+                return selfFirst(place);
             }
-            asked = true;
-            shutdown.pause(LOOK);
+            checkedAlone = true;
+            shutdown.pause(POLL_INTERVAL);
         }
         LOG.info(
                 "none of {} responds: bootstrapping the cluster here, unless there is one", before);
-        return oursFirst(place);
+        return selfFirst(place);
     }
 
     /**
@@ -80,11 +80,11 @@ final class SeedOrder {
      * seeds is listening. They probably have a cluster, and on a busy machine their first response
      * takes seconds. If they have none, they say so.
      */
-    static Config withPatience(Config settings, NodePlace place, List<HostPort> inOrder) {
+    static Config withSeedTimeout(Config settings, NodePlace place, List<HostPort> inOrder) {
         if (inOrder.isEmpty() || !inOrder.get(0).toString().equals(place.own())) return settings;
-        long listening = inOrder.stream().skip(1).filter(SeedOrder::answers).count();
+        long listening = inOrder.stream().skip(1).filter(SeedOrder::isListening).count();
         if (2 * listening <= inOrder.size()) return settings;
-        Duration longer = settings.getDuration(TIMEOUT).multipliedBy(TIMEOUTS);
+        Duration longer = settings.getDuration(TIMEOUT).multipliedBy(TIMEOUT_FACTOR);
         return settings.withValue(
                 TIMEOUT, ConfigValueFactory.fromAnyRef(longer.toMillis() + " ms"));
     }
@@ -93,14 +93,14 @@ final class SeedOrder {
         return place.seeds().stream().map(HostPort::toString).toList().indexOf(place.own());
     }
 
-    private static List<HostPort> oursFirst(NodePlace place) {
+    private static List<HostPort> selfFirst(NodePlace place) {
         List<HostPort> seeds = new ArrayList<>(place.seeds());
         seeds.add(0, seeds.remove(indexOfOwn(place)));
         return seeds;
     }
 
     /** Whether a process listens at the address. */
-    static boolean answers(HostPort seed) {
+    static boolean isListening(HostPort seed) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(seed.host(), seed.port()), CONNECT_MILLIS);
             return true;

@@ -27,7 +27,7 @@ public final class ShutdownSequence {
     private static final Duration RELEASE = Duration.ofSeconds(30);
 
     private final Thread runner;
-    private final CountDownLatch asked = new CountDownLatch(1);
+    private final CountDownLatch requested = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
     private Optional<ActorSystem<?>> current = Optional.empty();
 
@@ -36,14 +36,14 @@ public final class ShutdownSequence {
     }
 
     /** Installs a shutdown hook. The runner must call {@link #end} after closing everything. */
-    public static ShutdownSequence onSignal(Thread runner) {
-        ShutdownSequence sequence = onCall(runner);
+    public static ShutdownSequence withHook(Thread runner) {
+        ShutdownSequence sequence = withoutHook(runner);
         Runtime.getRuntime().addShutdownHook(new Thread(sequence::hook, "ringfence-stop"));
         return sequence;
     }
 
     /** Installs no shutdown hook, for an application that calls {@link #stop} itself. */
-    public static ShutdownSequence onCall(Thread runner) {
+    public static ShutdownSequence withoutHook(Thread runner) {
         return new ShutdownSequence(runner);
     }
 
@@ -55,7 +55,7 @@ public final class ShutdownSequence {
     /** Starts the shutdown if necessary, and waits until it completes. */
     public void stop() {
         if (ended.getCount() == 0) return;
-        ask();
+        request();
         try {
             Duration grace = grace(exitingStack());
             if (ended.await(grace.toSeconds(), TimeUnit.SECONDS)) return;
@@ -101,8 +101,8 @@ public final class ShutdownSequence {
                 && frame.getMethodName().equals("runHooks");
     }
 
-    private synchronized void ask() {
-        asked.countDown();
+    private synchronized void request() {
+        requested.countDown();
         if (current.isPresent()) leave(current.get());
         else runner.interrupt();
     }
@@ -112,22 +112,22 @@ public final class ShutdownSequence {
     }
 
     /** Sets the actor system that must leave the cluster on shutdown. */
-    synchronized void runs(ActorSystem<?> system) {
+    synchronized void setCurrent(ActorSystem<?> system) {
         current = Optional.of(system);
-        if (asked()) leave(system);
+        if (requested()) leave(system);
     }
 
-    synchronized void runsNone() {
+    synchronized void clearCurrent() {
         current = Optional.empty();
     }
 
-    public boolean asked() {
-        return asked.getCount() == 0;
+    public boolean requested() {
+        return requested.getCount() == 0;
     }
 
     /** Sleeps, and throws as soon as a shutdown is requested. */
     public void pause(Duration period) throws InterruptedException {
-        if (asked.await(period.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (requested.await(period.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new InterruptedException("shutdown was requested");
         }
     }

@@ -23,7 +23,7 @@ final class SoleVoter {
     private SoleVoter() {}
 
     /** Reads the journals of the replicas, which must not be running. Blocks. */
-    static boolean isHere(NodePlace place, Config settings, Database database) {
+    static boolean isThisNode(NodePlace place, Config settings, Database database) {
         try {
             Stream<ReplicaState> states =
                     place.groups().stream()
@@ -31,7 +31,7 @@ final class SoleVoter {
                                     group ->
                                             StoredState.read(
                                                     group, place.replica(), settings, database));
-            return decidesAllAlone(states, place.replica());
+            return isSoleVoterOfAll(states, place.replica());
         } catch (CompletionException e) {
             LOG.warn(
                     "the journal is not readable yet, so the voters are unknown: {}",
@@ -44,16 +44,16 @@ final class SoleVoter {
      * A group that a release has just added has no log yet, and does not count. Reads no further
      * than the first group that needs another node.
      */
-    static boolean decidesAllAlone(Stream<ReplicaState> groups, ReplicaId replica) {
+    static boolean isSoleVoterOfAll(Stream<ReplicaState> groups, ReplicaId replica) {
         Iterator<ReplicaState> founded = groups.filter(s -> s.founding().isPresent()).iterator();
         if (!founded.hasNext()) return false;
         while (founded.hasNext()) {
-            if (!decidesAlone(founded.next(), replica)) return false;
+            if (!isSoleVoter(founded.next(), replica)) return false;
         }
         return true;
     }
 
-    static boolean decidesAlone(ReplicaState state, ReplicaId replica) {
+    static boolean isSoleVoter(ReplicaState state, ReplicaId replica) {
         return state.standing().isVoter()
                 && state.founding()
                         .map(state.log().memberHistory()::members)

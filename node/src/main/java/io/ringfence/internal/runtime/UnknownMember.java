@@ -15,7 +15,7 @@ import java.util.Set;
  */
 final class UnknownMember {
     /** Five rounds of gossip. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** A member leaves these states only after all reachable members have seen it. */
     private static final Set<MemberStatus> NEW =
@@ -46,6 +46,6 @@ final class UnknownMember {
             return false;
         }
         if (unknownSinceNanos.isEmpty()) unknownSinceNanos = OptionalLong.of(nowNanos);
-        return nowNanos - unknownSinceNanos.getAsLong() >= PATIENCE.toNanos();
+        return nowNanos - unknownSinceNanos.getAsLong() >= TIMEOUT.toNanos();
     }
 }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** The metrics for requests with a stale fencing token. */
 class FencedTokensTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String[] VOTERS = {"r1", "r2", "r3"};
 
     /** One registry for all nodes. */
@@ -52,7 +52,7 @@ class FencedTokensTest {
     }
 
     private static Outcome<SuiteReply> submit(LeaseNode at, SuiteCommand command) {
-        return at.group().submit(command, PATIENCE).toCompletableFuture().join();
+        return at.group().submit(command, TIMEOUT).toCompletableFuture().join();
     }
 
     private static SuiteReply reply(LeaseNode at, SuiteCommand command) {
@@ -80,7 +80,7 @@ class FencedTokensTest {
         LeaseNode asked = nodes.get(0);
         TestProbe.create(asked.system())
                 .awaitAssert(
-                        PATIENCE,
+                        TIMEOUT,
                         () ->
                                 assertThat(asked.group().cluster().toCompletableFuture().join())
                                         .hasSize(VOTERS.length)

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Akka's Split Brain Resolver, with its lease in a group that runs in another cluster. */
 @Tag("ci")
 class LeaseMajorityTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Config RESOLVER =
             ConfigFactory.parseString(
                     """
@@ -87,7 +87,7 @@ class LeaseMajorityTest {
     private static void awaitMembers(ActorSystem<?> system, int count) {
         TestProbe.create(system)
                 .awaitAssert(
-                        PATIENCE,
+                        TIMEOUT,
                         () -> {
                             Cluster cluster = Cluster.get(system);
                             assertThat(cluster.isTerminated()).isFalse();
@@ -112,7 +112,7 @@ class LeaseMajorityTest {
         CompletableFuture<?> endOfB = b.getWhenTerminated().toCompletableFuture();
         gates.forEach(Gate::close);
         // Both halves request the lease, and either may win.
-        assertThat(CompletableFuture.anyOf(endOfA, endOfB)).succeedsWithin(PATIENCE);
+        assertThat(CompletableFuture.anyOf(endOfA, endOfB)).succeedsWithin(TIMEOUT);
         ActorSystem<Void> left = endOfA.isDone() ? b : a;
         awaitMembers(left, 1);
         assertThat(hasTheLease(left)).isTrue();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Akka leases on a node that hosts the group that stores them. */
 class RingfenceLeaseTest {
     private static final String PATH = "ringfence.coordination.lease";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final String USED =
             """
@@ -63,7 +63,7 @@ class RingfenceLeaseTest {
     }
 
     private static boolean result(CompletionStage<Boolean> stage) throws Exception {
-        return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -73,7 +73,7 @@ class RingfenceLeaseTest {
         TestProbe<Optional<EntryId>> probe = TestProbe.create(system);
         ClusterSingleton.get(system)
                 .init(SingletonActor.of(singleton(probe.getRef()), "jobs").withStopMessage("stop"));
-        Optional<EntryId> token = probe.receiveMessage(PATIENCE);
+        Optional<EntryId> token = probe.receiveMessage(TIMEOUT);
         assertThat(token).isPresent();
         assertThat(FencingTokens.get(system).ofSingleton("jobs")).isEqualTo(token);
         assertThat(FencingTokens.get(system).ofSingleton("others")).isEmpty();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * when one of them joins by way of its seed nodes.
  */
 class ShardingJoinTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final LeaseNode node = WithoutSharding.start(() -> LeaseNode.start("r1", "", "r1"));
     private final ActorSystem<Void> service = LeaseNode.service("");
@@ -35,7 +35,7 @@ class ShardingJoinTest {
         Cluster.get(system).manager().tell(join);
         TestProbe.create(seed)
                 .awaitAssert(
-                        PATIENCE,
+                        TIMEOUT,
                         () -> {
                             assertThat(system.whenTerminated().isCompleted()).isFalse();
                             return assertThat(Cluster.get(system).selfMember().status())

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 /** Two services whose shards have leases, in a group of their cluster. */
 @Tag("ci")
 class ShardingLeaseTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Longer than any wait here, so that such a lease moves only if it is released. */
     private static final Duration LONG = Duration.ofMinutes(10);
@@ -54,10 +54,10 @@ class ShardingLeaseTest {
 
     private final List<ActorSystem<Void>> services = new ArrayList<>();
     private final LeaseNode node = LeaseNode.alone("");
-    private final TestProbe<Word> probe = TestProbe.create(node.system());
+    private final TestProbe<Report> probe = TestProbe.create(node.system());
 
     /** What the entity reports when it starts and stops. */
-    private record Word(ActorSystem<?> at, boolean begins, EntryId token) {}
+    private record Report(ActorSystem<?> at, boolean begins, EntryId token) {}
 
     @AfterEach
     void stop() {
@@ -100,19 +100,19 @@ class ShardingLeaseTest {
         return system;
     }
 
-    private static Behavior<String> entity(String id, ActorRef<Word> to) {
+    private static Behavior<String> entity(String id, ActorRef<Report> to) {
         return Behaviors.setup(
                 context -> {
                     ActorSystem<?> here = context.getSystem();
                     EntryId token = FencingTokens.get(here).of(leaseOf(id)).orElseThrow();
-                    to.tell(new Word(here, true, token));
+                    to.tell(new Report(here, true, token));
                     return Behaviors.receive(String.class)
                             .onMessageEquals("stop", Behaviors::stopped)
                             .onMessageEquals("work", Behaviors::same)
                             .onSignal(
                                     PostStop.class,
                                     stopped -> {
-                                        to.tell(new Word(here, false, token));
+                                        to.tell(new Report(here, false, token));
                                         return Behaviors.same();
                                     })
                             .build();
@@ -127,28 +127,28 @@ class ShardingLeaseTest {
         return services.stream().filter(s -> s != than).findFirst().orElseThrow();
     }
 
-    private Word beginsWithin(Duration time) {
-        List<Word> heard = probe.fishForMessage(time, ShardingLeaseTest::untilItBegins);
+    private Report beginsWithin(Duration time) {
+        List<Report> heard = probe.fishForMessage(time, ShardingLeaseTest::untilItBegins);
         return heard.get(heard.size() - 1);
     }
 
     /** Retries, because Akka may lose a message to a shard's old location. */
-    private Word beginsAfterWork(ActorSystem<?> from, String entity) {
+    private Report beginsAfterWork(ActorSystem<?> from, String entity) {
         return probe.awaitAssert(
-                PATIENCE,
+                TIMEOUT,
                 () -> {
                     work(from, entity);
                     return beginsWithin(Duration.ofSeconds(1));
                 });
     }
 
-    private static FishingOutcome untilItBegins(Word word) {
+    private static FishingOutcome untilItBegins(Report word) {
         return word.begins() ? FishingOutcomes.complete() : FishingOutcomes.continueAndIgnore();
     }
 
     private SuiteReply reply(LeaseCommand command) {
         Outcome<SuiteReply> outcome =
-                node.group().submit(command, PATIENCE).toCompletableFuture().join();
+                node.group().submit(command, TIMEOUT).toCompletableFuture().join();
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
         return ((Outcome.Done<SuiteReply>) outcome).result();
     }
@@ -163,11 +163,11 @@ class ShardingLeaseTest {
                     + " for its expiry")
     void aShardMovesWithItsLease() {
         startServices(LONG);
-        Word first = beginsAfterWork(services.get(0), A);
+        Report first = beginsAfterWork(services.get(0), A);
         ActorSystem<Void> next = other(first.at());
         CoordinatedShutdown.get(first.at()).runAll(CoordinatedShutdown.clusterLeavingReason());
         first.at().getWhenTerminated().toCompletableFuture().join();
-        Word second = beginsAfterWork(next, A);
+        Report second = beginsAfterWork(next, A);
         assertThat(second.at()).isSameAs(next);
         assertThat(second.token()).isGreaterThan(first.token());
     }
@@ -176,13 +176,13 @@ class ShardingLeaseTest {
     @DisplayName("a shard whose node is downed moves when its lease has expired")
     void aShardOutlivesItsNode() {
         startServices(SHORT);
-        Word first = beginsAfterWork(services.get(0), A);
+        Report first = beginsAfterWork(services.get(0), A);
         ActorSystem<Void> next = other(first.at());
         Down down = new Down(Cluster.get(first.at()).selfMember().address());
         LeaseNode.end(first.at());
         Cluster.get(node.system()).manager().tell(down);
         node.awaitMembers(2);
-        Word second = beginsAfterWork(next, A);
+        Report second = beginsAfterWork(next, A);
         assertThat(second.at()).isSameAs(next);
         assertThat(second.token()).isGreaterThan(first.token());
     }

@@ -52,10 +52,10 @@ class SingletonLeaseTest {
 
     private final List<LeaseNode> nodes = new ArrayList<>();
     private final List<ActorSystem<Void>> services = new ArrayList<>();
-    private TestProbe<Word> probe;
+    private TestProbe<Report> probe;
 
     /** What a singleton reports when it starts and stops. */
-    private record Word(ActorSystem<?> at, boolean begins, EntryId token) {}
+    private record Report(ActorSystem<?> at, boolean begins, EntryId token) {}
 
     @BeforeEach
     void start() {
@@ -87,25 +87,25 @@ class SingletonLeaseTest {
         return system;
     }
 
-    private static Behavior<String> singleton(ActorRef<Word> to) {
+    private static Behavior<String> singleton(ActorRef<Report> to) {
         return Behaviors.setup(
                 context -> {
                     ActorSystem<?> here = context.getSystem();
                     EntryId token = FencingTokens.get(here).ofSingleton("jobs").orElseThrow();
                     here.receptionist().tell(Receptionist.register(JOBS, context.getSelf()));
-                    to.tell(new Word(here, true, token));
+                    to.tell(new Report(here, true, token));
                     return Behaviors.receive(String.class)
                             .onMessageEquals("stop", Behaviors::stopped)
                             .onMessageEquals(
                                     "speak",
                                     () -> {
-                                        to.tell(new Word(here, true, token));
+                                        to.tell(new Report(here, true, token));
                                         return Behaviors.same();
                                     })
                             .onSignal(
                                     PostStop.class,
                                     stopped -> {
-                                        to.tell(new Word(here, false, token));
+                                        to.tell(new Report(here, false, token));
                                         return Behaviors.same();
                                     })
                             .build();
@@ -117,7 +117,7 @@ class SingletonLeaseTest {
             "a singleton with use-lease lives on while the group's leader crashes; when its own"
                     + " service does, another has it, under a later token")
     void aSingletonSurvivesTheGroupsLeader() {
-        Word first = probe.receiveMessage(PATIENCE);
+        Report first = probe.receiveMessage(PATIENCE);
         assertThat(nodes.get(0).group().status().toCompletableFuture().join().role())
                 .isEqualTo("leader");
         nodes.get(0).close();
@@ -132,7 +132,7 @@ class SingletonLeaseTest {
         Down down = new Down(Cluster.get(first.at()).selfMember().address());
         LeaseNode.end(first.at());
         Cluster.get(nodes.get(1).system()).manager().tell(down);
-        Word next = probe.fishForMessage(PATIENCE, SingletonLeaseTest::untilItBegins).get(0);
+        Report next = probe.fishForMessage(PATIENCE, SingletonLeaseTest::untilItBegins).get(0);
         assertThat(next.at()).isNotSameAs(first.at());
         assertThat(next.token()).isGreaterThan(first.token());
     }
@@ -140,7 +140,7 @@ class SingletonLeaseTest {
     /** Akka's own proxy does not find the singleton again, so the manual recommends this. */
     @Test
     void aGroupRouterReachesASingletonThatHasLostItsLeaseOnce() {
-        Word first = probe.receiveMessage(PATIENCE);
+        Report first = probe.receiveMessage(PATIENCE);
         ActorRef<String> router =
                 first.at().systemActorOf(Routers.group(JOBS), "jobs-router", Props.empty());
         var group = nodes.get(0).group();
@@ -148,7 +148,7 @@ class SingletonLeaseTest {
         String lease = ((LeaseListing) held.orElseThrow()).items().get(0).name();
         group.submit(new Release(lease, first.token()), PATIENCE).toCompletableFuture().join();
 
-        Word again = probe.fishForMessage(PATIENCE, SingletonLeaseTest::untilItBegins).get(0);
+        Report again = probe.fishForMessage(PATIENCE, SingletonLeaseTest::untilItBegins).get(0);
         assertThat(again.token()).isGreaterThan(first.token());
         probe.awaitAssert(
                 PATIENCE,
@@ -158,7 +158,7 @@ class SingletonLeaseTest {
                 });
     }
 
-    private static FishingOutcome untilItBegins(Word word) {
+    private static FishingOutcome untilItBegins(Report word) {
         return word.begins() ? FishingOutcomes.complete() : FishingOutcomes.continueAndIgnore();
     }
 }

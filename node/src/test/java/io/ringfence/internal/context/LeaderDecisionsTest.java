@@ -9,7 +9,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.DecidingState.Decision;
 import io.ringfence.protocol.session.Sessions;
@@ -54,8 +54,8 @@ class LeaderDecisionsTest {
 
     @Test
     void anUndecodableCommandIsRejectedOnceAVersionIsActive() {
-        StateAhead reads =
-                LeaderDecisions.of("counter", AtomicCounter.machine()).given().orElseThrow();
+        SpeculativeState reads =
+                LeaderDecisions.of("counter", AtomicCounter.machine()).fixedState().orElseThrow();
         Entry command = Entry.of(EntryId.of(1, 1), 5, new Content.Command(Payload.utf8("draw")));
         assertThat(reads.decide(command, 0, 0).entry()).isSameAs(command);
         Entry refused = reads.decide(command, 1, 0).entry();

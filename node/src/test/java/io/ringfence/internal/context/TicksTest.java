@@ -52,10 +52,10 @@ class TicksTest {
         return Behaviors.withTimers(
                 timers -> {
                     Ticks<String> ticks = new Ticks<>(timers, WAKE, shared);
-                    ticks.begin();
+                    ticks.start();
                     return Behaviors.receiveMessage(
                             message -> {
-                                if (!message.equals(WAKE)) ticks.passed(message.equals(CALM));
+                                if (!message.equals(WAKE)) ticks.afterTick(message.equals(CALM));
                                 heard.getRef().tell(message);
                                 return Behaviors.same();
                             });

@@ -92,7 +92,7 @@ class BalanceActorTest {
 
     private void await(Runnable assertion) {
         leadership.awaitAssert(
-                TestNode.PATIENCE,
+                TestNode.TIMEOUT,
                 () -> {
                     assertion.run();
                     return null;
@@ -101,7 +101,7 @@ class BalanceActorTest {
 
     private String nextTarget() {
         return leadership
-                .expectMessageClass(YieldLeadership.class, TestNode.PATIENCE)
+                .expectMessageClass(YieldLeadership.class, TestNode.TIMEOUT)
                 .successor()
                 .name();
     }

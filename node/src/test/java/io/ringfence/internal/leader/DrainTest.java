@@ -85,7 +85,7 @@ class DrainTest {
         leave();
         TestProbe<ServingState> other = nodes.get(2).serving();
         other.fishForMessage(
-                TestNode.PATIENCE,
+                TestNode.TIMEOUT,
                 s -> s.toString().contains("hands over") ? complete() : continueAndIgnore());
         TestProbe<RouterMessage> asker =
                 TestProbe.create(RouterMessage.class, nodes.get(1).system());
@@ -106,7 +106,7 @@ class DrainTest {
     }
 
     private static Outcome<Payload> outcome(TestProbe<RouterMessage> asker) {
-        return asker.expectMessageClass(RouterMessage.Settled.class, TestNode.PATIENCE).outcome();
+        return asker.expectMessageClass(RouterMessage.Settled.class, TestNode.TIMEOUT).outcome();
     }
 
     private ActorRef leader() {

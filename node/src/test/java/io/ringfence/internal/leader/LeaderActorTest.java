@@ -54,7 +54,7 @@ class LeaderActorTest {
     private <S extends ServingState> S await(Class<S> kind) {
         var told =
                 state.fishForMessage(
-                        TestNode.PATIENCE,
+                        TestNode.TIMEOUT,
                         s -> kind.isInstance(s) ? complete() : continueAndIgnore());
         return kind.cast(told.get(told.size() - 1));
     }
@@ -74,7 +74,7 @@ class LeaderActorTest {
 
     private Founding founding() {
         TestProbe<ReplicaView> eye = TestProbe.create(ReplicaView.class, node.system());
-        replica().tell(new ReplicaMessage.Look(eye.getRef()));
+        replica().tell(new ReplicaMessage.GetView(eye.getRef()));
         return eye.receiveMessage().state().founding().orElseThrow();
     }
 
@@ -113,7 +113,7 @@ class LeaderActorTest {
         node.system()
                 .getWhenTerminated()
                 .toCompletableFuture()
-                .get(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.FAIL);
     }
 

@@ -26,7 +26,7 @@ import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.LeadershipTransferMessage;
-import io.ringfence.internal.message.LeadershipTransferMessage.LeaderHeard;
+import io.ringfence.internal.message.LeadershipTransferMessage.LeaderDiscovered;
 import io.ringfence.internal.message.LeadershipTransferMessage.NodeLost;
 import io.ringfence.internal.message.LeadershipTransferMessage.TakeOver;
 import io.ringfence.internal.message.LeadershipTransferMessage.Transfer;
@@ -146,7 +146,7 @@ class LeaderManagerActorTest {
         // The replica has published its state when it handles the next message.
         probe(L2);
         manager = kit.spawn(LeaderManagerActor.create(shared, replica, group));
-        manager.tell(new LeaderHeard(L1, term, remote.getRef()));
+        manager.tell(new LeaderDiscovered(L1, term, remote.getRef()));
         assertThat(hasLeader()).isFalse();
     }
 
@@ -175,8 +175,8 @@ class LeaderManagerActorTest {
     @AfterEach
     void stopActors() {
         DISK.heal();
-        kit.stop(manager, TestNode.PATIENCE);
-        kit.stop(replica, TestNode.PATIENCE);
+        kit.stop(manager, TestNode.TIMEOUT);
+        kit.stop(replica, TestNode.TIMEOUT);
     }
 
     @Test
@@ -241,7 +241,7 @@ class LeaderManagerActorTest {
     }
 
     private Response answer() {
-        return remote.expectMessageClass(LeaderMessage.Answered.class, TestNode.PATIENCE).answer();
+        return remote.expectMessageClass(LeaderMessage.Answered.class, TestNode.TIMEOUT).answer();
     }
 
     private void assertStartsAfter(long millis) {
@@ -265,7 +265,7 @@ class LeaderManagerActorTest {
     /** The manager has handled all earlier messages when it rejects this one. */
     private void awaitManager() {
         manager.tell(new Transfer(ReplicaId.of("r9"), 1, refusals.getRef()));
-        refusals.receiveMessage(TestNode.PATIENCE);
+        refusals.receiveMessage(TestNode.TIMEOUT);
     }
 
     private boolean hasLeader() {
@@ -273,13 +273,13 @@ class LeaderManagerActorTest {
         Adapter.toClassic(kit.system())
                 .actorSelection(manager.path().child("leader"))
                 .tell(new Identify(1), Adapter.toClassic(identities.getRef()));
-        return identities.receiveMessage(TestNode.PATIENCE).getActorRef().isPresent();
+        return identities.receiveMessage(TestNode.TIMEOUT).getActorRef().isPresent();
     }
 
     private static void await(Runnable assertion) {
         kit.createTestProbe()
                 .awaitAssert(
-                        TestNode.PATIENCE,
+                        TestNode.TIMEOUT,
                         Duration.ofMillis(10),
                         () -> {
                             assertion.run();

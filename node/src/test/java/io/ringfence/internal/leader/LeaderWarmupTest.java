@@ -47,11 +47,11 @@ class LeaderWarmupTest {
                     kit.spawn(LeaderWarmup.create(Settings.of(config), outcomes.getRef()));
             assertThat(
                             outcomes.expectMessageClass(
-                                            RouterMessage.SettledAll.class, TestNode.PATIENCE)
+                                            RouterMessage.SettledAll.class, TestNode.TIMEOUT)
                                     .all())
                     .hasSize(2)
                     .allMatch(settled -> settled.outcome() instanceof Outcome.Done);
-            outcomes.expectTerminated(warmup, TestNode.PATIENCE);
+            outcomes.expectTerminated(warmup, TestNode.TIMEOUT);
         } finally {
             kit.shutdownTestKit();
         }

@@ -27,7 +27,7 @@ class RequestsTest {
             new Outcome.Done<>(Payload.EMPTY, EntryId.of(5, 2));
 
     private final MeterFactory meterFactory = new MeterFactory();
-    private final AnswerBatches answers = new AnswerBatches();
+    private final ResponseBatches answers = new ResponseBatches();
     private final Requests requests =
             new Requests(
                     0,
@@ -47,8 +47,8 @@ class RequestsTest {
         return told;
     }
 
-    private Requests.Asker asker(long id) {
-        return new Requests.Asker(id, router.getRef());
+    private Requests.Caller asker(long id) {
+        return new Requests.Caller(id, router.getRef());
     }
 
     private void accepted(long id, long index) {
@@ -79,7 +79,7 @@ class RequestsTest {
     @Test
     void aFencedTokenIsCountedOnceEvenIfReportedAgain() {
         MeterRegistry registry = new SimpleMeterRegistry();
-        meterFactory.into(registry);
+        meterFactory.addRegistry(registry);
         accepted(1, 2);
         requests.applied(result(6, true));
         requests.applied(result(5, true));
@@ -124,10 +124,11 @@ class RequestsTest {
     void anAbandonedQueryGetsNoSecondOutcome() {
         long number = requests.query(Payload.EMPTY, asker(3));
         requests.abandonAll("gone");
-        requests.answered(number, DONE);
+        requests.queryCompleted(number, DONE);
         requests.reject(number, new Rejection.NotServing("again"));
-        var read = new LeaderAction.AnswerRead(number, Index.of(1));
-        assertThat(requests.toRun(read, 5, TestInbox.<QueryAnswered>create().getRef())).isEmpty();
+        var read = new LeaderAction.AllowRead(number, Index.of(1));
+        assertThat(requests.queryToRun(read, 5, TestInbox.<QueryAnswered>create().getRef()))
+                .isEmpty();
         assertThat(told()).containsExactly(new RouterMessage.Settled(3, notServing("gone")));
     }
 

@@ -82,7 +82,7 @@ class TransfersTest {
         cluster.manager().tell(Join.create(cluster.selfMember().address()));
         kit.createTestProbe()
                 .awaitAssert(
-                        TestNode.PATIENCE,
+                        TestNode.TIMEOUT,
                         () -> {
                             assertThat(cluster.state().getMembers())
                                     .extracting(Member::status)
@@ -130,15 +130,15 @@ class TransfersTest {
         TestProbe<Transferred> asker = kit.createTestProbe();
         Transfers transfers = new Transfers(shared, kit.system());
         transfers.add(transfer(R2, asker));
-        transfers.onTime(Optional.empty(), Optional.of(R1));
+        transfers.onCheck(Optional.empty(), Optional.of(R1));
         assertThat(manager.expectMessageClass(YieldLeadership.class).successor()).isEqualTo(R2);
         // The first request may have been lost.
         clock.pass(Duration.ofSeconds(1));
-        transfers.onTime(Optional.empty(), Optional.of(R1));
+        transfers.onCheck(Optional.empty(), Optional.of(R1));
         manager.expectMessageClass(YieldLeadership.class);
         assertThat(transfers.isBusy()).isTrue();
 
-        transfers.onTime(Optional.of(EntryId.of(4, 9)), Optional.empty());
+        transfers.onCheck(Optional.of(EntryId.of(4, 9)), Optional.empty());
         asker.expectMessage(new Transferred(new Outcome.Done<>(Payload.EMPTY, EntryId.of(4, 9))));
         assertThat(transfers.isBusy()).isFalse();
     }
@@ -153,7 +153,7 @@ class TransfersTest {
         clock.pass(Duration.ofMillis(WITHIN_MILLIS / 2));
         transfers.add(transfer(R2, second));
         clock.pass(Duration.ofMillis(WITHIN_MILLIS / 2));
-        transfers.onTime(Optional.empty(), Optional.empty());
+        transfers.onCheck(Optional.empty(), Optional.empty());
         assertThat(first.expectMessageClass(Transferred.class).outcome())
                 .isInstanceOf(Outcome.Unknown.class);
         assertThat(transfers.isBusy()).isTrue();
@@ -185,7 +185,7 @@ class TransfersTest {
         transfers.forward(transfer(R1, asker));
         assertThat(refusal(asker)).isEqualTo(reason);
         transfers.add(transfer(R2, asker));
-        transfers.onTime(Optional.empty(), Optional.of(R1));
+        transfers.onCheck(Optional.empty(), Optional.of(R1));
         assertThat(refusal(asker)).isEqualTo(reason);
         assertThat(transfers.isBusy()).isFalse();
     }

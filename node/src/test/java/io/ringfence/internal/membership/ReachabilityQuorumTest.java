@@ -104,7 +104,7 @@ class ReachabilityQuorumTest {
             ReachabilityQuorum<String> reachabilityQuorum, String word, long nowMillis) {
         String[] parts = word.split(":");
         Set<String> unreached = parts[1].equals("-") ? Set.of() : names(parts[1], "\\+");
-        reachabilityQuorum.hear(ReplicaId.of(parts[0]), parts[0], unreached, nowMillis);
+        reachabilityQuorum.recordReport(ReplicaId.of(parts[0]), parts[0], unreached, nowMillis);
     }
 
     private static Set<String> names(String text, String separator) {
@@ -142,12 +142,12 @@ class ReachabilityQuorumTest {
         ReachabilityQuorum<String> reachabilityQuorum =
                 new ReachabilityQuorum<>(ReplicaId.of("r3"), FRESH_MILLIS);
         hear(reachabilityQuorum, "r3:-", 0);
-        assertThat(reachabilityQuorum.isAnybodyMissed(voters(3), 0)).isFalse();
+        assertThat(reachabilityQuorum.anyReportsUnreachable(voters(3), 0)).isFalse();
         hear(reachabilityQuorum, "r1:r2", 0);
-        assertThat(reachabilityQuorum.isAnybodyMissed(voters(3), 500)).isTrue();
-        assertThat(reachabilityQuorum.isAnybodyMissed(voters(3), 501)).isFalse();
+        assertThat(reachabilityQuorum.anyReportsUnreachable(voters(3), 500)).isTrue();
+        assertThat(reachabilityQuorum.anyReportsUnreachable(voters(3), 501)).isFalse();
         hear(reachabilityQuorum, "r1:-", 100);
-        assertThat(reachabilityQuorum.isAnybodyMissed(voters(3), 100)).isFalse();
+        assertThat(reachabilityQuorum.anyReportsUnreachable(voters(3), 100)).isFalse();
     }
 
     @Test

@@ -267,7 +267,7 @@ class WireSerializerTest {
 
     private static boolean takesBundles(byte[] bytes, Wire told) throws IOException {
         Object read = SERIALIZER.fromBinary(bytes, SERIALIZER.manifest(told));
-        return ((RouterMessage.ServingChanged) read).takesBundles();
+        return ((RouterMessage.ServingChanged) read).acceptsBatches();
     }
 
     @Test

@@ -56,14 +56,14 @@ class GroupMetricsTest {
     @Test
     void withoutARegistryNothingFails() {
         metrics.replica().critical();
-        metrics.leader().committed(metrics.leader().begin());
+        metrics.leader().committed(metrics.leader().now());
         assertThat(registry.getMeters()).isEmpty();
     }
 
     @Test
     void aRegistryAddedLaterRecordsFromThenOn() {
         metrics.replica().discarded(2);
-        meterFactory.into(registry);
+        meterFactory.addRegistry(registry);
         metrics.replica().discarded(3);
         assertThat(count("ringfence.discarded.entries")).isEqualTo(3);
         assertThat(metrics.replica().discarded()).isEqualTo(5);
@@ -71,8 +71,8 @@ class GroupMetricsTest {
 
     @Test
     void journalWritesAreMeasured() {
-        meterFactory.into(registry);
-        long begun = metrics.replica().begin();
+        meterFactory.addRegistry(registry);
+        long begun = metrics.replica().now();
         clock.add(Duration.ofMillis(7));
         List<Entry> entries = List.of(entry(1), entry(2), entry(3));
         metrics.replica()
@@ -97,7 +97,7 @@ class GroupMetricsTest {
 
     @Test
     void aFencedMessageIsCountedAtItsBoundary() {
-        meterFactory.into(registry);
+        meterFactory.addRegistry(registry);
         ReplicaId r1 = ReplicaId.of("r1");
         Standing by = new Standing(r1, Incarnation.first("i"), Standing.Kind.VOTER);
         LeaderId stale = new LeaderId(ReplicaId.of("r2"), "L1");
@@ -111,7 +111,7 @@ class GroupMetricsTest {
 
     @Test
     void aRequestIsPendingUntilItsOutcome() {
-        meterFactory.into(registry);
+        meterFactory.addRegistry(registry);
         List<Outcome<Payload>> told = new ArrayList<>();
         ClientRequest request =
                 metrics.router()
@@ -138,7 +138,7 @@ class GroupMetricsTest {
 
     @Test
     void gaugesReadThePublishedStateOnDemand() {
-        meterFactory.into(registry);
+        meterFactory.addRegistry(registry);
         assertThat(value("ringfence.serving", "state", "not-serving")).isEqualTo(1);
         published.serving(new ServingState.Serving(Term.of(7)));
         assertThat(value("ringfence.serving", "state", "not-serving")).isZero();
@@ -149,7 +149,7 @@ class GroupMetricsTest {
     @Test
     void theLastFailoverReplacesTheOneBefore() {
         PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        meterFactory.into(prometheus);
+        meterFactory.addRegistry(prometheus);
         assertThat(prometheus.scrape()).doesNotContain("failover_phase");
         metrics.leader().failedOver(failover(400));
         metrics.leader().failedOver(failover(250));
@@ -167,16 +167,16 @@ class GroupMetricsTest {
 
     @Test
     void theNextActorSystemContinuesTheCounters() {
-        meterFactory.into(registry);
+        meterFactory.addRegistry(registry);
         metrics.replica().critical();
         published.serving(new ServingState.Serving(Term.of(7)));
-        meterFactory.end();
+        meterFactory.close();
         assertThat(registry.find("ringfence.epoch").gauge()).isNull();
 
         MeterFactory next = new MeterFactory(clock);
         PublishedState fresh = new PublishedState();
         GroupMetrics after = metrics(next, fresh);
-        next.into(registry);
+        next.addRegistry(registry);
         fresh.serving(new ServingState.Serving(Term.of(9)));
         after.replica().critical();
         assertThat(count("ringfence.critical.reports")).isEqualTo(2);

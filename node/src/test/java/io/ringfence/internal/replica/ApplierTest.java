@@ -83,7 +83,7 @@ class ApplierTest {
                 replica.getRef(),
                 GroupMetrics.none().replica(),
                 new LeaderReservations<>(Duration.ZERO, TestInbox.<RouterMessage>create().getRef()),
-                new LeaderWishes());
+                new LocalLeaderRequests());
     }
 
     @AfterEach
@@ -105,7 +105,7 @@ class ApplierTest {
     private void restore(Snapshot snapshot) {
         restoring = true;
         applier.restore(snapshot);
-        replica.expectMessageClass(ReplicaMessage.Restored.class, TestNode.PATIENCE).goOn().run();
+        replica.expectMessageClass(ReplicaMessage.Restored.class, TestNode.TIMEOUT).resume().run();
         // The probe keeps what it received last, and with it the state.
         replica.getRef().tell(new ReplicaMessage.Wake());
         replica.expectMessageClass(ReplicaMessage.Wake.class);
@@ -133,15 +133,15 @@ class ApplierTest {
                         GroupMetrics.none().replica(),
                         new LeaderReservations<>(
                                 Duration.ZERO, TestInbox.<RouterMessage>create().getRef()),
-                        new LeaderWishes());
+                        new LocalLeaderRequests());
         deciding.takeSnapshot(new LogPosition(fence, 0, 0, List.of()));
         ReplicaMessage.Taken taken =
-                replica.expectMessageClass(ReplicaMessage.Taken.class, TestNode.PATIENCE);
+                replica.expectMessageClass(ReplicaMessage.Taken.class, TestNode.TIMEOUT);
         TestProbe<LeaderMessage> leader = kit.createTestProbe(LeaderMessage.class);
-        deciding.take(new ReplicaMessage.HandOverState(fence, 1_000, leader.getRef()));
+        deciding.handle(new ReplicaMessage.HandOverState(fence, 1_000, leader.getRef()));
 
         deciding.restore(((Local.SnapshotWritten) taken.message()).snapshot());
-        replica.expectMessageClass(ReplicaMessage.Restored.class, TestNode.PATIENCE).goOn().run();
+        replica.expectMessageClass(ReplicaMessage.Restored.class, TestNode.TIMEOUT).resume().run();
 
         assertThat(leader.expectMessageClass(LeaderMessage.StateTaken.class).state().at())
                 .isEqualTo(fence);
@@ -212,11 +212,11 @@ class ApplierTest {
             applier.apply(fifth, Index.of(2));
             assertThatThrownBy(() -> other.apply(fifth, Index.of(1)))
                     .hasMessageContainingAll("a quarter of the heap", "entry 1/1");
-            applier.end();
+            applier.stop();
             other.apply(fifth, Index.of(2));
         } finally {
-            applier.end();
-            other.end();
+            applier.stop();
+            other.stop();
         }
     }
 }

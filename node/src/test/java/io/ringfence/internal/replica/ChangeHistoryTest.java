@@ -39,7 +39,7 @@ class ChangeHistoryTest {
     }
 
     /** The indexes of all changes that a watch from that index receives. */
-    private List<Long> told(String query, long from) {
+    private List<Long> delivered(String query, long from) {
         ChangeHistory.Section<Long> section = history.read(Index.of(from));
         assertThat(section.first()).isLessThanOrEqualTo(Index.of(from));
         return section.changes().stream()
@@ -50,11 +50,12 @@ class ChangeHistoryTest {
     }
 
     private PendingWatch news(long from) {
-        return machine.news(new WatchFormat.OfChanges(Payload.utf8("get"), Index.of(from)));
+        return machine.startWatch(
+                new WatchFormat.ChangesWatch(Payload.utf8("get"), Index.of(from)));
     }
 
     private Optional<Outcome<Payload>> look(long from) {
-        return news(from).look();
+        return news(from).poll();
     }
 
     private static Optional<Outcome<Payload>> gone(long first) {
@@ -64,12 +65,12 @@ class ChangeHistoryTest {
     @Test
     void changesAreVisibleOnlyOncePublished() {
         apply(1, "1");
-        assertThat(told("get", 1)).isEmpty();
+        assertThat(delivered("get", 1)).isEmpty();
         apply(2, "1");
-        machine.tellChanges();
-        assertThat(told("get", 1)).containsExactly(1L, 2L);
-        assertThat(told("get", 2)).containsExactly(2L);
-        assertThat(told("2", 1)).containsExactly(2L);
+        machine.publishChanges();
+        assertThat(delivered("get", 1)).containsExactly(1L, 2L);
+        assertThat(delivered("get", 2)).containsExactly(2L);
+        assertThat(delivered("2", 1)).containsExactly(2L);
     }
 
     @Test
@@ -77,16 +78,16 @@ class ChangeHistoryTest {
         apply(1, "0");
         apply(2, "x");
         machine.apply(Entry.of(EntryId.of(1, 3), 1, new Content.NoOp()));
-        machine.tellChanges();
-        assertThat(told("get", 1)).isEmpty();
+        machine.publishChanges();
+        assertThat(delivered("get", 1)).isEmpty();
         assertThat(history.read(Index.of(1)).next()).isEqualTo(Index.of(4));
     }
 
     @Test
     void theOldestChangeIsEvictedAtTheLimit() {
         for (int index = 1; index <= 4; index++) apply(index, "1");
-        machine.tellChanges();
-        assertThat(told("get", 2)).containsExactly(2L, 3L, 4L);
+        machine.publishChanges();
+        assertThat(delivered("get", 2)).containsExactly(2L, 3L, 4L);
         assertThat(look(1)).isEqualTo(gone(2));
         assertThat(look(2)).get().isInstanceOf(Outcome.Done.class);
     }
@@ -95,10 +96,10 @@ class ChangeHistoryTest {
     void theNewestChangesAreFoundAfterAnyNumberOfEvictions() {
         for (long index = 10; index <= 200; index += 10) {
             apply(index, index % 20 == 0 ? "-1" : "1");
-            machine.tellChanges();
+            machine.publishChanges();
             if (index < 30) continue;
-            assertThat(told("get", index - 29)).containsExactly(index - 20, index - 10, index);
-            assertThat(told("get", index - 9)).containsExactly(index);
+            assertThat(delivered("get", index - 29)).containsExactly(index - 20, index - 10, index);
+            assertThat(delivered("get", index - 9)).containsExactly(index);
         }
     }
 
@@ -106,9 +107,9 @@ class ChangeHistoryTest {
     @DisplayName("C7 a watch that falls too far behind is notified, and does not skip changes")
     void aWatchThatFallsBehindIsNotified() {
         PendingWatch pendingWatch = news(1);
-        assertThat(pendingWatch.look()).isEmpty();
+        assertThat(pendingWatch.poll()).isEmpty();
         for (int index = 1; index <= 4; index++) apply(index, "1");
-        assertThat(pendingWatch.look()).isEqualTo(gone(2));
+        assertThat(pendingWatch.poll()).isEqualTo(gone(2));
     }
 
     @Test
@@ -116,23 +117,23 @@ class ChangeHistoryTest {
     void changesCoveredByASnapshotAreGone() {
         PendingWatch behind = news(7);
         PendingWatch at = news(8);
-        history.begin(EntryId.of(1, 7));
-        assertThat(behind.look()).isEqualTo(gone(8));
-        assertThat(at.look()).isEmpty();
+        history.restartAfter(EntryId.of(1, 7));
+        assertThat(behind.poll()).isEqualTo(gone(8));
+        assertThat(at.poll()).isEmpty();
         apply(8, "1");
-        machine.tellChanges();
-        assertThat(at.look()).get().isInstanceOf(Outcome.Done.class);
+        machine.publishChanges();
+        assertThat(at.poll()).get().isInstanceOf(Outcome.Done.class);
     }
 
     @Test
     void aWatchAheadOfTheReplicaWaits() {
         PendingWatch pendingWatch = news(2);
         apply(1, "1");
-        machine.tellChanges();
-        assertThat(pendingWatch.look()).isEmpty();
+        machine.publishChanges();
+        assertThat(pendingWatch.poll()).isEmpty();
         apply(2, "1");
-        machine.tellChanges();
-        assertThat(pendingWatch.look()).get().isInstanceOf(Outcome.Done.class);
+        machine.publishChanges();
+        assertThat(pendingWatch.poll()).get().isInstanceOf(Outcome.Done.class);
     }
 
     @Test
@@ -140,9 +141,9 @@ class ChangeHistoryTest {
         apply(1, "1");
         apply(2, "1000");
         apply(3, "-1000");
-        machine.tellChanges();
+        machine.publishChanges();
         assertThat(look(2)).isEqualTo(gone(3));
-        assertThat(told("get", 3)).containsExactly(3L);
+        assertThat(delivered("get", 3)).containsExactly(3L);
     }
 
     @Test
@@ -161,7 +162,7 @@ class ChangeHistoryTest {
             long sum = i;
             large.add(EntryId.of(1, i), () -> Optional.of(sum), thrown -> fail(thrown));
         }
-        large.reach(EntryId.of(1, count));
+        large.publishUpTo(EntryId.of(1, count));
         ChangeHistory.Section<Long> section = large.read(Index.of(1));
         assertThat(section.changes()).hasSize(ChangeHistory.READ_MAX);
         assertThat(section.next()).isEqualTo(Index.of(count));
@@ -174,7 +175,7 @@ class ChangeHistoryTest {
         history.reader(told::incrementAndGet);
         apply(1, "1");
         assertThat(told).hasValue(0);
-        machine.tellChanges();
+        machine.publishChanges();
         assertThat(told).hasValue(1);
     }
 

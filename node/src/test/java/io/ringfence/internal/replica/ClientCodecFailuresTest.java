@@ -42,7 +42,7 @@ class ClientCodecFailuresTest {
     }
 
     private CompletionStage<Outcome<Long>> submit() {
-        return requester.request(ClientRequest.Kind.COMMAND, "5", TestNode.PATIENCE);
+        return requester.request(ClientRequest.Kind.COMMAND, "5", TestNode.TIMEOUT);
     }
 
     private static Rejection rejection(CompletionStage<? extends Outcome<?>> outcome) {
@@ -54,7 +54,7 @@ class ClientCodecFailuresTest {
     void aCommandThatCannotBeEncodedIsABadRequest(Throwable thrown) {
         faults.throwIn("encodeCommand", thrown);
         assertThat(rejection(submit())).isInstanceOf(Rejection.BadRequest.class);
-        assertThat(rejection(new Watches<>(requester).changes("5", Index.ZERO, TestNode.PATIENCE)))
+        assertThat(rejection(new Watches<>(requester).changes("5", Index.ZERO, TestNode.TIMEOUT)))
                 .isInstanceOf(Rejection.BadRequest.class);
     }
 

@@ -40,7 +40,7 @@ class LeaderReservationsTest {
     private long index;
 
     private void begin(long epoch) {
-        reservations.begin(new ReplicaMessage.ReportResults(Term.of(epoch), leader.getRef()));
+        reservations.startEpoch(new ReplicaMessage.ReportResults(Term.of(epoch), leader.getRef()));
     }
 
     private static Payload take(int count) {

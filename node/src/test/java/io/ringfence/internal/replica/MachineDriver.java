@@ -15,7 +15,7 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.Remembered;
 import java.util.Optional;
 
@@ -57,9 +57,9 @@ final class MachineDriver<S, C, R> {
 
     /** The entry that the leader appends for the command. */
     Entry decide(Entry command) {
-        StateAhead leader =
-                machine.ahead(BYTES_MAX, GroupMetrics.none().replica())
-                        .or(() -> LeaderDecisions.of("counter", machine.rules()).given())
+        SpeculativeState leader =
+                machine.speculativeState(BYTES_MAX, GroupMetrics.none().replica())
+                        .or(() -> LeaderDecisions.of("counter", machine.rules()).fixedState())
                         .orElseThrow();
         return leader.decide(command, 1, format).entry();
     }

@@ -242,7 +242,7 @@ class MachineFailuresTest {
         TestInbox<LeaderMessage.QueryAnswered> answers = TestInbox.create();
         LeaderReservations<Long, String, Long> reservations =
                 new LeaderReservations<>(Duration.ZERO, TestInbox.<RouterMessage>create().getRef());
-        reservations.begin(new ReplicaMessage.ReportResults(Term.of(1), leader.getRef()));
+        reservations.startEpoch(new ReplicaMessage.ReportResults(Term.of(1), leader.getRef()));
         ReplicaMessage.RunQuery query =
                 new ReplicaMessage.RunQuery(
                         1, Index.ZERO, Payload.EMPTY, OptionalLong.of(1), answers.getRef());

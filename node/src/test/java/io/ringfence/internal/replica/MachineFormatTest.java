@@ -17,7 +17,7 @@ import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.Remembered;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,11 +85,11 @@ class MachineFormatTest {
         // A command in the log, which every replica decides on, keeps the order in the state.
         Entry command = group.inSession(1, "\"zoe al\"");
         Payload reply = result(group.apply(command));
-        machine.tellChanges();
+        machine.publishChanges();
         Payload query = Payload.utf8("\"\"");
         Outcome<Payload> changes =
-                machine.news(new WatchFormat.OfChanges(query, command.index()))
-                        .look()
+                machine.startWatch(new WatchFormat.ChangesWatch(query, command.index()))
+                        .poll()
                         .orElseThrow();
         Content.Decided decided =
                 (Content.Decided) group.decide(group.command("\"zoe al\"")).content();
@@ -116,8 +116,10 @@ class MachineFormatTest {
         var group = new MachineDriver<>(new Line(), FIRST);
         group.submit("\"zoe\"");
         group.submit("\"al\"");
-        StateAhead leader =
-                group.machine().ahead(1_000, GroupMetrics.none().replica()).orElseThrow();
+        SpeculativeState leader =
+                group.machine()
+                        .speculativeState(1_000, GroupMetrics.none().replica())
+                        .orElseThrow();
 
         Entry raised = group.next(new Content.VersionRaised(1, CURRENT, false));
         group.machine().apply(raised);
@@ -132,12 +134,14 @@ class MachineFormatTest {
         group.submit("\"zoe\"");
         group.submit("\"al\"");
         assertThat(group.state().seats().keySet()).containsExactly("zoe", "al");
-        StateAhead leader =
-                group.machine().ahead(1_000, GroupMetrics.none().replica()).orElseThrow();
+        SpeculativeState leader =
+                group.machine()
+                        .speculativeState(1_000, GroupMetrics.none().replica())
+                        .orElseThrow();
 
         Entry format = group.next(new Content.VersionRaised(1, CURRENT, true));
         group.machine().apply(format);
-        StateAhead.Decided decided =
+        SpeculativeState.Decided decided =
                 leader.after(format).decide(group.command("\"bo\""), 1, CURRENT);
         assertThat(text(result(group.apply(replicated(decided.entry())))))
                 .matches(".*al.*zoe.*bo.*");
@@ -156,8 +160,10 @@ class MachineFormatTest {
     void anErrorWhileLeavingTheFirstFormatHaltsTheReplicaAndStopsTheLeadersDecisions() {
         Line line = new Line();
         var group = new MachineDriver<>(line, FIRST);
-        StateAhead leader =
-                group.machine().ahead(1_000, GroupMetrics.none().replica()).orElseThrow();
+        SpeculativeState leader =
+                group.machine()
+                        .speculativeState(1_000, GroupMetrics.none().replica())
+                        .orElseThrow();
         Entry format = group.next(new Content.VersionRaised(1, CURRENT, true));
         line.overflows = true;
 

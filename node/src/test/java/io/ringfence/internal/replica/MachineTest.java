@@ -87,8 +87,8 @@ class MachineTest {
     @Test
     void aNewInstanceIsBeforeTheFirstEntry() {
         apply(entry(1, 1, "7"));
-        assertThat(machine.anew().applied()).isEqualTo(EntryId.ZERO);
-        assertThat(machine.anew().query(Payload.utf8("get")))
+        assertThat(machine.reset().applied()).isEqualTo(EntryId.ZERO);
+        assertThat(machine.reset().query(Payload.utf8("get")))
                 .isEqualTo(new Outcome.Done<>(Payload.utf8("0"), EntryId.ZERO));
     }
 
@@ -263,8 +263,8 @@ class MachineTest {
     @Test
     @DisplayName("C1 the text for an exception from the JVM itself is equal on every replica")
     void jvmSpecificMessagesAreLeftOut() {
-        assertThat(ExceptionText.steadily(new NullPointerException("because x is null")))
+        assertThat(ExceptionText.deterministic(new NullPointerException("because x is null")))
                 .isEqualTo("java.lang.NullPointerException");
-        assertThat(ExceptionText.steadily(new IllegalStateException("no"))).isEqualTo("no");
+        assertThat(ExceptionText.deterministic(new IllegalStateException("no"))).isEqualTo("no");
     }
 }

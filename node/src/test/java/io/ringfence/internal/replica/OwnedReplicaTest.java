@@ -53,7 +53,7 @@ class OwnedReplicaTest {
         first.complete(held);
         assertThat(begun.receiveMessage()).isSameAs(held);
 
-        held.over().complete("the lock is lost");
+        held.lost().complete("the lock is lost");
         begun.awaitAssert(() -> assertThat(ownerships).hasSize(0));
         replica.<Object>unsafeUpcast().tell(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
         DataOwnership.Held next = held();
@@ -68,7 +68,7 @@ class OwnedReplicaTest {
         CompletableFuture<DataOwnership.Held> lock = new CompletableFuture<>();
         TestProbe<LeaderMessage> leader = kit.createTestProbe();
         TestProbe<List<Optional<?>>> found = kit.createTestProbe();
-        LeaderWishes wishes = siblings.wishes();
+        LocalLeaderRequests wishes = siblings.leaderRequests();
         ActorRef<ReplicaMessage> replica =
                 kit.spawn(
                         OwnedReplica.create(

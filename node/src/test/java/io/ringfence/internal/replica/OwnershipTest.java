@@ -83,7 +83,7 @@ class OwnershipTest {
         tellAndWait(new Message.Found(Term.of(7), L1, r1.founding(7)));
         asked.answer();
         r1.answer();
-        tellAndWait(Messages.open(7, L1, r1.look().state().founding().orElseThrow()));
+        tellAndWait(Messages.open(7, L1, r1.view().state().founding().orElseThrow()));
         asked.answer();
         r1.answer();
         int rows = r1.disk().size();
@@ -102,8 +102,8 @@ class OwnershipTest {
         tellAndWait(probe());
         tellAndWait(vote(7, L1, ROSTER));
         tellAndWait(vote(7, L2, ROSTER));
-        assertThat(r1.look().state().vote()).contains(L1);
-        assertThat(r1.look().state().replica()).isEqualTo(ReplicaId.of("r1"));
+        assertThat(r1.view().state().vote()).contains(L1);
+        assertThat(r1.view().state().replica()).isEqualTo(ReplicaId.of("r1"));
         r1.leader().expectNoMessage();
     }
 }

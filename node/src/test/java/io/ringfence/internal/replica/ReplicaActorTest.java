@@ -67,24 +67,24 @@ class ReplicaActorTest {
     @Test
     @DisplayName("V1 term and vote are what they were before the restart")
     void termAndVoteOutliveTheProcess() {
-        r1.say(vote(7, L1, ROSTER));
+        r1.send(vote(7, L1, ROSTER));
         r1.restart();
-        assertThat(r1.look().state().term()).isEqualTo(Term.of(7));
-        assertThat(r1.look().state().vote()).contains(L1);
+        assertThat(r1.view().state().term()).isEqualTo(Term.of(7));
+        assertThat(r1.view().state().vote()).contains(L1);
 
-        r1.say(vote(8, L1, Roster.of("another", "r1")));
+        r1.send(vote(8, L1, Roster.of("another", "r1")));
         r1.restart();
-        assertThat(r1.look().state().term()).isEqualTo(Term.of(8));
-        assertThat(r1.look().state().vote()).isEmpty();
+        assertThat(r1.view().state().term()).isEqualTo(Term.of(8));
+        assertThat(r1.view().state().vote()).isEmpty();
     }
 
     @Test
     @DisplayName("V3 a vote that was granted is spent, also after a restart")
     void aSpentVoteStaysSpent() {
-        assertThat(r1.say(vote(7, L1, ROSTER))).isInstanceOf(Response.Granted.class);
+        assertThat(r1.send(vote(7, L1, ROSTER))).isInstanceOf(Response.Granted.class);
         r1.restart();
-        assertThat(r1.say(vote(7, L2, ROSTER))).isInstanceOf(Response.VoteTaken.class);
-        assertThat(r1.say(vote(7, L1, ROSTER))).isInstanceOf(Response.Granted.class);
+        assertThat(r1.send(vote(7, L2, ROSTER))).isInstanceOf(Response.VoteTaken.class);
+        assertThat(r1.send(vote(7, L1, ROSTER))).isInstanceOf(Response.Granted.class);
     }
 
     @Test
@@ -97,7 +97,7 @@ class ReplicaActorTest {
         r1.kill();
         r1.disk().heal();
         r1.start();
-        assertThat(r1.say(vote(7, L2, ROSTER))).isInstanceOf(Response.VoteTaken.class);
+        assertThat(r1.send(vote(7, L2, ROSTER))).isInstanceOf(Response.VoteTaken.class);
         r1.leader().expectNoMessage();
     }
 
@@ -135,13 +135,13 @@ class ReplicaActorTest {
     @MethodSource("changesOfTerm")
     @DisplayName("V5 when the write fails nothing is sent, granted or adopted")
     void aWriteThatFailsChangesNothing(Message message) {
-        ReplicaState before = r1.look().state();
+        ReplicaState before = r1.view().state();
         r1.disk().fail(1, Event.class);
         r1.tell(message);
-        assertThat(r1.say(probe()).term()).isEqualTo(Term.ZERO);
-        assertThat(r1.look().state()).isEqualTo(before);
+        assertThat(r1.send(probe()).term()).isEqualTo(Term.ZERO);
+        assertThat(r1.view().state()).isEqualTo(before);
         assertThat(r1.disk().size()).isEqualTo(1);
-        assertThat(r1.say(message).term()).isEqualTo(Term.of(7));
+        assertThat(r1.send(message).term()).isEqualTo(Term.of(7));
     }
 
     @Test
@@ -149,9 +149,9 @@ class ReplicaActorTest {
         r1.found();
         r1.disk().fail(1, Event.class);
         r1.tell(append(1, L1, EntryId.ZERO, 0, entry(1, 1, "1")));
-        r1.say(open(1, L1, r1.look().state().founding().get()));
-        assertThat(r1.look().leader()).isPresent();
-        r1.leader().awaitAssert(() -> assertThat(r1.look().leader()).isEmpty());
+        r1.send(open(1, L1, r1.view().state().founding().get()));
+        assertThat(r1.view().leader()).isPresent();
+        r1.leader().awaitAssert(() -> assertThat(r1.view().leader()).isEmpty());
     }
 
     @Test
@@ -167,7 +167,7 @@ class ReplicaActorTest {
         TestInbox<LeaderMessage> elsewhere = TestInbox.create();
         r1.disk().fail(1, Event.class);
         r1.tell(vote(7, L1, ROSTER), elsewhere.getRef());
-        assertThat(r1.say(vote(8, here, ROSTER)).term()).isEqualTo(Term.of(8));
+        assertThat(r1.send(vote(8, here, ROSTER)).term()).isEqualTo(Term.of(8));
         assertThat(elsewhere.hasMessages()).isFalse();
     }
 
@@ -176,7 +176,7 @@ class ReplicaActorTest {
     void aStaleLeaderDoesNotDisplaceTheLocalOne() {
         LeaderId here = new LeaderId(ReplicaId.of("r1"), "L0");
         TestInbox<LeaderMessage> elsewhere = TestInbox.create();
-        r1.say(vote(7, here, ROSTER));
+        r1.send(vote(7, here, ROSTER));
         r1.tell(append(3, L1, EntryId.ZERO, 0), elsewhere.getRef());
         r1.leader().awaitAssert(() -> assertThat(elsewhere.hasMessages()).isTrue());
         r1.disk().fail(1, Event.class);
@@ -187,9 +187,9 @@ class ReplicaActorTest {
     @Test
     @DisplayName("F7 a live follower that adopted a term fences the older ones after a restart")
     void theFenceOutlivesTheProcess() {
-        r1.say(append(6, L1, EntryId.ZERO, 0));
+        r1.send(append(6, L1, EntryId.ZERO, 0));
         r1.restart();
-        Response answer = r1.say(append(5, L2, EntryId.ZERO, 0));
+        Response answer = r1.send(append(5, L2, EntryId.ZERO, 0));
         assertThat(answer).isInstanceOf(Response.Fenced.class);
         assertThat(answer.term()).isEqualTo(Term.of(6));
     }
@@ -197,7 +197,7 @@ class ReplicaActorTest {
     @Test
     @DisplayName("V7 a corrupt record prevents the start, with the reason, and nothing is lost")
     void aCorruptRecordPreventsTheStart() {
-        r1.say(vote(7, L1, ROSTER));
+        r1.send(vote(7, L1, ROSTER));
         int rows = r1.disk().size();
         r1.disk().damage(rows - 1, ReplicaActorTest::flipped);
         r1.restart();
@@ -209,7 +209,7 @@ class ReplicaActorTest {
         r1.leader().expectNoMessage();
 
         r1.disk().damage(rows - 1, ReplicaActorTest::flipped);
-        assertThat(r1.look().state().vote()).contains(L1);
+        assertThat(r1.view().state().vote()).contains(L1);
     }
 
     @Test
@@ -219,15 +219,15 @@ class ReplicaActorTest {
         r1.kill();
         r1.disk().overwrite("ringfence|counter|r1", Files.readAllLines(OLDER_JOURNAL));
         r1.start();
-        ReplicaState state = r1.look().state();
+        ReplicaState state = r1.view().state();
         assertThat(state.term()).isEqualTo(Term.of(5));
         assertThat(state.log().lastId()).isEqualTo(EntryId.of(5, 3));
-        assertThat(r1.say(append(4, L1, EntryId.ZERO, 0))).isInstanceOf(Response.Fenced.class);
-        assertThat(r1.say(vote(5, L1, ROSTER))).isInstanceOf(Response.VoteTaken.class);
-        assertThat(r1.say(vote(6, L1, ROSTER))).isInstanceOf(Response.Granted.class);
+        assertThat(r1.send(append(4, L1, EntryId.ZERO, 0))).isInstanceOf(Response.Fenced.class);
+        assertThat(r1.send(vote(5, L1, ROSTER))).isInstanceOf(Response.VoteTaken.class);
+        assertThat(r1.send(vote(6, L1, ROSTER))).isInstanceOf(Response.Granted.class);
         r1.restart();
-        assertThat(r1.look().state().vote()).contains(L1);
-        assertThat(r1.look().state().log().lastId()).isEqualTo(EntryId.of(5, 3));
+        assertThat(r1.view().state().vote()).contains(L1);
+        assertThat(r1.view().state().log().lastId()).isEqualTo(EntryId.of(5, 3));
     }
 
     @Test
@@ -247,7 +247,7 @@ class ReplicaActorTest {
                 ReplicaFixture.warnings(
                         () -> {
                             r1.start();
-                            assertThat(r1.look().state().commitIndex()).isEqualTo(Index.of(2));
+                            assertThat(r1.view().state().commitIndex()).isEqualTo(Index.of(2));
                         });
         assertThat(warnings)
                 .containsExactly(
@@ -265,29 +265,29 @@ class ReplicaActorTest {
             "V19 a recovering replica killed in the middle of its rebuild is still a recovering"
                     + " replica")
     void aReplicaKilledDuringItsRebuildIsStillRecovering() {
-        r1.say(open(7, L1, before(r1.founding(1))));
-        r1.say(append(7, L1, EntryId.ZERO, 0, entry(1, 1, "1"), entry(1, 2, "2")));
-        assertThat(r1.look().state().log().lastId()).isEqualTo(EntryId.of(1, 2));
+        r1.send(open(7, L1, before(r1.founding(1))));
+        r1.send(append(7, L1, EntryId.ZERO, 0, entry(1, 1, "1"), entry(1, 2, "2")));
+        assertThat(r1.view().state().log().lastId()).isEqualTo(EntryId.of(1, 2));
         r1.restart();
-        assertThat(r1.look().state().standing().kind()).isEqualTo(Standing.Kind.RECOVERING);
-        assertThat(r1.look().state().log().lastId()).isEqualTo(EntryId.of(1, 2));
-        assertThat(r1.say(vote(8, L2, ROSTER))).isInstanceOf(Response.Refused.class);
+        assertThat(r1.view().state().standing().kind()).isEqualTo(Standing.Kind.RECOVERING);
+        assertThat(r1.view().state().log().lastId()).isEqualTo(EntryId.of(1, 2));
+        assertThat(r1.send(vote(8, L2, ROSTER))).isInstanceOf(Response.Refused.class);
     }
 
     @Test
     @DisplayName("V19 a quarantined replica that restarts is still a recovering replica")
     void aQuarantinedReplicaIsStillOneAfterARestart() {
         r1.found();
-        r1.say(append(1, L1, EntryId.ZERO, 2, entry(1, 1, "1"), entry(1, 2, "2")));
-        r1.say(open(2, L2, r1.look().state().founding().get()));
+        r1.send(append(1, L1, EntryId.ZERO, 2, entry(1, 1, "1"), entry(1, 2, "2")));
+        r1.send(open(2, L2, r1.view().state().founding().get()));
         // The leader contradicts committed entries: whichever log is damaged, this one stops.
         r1.tell(append(2, L2, EntryId.of(1, 1), 2, entry(2, 2, "3")));
         r1.leader()
                 .awaitAssert(
-                        () -> assertThat(r1.look().state().standing().isRecovering()).isTrue());
+                        () -> assertThat(r1.view().state().standing().isRecovering()).isTrue());
         r1.restart();
-        assertThat(r1.look().state().recovery().quarantine()).isPresent();
-        assertThat(r1.say(vote(8, L1, ROSTER))).isInstanceOf(Response.Refused.class);
+        assertThat(r1.view().state().recovery().quarantine()).isPresent();
+        assertThat(r1.send(vote(8, L1, ROSTER))).isInstanceOf(Response.Refused.class);
     }
 
     @Test
@@ -297,7 +297,7 @@ class ReplicaActorTest {
         Snapshot whole = r1.stored(EntryId.of(1, 9), 42);
         r1.disk().hold(Event.SnapshotInstalled.class);
         Response offered =
-                r1.say(
+                r1.send(
                         new Message.InstallSnapshot(
                                 Term.of(1), L1, new StreamId(1), whole, ReplicaId.of("r2")));
         assertThat(offered).isInstanceOf(Response.SnapshotProgress.class);
@@ -306,18 +306,18 @@ class ReplicaActorTest {
         r1.disk().heal();
         assertThat(((Response.Appended) r1.answer()).match()).isEqualTo(Index.of(9));
         r1.restart();
-        assertThat(r1.look().state().snapshot()).contains(whole);
+        assertThat(r1.view().state().snapshot()).contains(whole);
     }
 
     @Test
     @DisplayName("F11 discarded entries are counted, whether replaced or dropped for a rebuild")
     void discardedEntriesAreCounted() {
         r1.found();
-        Founding group = r1.look().state().founding().get();
-        r1.say(append(1, L1, EntryId.ZERO, 1, entry(1, 1, "1"), entry(1, 2, "2")));
-        r1.say(open(2, L2, group));
-        r1.say(append(2, L2, EntryId.of(1, 1), 1, entry(2, 2, "3"), entry(2, 3, "4")));
-        assertThat(r1.look().discarded()).isEqualTo(1);
+        Founding group = r1.view().state().founding().get();
+        r1.send(append(1, L1, EntryId.ZERO, 1, entry(1, 1, "1"), entry(1, 2, "2")));
+        r1.send(open(2, L2, group));
+        r1.send(append(2, L2, EntryId.of(1, 1), 1, entry(2, 2, "3"), entry(2, 3, "4")));
+        assertThat(r1.view().discarded()).isEqualTo(1);
         r1.tell(new Message.Quarantine(Term.of(2), L2, new StreamId(1), "damage"));
         Message.OpenStream recovery =
                 new Message.OpenStream(
@@ -327,8 +327,8 @@ class ReplicaActorTest {
                         group,
                         Optional.of(r1.incarnation()),
                         Optional.empty());
-        r1.say(recovery);
-        assertThat(r1.look().state().log().isEmpty()).isTrue();
-        assertThat(r1.look().discarded()).isEqualTo(3);
+        r1.send(recovery);
+        assertThat(r1.view().state().log().isEmpty()).isTrue();
+        assertThat(r1.view().discarded()).isEqualTo(3);
     }
 }

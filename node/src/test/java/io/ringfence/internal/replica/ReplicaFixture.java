@@ -186,7 +186,7 @@ public final class ReplicaFixture implements AutoCloseable {
     }
 
     /** Sends a message to the replica, and waits for its response. */
-    Response say(Message message) {
+    Response send(Message message) {
         tell(message);
         return answer();
     }
@@ -199,23 +199,23 @@ public final class ReplicaFixture implements AutoCloseable {
     }
 
     /** The replica's state, once it has recovered and finished its writes. */
-    ReplicaView look() {
-        return looks(1).receiveMessage();
+    ReplicaView view() {
+        return requestViews(1).receiveMessage();
     }
 
     /** Requests the replica's state that many times, and returns the probe that receives it. */
-    TestProbe<ReplicaView> looks(int count) {
+    TestProbe<ReplicaView> requestViews(int count) {
         TestProbe<ReplicaView> eye = kit.createTestProbe(ReplicaView.class);
-        for (int i = 0; i < count; i++) replica.tell(new ReplicaMessage.Look(eye.getRef()));
+        for (int i = 0; i < count; i++) replica.tell(new ReplicaMessage.GetView(eye.getRef()));
         return eye;
     }
 
     /** Bootstraps the group, with L1 as its leader in term 1. */
     void found() {
-        say(Messages.vote(1, L1, ROSTER));
-        assertThat(say(new Message.Found(Term.of(1), L1, founding(1))))
+        send(Messages.vote(1, L1, ROSTER));
+        assertThat(send(new Message.Found(Term.of(1), L1, founding(1))))
                 .isInstanceOf(Response.FoundAccepted.class);
-        say(Messages.open(1, L1, look().state().founding().get()));
+        send(Messages.open(1, L1, view().state().founding().get()));
     }
 
     /** The counter's value once all entries up to that index are applied. */
@@ -234,7 +234,7 @@ public final class ReplicaFixture implements AutoCloseable {
     }
 
     Incarnation incarnation() {
-        return look().state().incarnation().orElseThrow();
+        return view().state().incarnation().orElseThrow();
     }
 
     /** A snapshot of a counter, with all its chunks in the replica's store. */

@@ -41,11 +41,11 @@ class ReplicaWhileWritingTest {
     @DisplayName("thousands of messages that waited for a slow write are all answered")
     void queuedMessagesAreAllAnswered() {
         int count = 5_000;
-        r1.look();
+        r1.view();
         r1.disk().hang();
         r1.tell(vote(7, L1, ROSTER));
         r1.leader().awaitAssert(() -> assertThat(r1.disk().isWriting()).isTrue());
-        TestProbe<ReplicaView> eye = r1.looks(count);
+        TestProbe<ReplicaView> eye = r1.requestViews(count);
         r1.disk().heal();
         for (ReplicaView view : eye.receiveSeveralMessages(count)) {
             assertThat(view.state().term()).isEqualTo(Term.of(7));
@@ -55,11 +55,11 @@ class ReplicaWhileWritingTest {
     @Test
     @DisplayName("a write that takes a second or longer is logged with its duration")
     void aSlowWriteIsLogged() {
-        r1.look();
+        r1.view();
         List<String> warnings =
                 ReplicaFixture.warnings(
                         () -> {
-                            r1.say(vote(6, L1, ROSTER));
+                            r1.send(vote(6, L1, ROSTER));
                             r1.disk().hang();
                             r1.tell(vote(7, L1, ROSTER));
                             r1.leader()
@@ -79,7 +79,7 @@ class ReplicaWhileWritingTest {
     @DisplayName("entries that a quorum has are applied and readable during the local write")
     void committedEntriesDoNotWaitForTheLocalWrite() {
         r1.found();
-        r1.say(append(1, L1, EntryId.ZERO, 0, entry(1, 1, "1")));
+        r1.send(append(1, L1, EntryId.ZERO, 0, entry(1, 1, "1")));
         r1.disk().hang();
         r1.tell(append(1, L1, EntryId.of(1, 1), 1, entry(1, 2, "2")));
         r1.leader().awaitAssert(() -> assertThat(r1.disk().isWriting()).isTrue());
@@ -103,7 +103,7 @@ class ReplicaWhileWritingTest {
         r1.tell(append(1, L1, EntryId.of(1, 4), 4));
         assertThat(r1.sumAt(4)).isEqualTo("10");
         r1.disk().heal();
-        r1.say(append(1, L1, EntryId.of(1, 4), 4, entry(1, 5, "5")));
+        r1.send(append(1, L1, EntryId.of(1, 4), 4, entry(1, 5, "5")));
         r1.tell(append(1, L1, EntryId.of(1, 5), 5));
         assertThat(r1.sumAt(5)).isEqualTo("15");
     }
@@ -112,7 +112,7 @@ class ReplicaWhileWritingTest {
     @DisplayName("after a failed write the state is rebuilt from the durable entries")
     void entriesAppliedFromAFailedWriteAreForgotten() {
         r1.found();
-        r1.say(append(1, L1, EntryId.ZERO, 0, entry(1, 1, "1")));
+        r1.send(append(1, L1, EntryId.ZERO, 0, entry(1, 1, "1")));
         r1.disk().hang();
         r1.disk().fail(1, Event.class);
         r1.tell(append(1, L1, EntryId.of(1, 1), 1, entry(1, 2, "2")));
@@ -120,9 +120,9 @@ class ReplicaWhileWritingTest {
         r1.tell(append(1, L1, EntryId.of(1, 2), 2));
         assertThat(r1.sumAt(2)).isEqualTo("3");
         r1.disk().release();
-        assertThat(r1.look().applied()).isEqualTo(EntryId.ZERO);
-        r1.say(open(1, L1, r1.look().state().founding().get()));
-        r1.say(append(1, L1, EntryId.of(1, 1), 2, entry(1, 2, "2")));
+        assertThat(r1.view().applied()).isEqualTo(EntryId.ZERO);
+        r1.send(open(1, L1, r1.view().state().founding().get()));
+        r1.send(append(1, L1, EntryId.of(1, 1), 2, entry(1, 2, "2")));
         assertThat(r1.sumAt(2)).isEqualTo("3");
     }
 
@@ -142,6 +142,6 @@ class ReplicaWhileWritingTest {
             assertThat(((Response.Appended) r1.answer()).match()).isEqualTo(Index.of(i));
         }
         assertThat(r1.disk().writes()).isEqualTo(writes + 2);
-        assertThat(r1.look().state().log().lastId()).isEqualTo(EntryId.of(1, 4));
+        assertThat(r1.view().state().log().lastId()).isEqualTo(EntryId.of(1, 4));
     }
 }

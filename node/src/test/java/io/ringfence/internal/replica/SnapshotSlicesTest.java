@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Decoding a state for which the heap has no room. */
 class SnapshotSlicesTest {
     private static final int MIB = 1 << 20;
-    private static final HeapRoom FULL = new HeapRoom(4 * MIB, 4 * MIB, false);
+    private static final HeapBudget FULL = new HeapBudget(4 * MIB, 4 * MIB, false);
     private static final List<Integer> STATE = IntStream.range(0, 1_000).boxed().toList();
 
     private final Set<Integer> decoded = new HashSet<>();
@@ -77,7 +77,7 @@ class SnapshotSlicesTest {
         Iterator<byte[]> records = List.of(new byte[MIB]).iterator();
 
         assertThatThrownBy(() -> SnapshotSlices.decode(codec, records, FULL))
-                .hasCauseInstanceOf(HeapRoom.Exhausted.class);
+                .hasCauseInstanceOf(HeapBudget.Exhausted.class);
     }
 
     @Test
@@ -88,13 +88,13 @@ class SnapshotSlicesTest {
         assertThat(FULL.fits(4L * STATE.size())).isTrue();
 
         assertThatThrownBy(() -> FULL.guarding(expanding).accept(codec.encode(STATE)))
-                .isInstanceOf(HeapRoom.Exhausted.class);
+                .isInstanceOf(HeapBudget.Exhausted.class);
         assertThat(retained).hasSizeLessThan(10);
     }
 
     @Test
     void aCopyIsNoLargerThanWhatTheHeapHoldsAlready() {
-        HeapRoom room = new HeapRoom(1_000 * MIB, 150 * MIB, false);
+        HeapBudget room = new HeapBudget(1_000 * MIB, 150 * MIB, false);
 
         assertThat(room.fits(100 * MIB)).isFalse();
         assertThat(room.forCopy().fits(100 * MIB)).isTrue();

@@ -92,7 +92,7 @@ class SnapshotTakerTest {
         LogPosition at = new LogPosition(EntryId.of(1, 1), 0, 0, List.of());
         var content = new SnapshotContent<>((byte) 7, Sessions.NONE, codec, 0);
         taker.take(new SnapshotTaker.Request(1, at, Digest.NONE, content));
-        return replica.expectMessageClass(result, TestNode.PATIENCE);
+        return replica.expectMessageClass(result, TestNode.TIMEOUT);
     }
 
     static Stream<Throwing> codecs() {
@@ -111,7 +111,8 @@ class SnapshotTakerTest {
     @ParameterizedTest
     @MethodSource("codecs")
     void theFailureNamesTheCause(Throwing codec) {
-        ReplicaMessage.Unwritten failed = take(codec, ReplicaMessage.Unwritten.class);
+        ReplicaMessage.SnapshotWriteFailed failed =
+                take(codec, ReplicaMessage.SnapshotWriteFailed.class);
 
         assertThat(failed.failure().reason())
                 .contains(codec.thrown().toString(), "The log is not compacted");
@@ -124,7 +125,7 @@ class SnapshotTakerTest {
         Throwing codec =
                 new Throwing(Step.DECODE, new IllegalStateException("x\n".repeat(1 << 20)));
 
-        assertThat(take(codec, ReplicaMessage.Unwritten.class).failure().reason())
+        assertThat(take(codec, ReplicaMessage.SnapshotWriteFailed.class).failure().reason())
                 .hasSizeLessThan(2_000)
                 .hasLineCount(1);
     }
@@ -161,6 +162,6 @@ class SnapshotTakerTest {
         assertThat(started).isFalse();
         taker.release();
         assertThat(started).isTrue();
-        replica.expectMessageClass(ReplicaMessage.Taken.class, TestNode.PATIENCE);
+        replica.expectMessageClass(ReplicaMessage.Taken.class, TestNode.TIMEOUT);
     }
 }

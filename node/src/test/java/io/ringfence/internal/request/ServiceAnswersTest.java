@@ -20,8 +20,8 @@ class ServiceAnswersTest {
     private final TestInbox<ClientWire.ToService> one = TestInbox.create("one");
     private final TestInbox<ClientWire.ToService> other = TestInbox.create("other");
 
-    private static ClientWire.Answered answer(long id) {
-        return new ClientWire.Answered(id, new Outcome.Done<>(Payload.EMPTY, EntryId.of(1, id)));
+    private static ClientWire.Response answer(long id) {
+        return new ClientWire.Response(id, new Outcome.Done<>(Payload.EMPTY, EntryId.of(1, id)));
     }
 
     @Test
@@ -33,7 +33,7 @@ class ServiceAnswersTest {
         assertThat(later).hasSize(1);
         later.remove().run();
         assertThat(one.getAllReceived())
-                .containsExactly(new ClientWire.AnsweredAll(List.of(answer(1), answer(3))));
+                .containsExactly(new ClientWire.ResponseBatch(List.of(answer(1), answer(3))));
         assertThat(other.getAllReceived()).containsExactly(answer(2));
         answers.add(one.getRef(), answer(4));
         assertThat(later).hasSize(1);

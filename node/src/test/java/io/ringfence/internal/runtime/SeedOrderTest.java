@@ -25,9 +25,9 @@ class SeedOrderTest {
         HostPort port;
         try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = new HostPort("127.0.0.1", listening.getLocalPort());
-            assertThat(SeedOrder.answers(port)).isTrue();
+            assertThat(SeedOrder.isListening(port)).isTrue();
         }
-        assertThat(SeedOrder.answers(port)).isFalse();
+        assertThat(SeedOrder.isListening(port)).isFalse();
     }
 
     @Test
@@ -45,7 +45,7 @@ class SeedOrderTest {
         List<HostPort> seeds = new ArrayList<>(Collections.nCopies(SEEDS, gone));
         seeds.add(own);
         NodePlace place = new NodePlace(roster, ReplicaId.of("r2"), own.toString(), seeds);
-        ShutdownSequence shutdown = ShutdownSequence.onSignal(Thread.currentThread());
+        ShutdownSequence shutdown = ShutdownSequence.withHook(Thread.currentThread());
         try {
 
             assertThat(SeedOrder.inOrder(place, false, shutdown, () -> true)).startsWith(own, gone);

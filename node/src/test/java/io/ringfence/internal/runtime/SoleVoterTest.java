@@ -43,14 +43,14 @@ class SoleVoterTest {
         ReplicaState state =
                 founded()
                         .apply(new Event.EntriesAppended(EntryId.ZERO, List.of(named), Index.ZERO));
-        assertThat(SoleVoter.decidesAlone(state, R3)).isEqualTo(alone);
-        assertThat(SoleVoter.decidesAlone(founded(), R3)).isFalse();
-        assertThat(SoleVoter.decidesAlone(ReplicaState.blank(R3), R3)).isFalse();
+        assertThat(SoleVoter.isSoleVoter(state, R3)).isEqualTo(alone);
+        assertThat(SoleVoter.isSoleVoter(founded(), R3)).isFalse();
+        assertThat(SoleVoter.isSoleVoter(ReplicaState.blank(R3), R3)).isFalse();
 
         ReplicaState added = ReplicaState.blank(R3);
-        assertThat(SoleVoter.decidesAllAlone(Stream.of(added, state), R3)).isEqualTo(alone);
-        assertThat(SoleVoter.decidesAllAlone(Stream.of(state, founded()), R3)).isFalse();
-        assertThat(SoleVoter.decidesAllAlone(Stream.of(added), R3)).isFalse();
+        assertThat(SoleVoter.isSoleVoterOfAll(Stream.of(added, state), R3)).isEqualTo(alone);
+        assertThat(SoleVoter.isSoleVoterOfAll(Stream.of(state, founded()), R3)).isFalse();
+        assertThat(SoleVoter.isSoleVoterOfAll(Stream.of(added), R3)).isFalse();
     }
 
     private static ReplicaState founded() {

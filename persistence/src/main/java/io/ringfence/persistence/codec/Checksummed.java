@@ -37,13 +37,13 @@ public final class Checksummed {
             throw new CorruptRecord(
                     manifest, "its " + sealed.length + " bytes end before its checksum does");
         }
-        int said = ByteBuffer.wrap(sealed).getInt();
-        int found = sum(sealed);
-        if (said != found) {
+        int stored = ByteBuffer.wrap(sealed).getInt();
+        int computed = sum(sealed);
+        if (stored != computed) {
             throw new CorruptRecord(
                     manifest,
                     "its checksum is %08x, but its %d bytes have %08x"
-                            .formatted(said, sealed.length - BYTES, found));
+                            .formatted(stored, sealed.length - BYTES, computed));
         }
     }
 

@@ -37,7 +37,7 @@ public final class EntryCodec {
             new EntryFormat() {
                 @Override
                 public byte[] encode(Entry entry) {
-                    return make(entry);
+                    return serialize(entry);
                 }
 
                 @Override
@@ -67,7 +67,7 @@ public final class EntryCodec {
         long index = in.fixed(Proto.Entry.INDEX_FIELD_NUMBER);
         long stamp = in.fixed(Proto.Entry.STAMP_MILLIS_FIELD_NUMBER);
         Payload command = in.bytes(Proto.Entry.COMMAND_FIELD_NUMBER);
-        in.expect(isUsual(epoch) && isUsual(index) && isUsual(stamp));
+        in.expect(isInRange(epoch) && isInRange(index) && isInRange(stamp));
         return in.matched()
                 ? Entry.decoded(
                         EntryId.of(epoch, index),
@@ -78,7 +78,7 @@ public final class EntryCodec {
                 : null;
     }
 
-    private static boolean isUsual(long number) {
+    private static boolean isInRange(long number) {
         return number > 0 && number < Long.MAX_VALUE;
     }
 
@@ -111,7 +111,7 @@ public final class EntryCodec {
         }
     }
 
-    private static byte[] make(Entry entry) {
+    private static byte[] serialize(Entry entry) {
         if (entry.content() instanceof Content.Command c && c.session().isEmpty()) {
             return new FieldWriter(
                             3 * FieldWriter.FIXED_BYTES
@@ -142,7 +142,7 @@ public final class EntryCodec {
             return record.setOpenSession(
                     Proto.OpenSession.newBuilder()
                             .setLimits(SessionCodec.record(c.limits()))
-                            .setTakesRoom(c.takesRoom()));
+                            .setTakesRoom(c.evictsIdle()));
         }
         if (content instanceof Content.CloseSession c) {
             return record.setCloseSession(

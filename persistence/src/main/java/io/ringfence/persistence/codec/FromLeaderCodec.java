@@ -39,7 +39,7 @@ final class FromLeaderCodec {
         } else if (message instanceof Message.OpenStream m) {
             Proto.OpenStream.Builder open = record.getOpenStreamBuilder();
             open.setStream(m.stream().value()).setFounding(proto(m.founding()));
-            m.rebuilds().ifPresent(life -> open.setCures(proto(life)));
+            m.rebuilds().ifPresent(id -> open.setCures(proto(id)));
             m.joins().ifPresent(since -> open.setJoins(proto(since)));
         } else if (message instanceof Message.Append m) {
             record.setAppend(append(m));
@@ -144,7 +144,7 @@ final class FromLeaderCodec {
                 optional(
                         p.hasCures(),
                         p.getCures(),
-                        life -> incarnation(true, life, "incarnation to rebuild")),
+                        id -> incarnation(true, id, "incarnation to rebuild")),
                 optional(p.hasJoins(), p.getJoins(), id -> entryId(true, id, "last entry")));
     }
 

@@ -88,11 +88,11 @@ public final class MessageCodec {
             return record.setFromLeader(FromLeaderCodec.record(m)).build();
         }
         if (message instanceof Response m) {
-            return record.setAnswer(AnswerCodec.record(m)).build();
+            return record.setAnswer(ResponseCodec.record(m)).build();
         }
         if (message instanceof Message.Probe m) return record.setProbe(probe(m)).build();
         if (message instanceof SnapshotChunkMessage m) {
-            return record.setPiece(PieceCodec.record(m)).build();
+            return record.setPiece(ChunkMessageCodec.record(m)).build();
         }
         throw new IllegalArgumentException("a local message cannot be serialized: " + message);
     }
@@ -100,9 +100,9 @@ public final class MessageCodec {
     private static Message message(MessageRecord record) {
         return switch (record.getFamilyCase()) {
             case FROM_LEADER -> FromLeaderCodec.message(record.getFromLeader());
-            case ANSWER -> AnswerCodec.answer(record.getAnswer());
+            case ANSWER -> ResponseCodec.response(record.getAnswer());
             case PROBE -> probe(record.getProbe());
-            case PIECE -> PieceCodec.piece(record.getPiece());
+            case PIECE -> ChunkMessageCodec.message(record.getPiece());
             case FAMILY_NOT_SET ->
                     throw new IllegalArgumentException("the message is of no kind known here");
         };

@@ -37,8 +37,8 @@ final class RecordDecoder {
     }
 
     /** Rejects a record whose kind or version differs from its manifest. */
-    static void checkManifest(String said, String held) {
-        if (!said.equals(held)) throw new CorruptRecord(said, "it holds " + held);
+    static void checkManifest(String declared, String actual) {
+        if (!declared.equals(actual)) throw new CorruptRecord(declared, "it holds " + actual);
     }
 
     private static <P extends Message> P parse(

@@ -132,9 +132,9 @@ public final class StateCodec {
 
     private static Log log(StateRecord p) {
         EntryId base = entryId(p.hasBase(), p.getBase(), "log's base");
-        boolean cut = !base.equals(EntryId.ZERO);
+        boolean compacted = !base.equals(EntryId.ZERO);
         LogPosition origin =
-                cut || p.hasOrigin()
+                compacted || p.hasOrigin()
                         ? SnapshotCodec.position(p.hasOrigin(), p.getOrigin(), "log's origin")
                         : LogPosition.ZERO;
         if (!origin.id().equals(base)) {

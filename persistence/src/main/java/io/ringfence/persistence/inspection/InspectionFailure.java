@@ -4,7 +4,7 @@ package io.ringfence.persistence.inspection;
 public final class InspectionFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    InspectionFailure(String sentence, Throwable cause) {
-        super(sentence, cause);
+    InspectionFailure(String message, Throwable cause) {
+        super(message, cause);
     }
 }

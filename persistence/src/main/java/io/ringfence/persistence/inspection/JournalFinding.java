@@ -23,7 +23,7 @@ public sealed interface JournalFinding {
             implements JournalFinding {}
 
     /** A row with an unreadable event, which prevents the replica from starting. */
-    record Unreadable(Row row, String wrong) implements JournalFinding {}
+    record Unreadable(Row row, String problem) implements JournalFinding {}
 
     /** The last deleted row, which is kept to preserve the highest sequence number. */
     record Marked(Row row) implements JournalFinding {}

@@ -39,7 +39,7 @@ import java.util.function.Consumer;
  * InspectionFailure} if the database does not respond.
  */
 public final class JournalInspection implements AutoCloseable {
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(60);
     private static final int ROWS_FETCHED = 10;
     private static final int CHUNKS_FETCHED = 100;
     private static final String EVENTS =
@@ -60,13 +60,13 @@ public final class JournalInspection implements AutoCloseable {
 
     private final Connection connection;
     private final int version;
-    private final Runnable afterwards;
+    private final Runnable onClose;
     private final RingfenceSerializer serializer = new RingfenceSerializer();
 
-    private JournalInspection(Connection connection, int version, Runnable afterwards) {
+    private JournalInspection(Connection connection, int version, Runnable onClose) {
         this.connection = connection;
         this.version = version;
-        this.afterwards = afterwards;
+        this.onClose = onClose;
     }
 
     /** Throws {@link InspectionFailure} if the database is unreachable or lacks the tables. */
@@ -87,32 +87,32 @@ public final class JournalInspection implements AutoCloseable {
         DataDirectory directory = DataDirectory.reopen(path);
         try {
             BorrowedPostgres server = BorrowedPostgres.start(directory, config);
-            Runnable afterwards =
+            Runnable onClose =
                     () -> {
                         server.close();
                         directory.close();
                     };
-            return of(server.database(), afterwards);
+            return of(server.database(), onClose);
         } catch (StartupException | InterruptedException e) {
             directory.close();
             throw e;
         }
     }
 
-    private static JournalInspection of(Database database, Runnable afterwards) {
+    private static JournalInspection of(Database database, Runnable onClose) {
         try {
-            Connection connection = database.connect(ANSWER_LIMIT);
+            Connection connection = database.connect(QUERY_TIMEOUT);
             try {
-                return new JournalInspection(connection, begin(connection, database), afterwards);
+                return new JournalInspection(connection, begin(connection, database), onClose);
             } catch (SQLException | RuntimeException e) {
                 connection.close();
                 throw e;
             }
         } catch (SQLException e) {
-            afterwards.run();
+            onClose.run();
             throw failure("inspect " + database, e);
         } catch (RuntimeException e) {
-            afterwards.run();
+            onClose.run();
             throw e;
         }
     }
@@ -146,8 +146,8 @@ public final class JournalInspection implements AutoCloseable {
     }
 
     /** Reports every row of a replica's journal in order, and the gaps between rows. */
-    public void events(String persistenceId, Consumer<JournalFinding> to) {
-        each(EVENTS, ROWS_FETCHED, persistenceId, new EventScan(newest(persistenceId), to));
+    public void events(String persistenceId, Consumer<JournalFinding> consumer) {
+        each(EVENTS, ROWS_FETCHED, persistenceId, new EventScan(newest(persistenceId), consumer));
     }
 
     private long newest(String persistenceId) {
@@ -157,23 +157,23 @@ public final class JournalInspection implements AutoCloseable {
     }
 
     /** Reports every Akka snapshot of the replica's actor, oldest first. */
-    public void states(String persistenceId, Consumer<StateFinding> to) {
-        each(STATES, 1, persistenceId, row -> to.accept(state(row)));
+    public void states(String persistenceId, Consumer<StateFinding> consumer) {
+        each(STATES, 1, persistenceId, row -> consumer.accept(state(row)));
     }
 
     private StateFinding state(ResultSet row) throws SQLException {
         byte[] payload = row.getBytes(5);
         Optional<ReplicaState> state = Optional.empty();
-        String wrong = "";
+        String problem = "";
         try {
             Object value = decoded(row.getInt(3), row.getString(4), payload);
             if (value instanceof ReplicaState s) state = Optional.of(s);
-            else wrong = "it is not a state of a replica but " + row.getString(4);
+            else problem = "it is not a state of a replica but " + row.getString(4);
         } catch (CorruptRecord e) {
-            wrong = e.getMessage();
+            problem = e.getMessage();
         }
         Instant written = Instant.ofEpochMilli(row.getLong(2));
-        return new StateFinding(row.getLong(1), written, payload.length, state, wrong);
+        return new StateFinding(row.getLong(1), written, payload.length, state, problem);
     }
 
     private Object decoded(int serializerId, String manifest, byte[] payload) {
@@ -184,7 +184,7 @@ public final class JournalInspection implements AutoCloseable {
     }
 
     /** Reads, verifies and reports every snapshot and draft in the chunk store, by entry id. */
-    public void chunks(String persistenceId, Consumer<ChunksFinding> to) {
+    public void chunks(String persistenceId, Consumer<ChunksFinding> consumer) {
         if (version < 2) return;
         ChunkSql sql = new ChunkSql(persistenceId, version >= 3);
         ChunkScan[] scan = {null};
@@ -196,23 +196,23 @@ public final class JournalInspection implements AutoCloseable {
                     EntryId id = EntryId.of(row.getLong(1), row.getLong(2));
                     Key key = new Key(id, row.getString(3));
                     if (scan[0] == null || !scan[0].key().equals(key)) {
-                        if (scan[0] != null) to.accept(scan[0].finding());
+                        if (scan[0] != null) consumer.accept(scan[0].finding());
                         scan[0] = new ChunkScan(key);
                     }
-                    look(sql, row.getInt(4), scan[0]);
+                    scanChunk(sql, row.getInt(4), scan[0]);
                 });
-        if (scan[0] != null) to.accept(scan[0].finding());
+        if (scan[0] != null) consumer.accept(scan[0].finding());
     }
 
     /** Uses a savepoint, so that a damaged page fails only this chunk, not the transaction. */
-    private void look(ChunkSql sql, int number, ChunkScan scan) throws SQLException {
+    private void scanChunk(ChunkSql sql, int number, ChunkScan scan) throws SQLException {
         Savepoint before = connection.setSavepoint();
         try {
-            sql.read(connection, scan.key(), number).ifPresent(chunk -> scan.look(number, chunk));
+            sql.read(connection, scan.key(), number).ifPresent(chunk -> scan.add(number, chunk));
         } catch (SQLException e) {
             if (!DiskDamage.causes(e)) throw e;
             connection.rollback(before);
-            scan.lookAway(number);
+            scan.addUnreadable(number);
         }
         connection.releaseSavepoint(before);
     }
@@ -225,27 +225,27 @@ public final class JournalInspection implements AutoCloseable {
         } catch (SQLException e) {
             throw failure("end", e);
         } finally {
-            afterwards.run();
+            onClose.run();
         }
     }
 
-    private interface RowLook {
-        void at(ResultSet row) throws SQLException;
+    private interface RowVisitor {
+        void visit(ResultSet row) throws SQLException;
 
         default void end() {}
     }
 
-    private void each(String query, int fetched, String persistenceId, RowLook look) {
+    private void each(String query, int fetched, String persistenceId, RowVisitor visitor) {
         try (PreparedStatement statement = connection.prepareStatement(query)) {
             statement.setFetchSize(fetched);
             statement.setString(1, persistenceId);
             try (ResultSet row = statement.executeQuery()) {
-                while (row.next()) look.at(row);
+                while (row.next()) visitor.visit(row);
             }
         } catch (SQLException e) {
             throw failure("read what " + persistenceId + " has", e);
         }
-        look.end();
+        visitor.end();
     }
 
     private static InspectionFailure failure(String what, SQLException e) {
@@ -253,28 +253,28 @@ public final class JournalInspection implements AutoCloseable {
     }
 
     /** Scans journal rows in order. {@code newest} is the last row that a snapshot covers. */
-    private final class EventScan implements RowLook {
+    private final class EventScan implements RowVisitor {
         private final long newest;
-        private final Consumer<JournalFinding> to;
+        private final Consumer<JournalFinding> consumer;
         private long last;
 
-        EventScan(long newest, Consumer<JournalFinding> to) {
+        EventScan(long newest, Consumer<JournalFinding> consumer) {
             this.newest = newest;
-            this.to = to;
+            this.consumer = consumer;
         }
 
         @Override
-        public void at(ResultSet row) throws SQLException {
+        public void visit(ResultSet row) throws SQLException {
             long number = row.getLong(1);
             missingUpTo(number);
             last = number;
-            to.accept(finding(row));
+            consumer.accept(finding(row));
         }
 
         private void missingUpTo(long number) {
             if (number <= last + 1) return;
             boolean covered = last == 0 && number - 1 <= newest;
-            to.accept(
+            consumer.accept(
                     covered
                             ? new JournalFinding.Removed(1, number - 1)
                             : new JournalFinding.Gap(last + 1, number - 1));
@@ -304,7 +304,7 @@ public final class JournalInspection implements AutoCloseable {
         /** Deletion always keeps the highest row, so a journal must reach the snapshot. */
         @Override
         public void end() {
-            if (last < newest) to.accept(new JournalFinding.Gap(last + 1, newest));
+            if (last < newest) consumer.accept(new JournalFinding.Gap(last + 1, newest));
         }
     }
 }

@@ -10,11 +10,11 @@ import java.util.Optional;
  * @param sequenceNumber the last event that the snapshot covers
  * @param written the time on the writer's clock
  * @param state empty if the snapshot is unreadable
- * @param wrong why the snapshot is unreadable; otherwise empty
+ * @param problem why the snapshot is unreadable; otherwise empty
  */
 public record StateFinding(
         long sequenceNumber,
         Instant written,
         int payloadBytes,
         Optional<ReplicaState> state,
-        String wrong) {}
+        String problem) {}

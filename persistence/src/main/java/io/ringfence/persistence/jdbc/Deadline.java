@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 public final class Deadline {
     private static final Duration PAUSE = Duration.ofMillis(20);
 
-    private final long begun = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private final Duration limit;
 
     private Deadline(Duration limit) {
@@ -19,7 +19,7 @@ public final class Deadline {
     }
 
     public Duration elapsed() {
-        return Duration.ofNanos(System.nanoTime() - begun);
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     /** The remaining time, never negative. */
@@ -47,7 +47,7 @@ public final class Deadline {
     }
 
     /** Like {@link #await}, but defers interrupts, for work that must finish cleanly. */
-    public boolean awaitThroughInterrupts(BooleanSupplier condition) {
+    public boolean awaitUninterruptibly(BooleanSupplier condition) {
         boolean interrupted = false;
         try {
             while (true) {

@@ -27,9 +27,9 @@ import java.util.Optional;
  * them until it is closed. A lock key is a hash of the schema, group and replica. Not thread-safe.
  */
 public final class AdvisoryLockConnection implements AutoCloseable {
-    private static final String HERE = "SELECT pg_backend_pid(), current_schema()";
+    private static final String SESSION_INFO = "SELECT pg_backend_pid(), current_schema()";
     private static final String TRY = "SELECT pg_try_advisory_lock(?)";
-    private static final String ANSWER = "SELECT pg_backend_pid(), current_setting('fsync')";
+    private static final String CONFIRM = "SELECT pg_backend_pid(), current_setting('fsync')";
 
     /** {@code pg_locks} shows a 64-bit key as two halves, with {@code objsubid} 1. */
     private static final String HOLDER =
@@ -71,7 +71,7 @@ public final class AdvisoryLockConnection implements AutoCloseable {
     }
 
     private final Connection connection;
-    private final PreparedStatement answer;
+    private final PreparedStatement confirmation;
     private final int pid;
 
     /** The keys of the locks that are not taken yet. */
@@ -80,7 +80,7 @@ public final class AdvisoryLockConnection implements AutoCloseable {
     private AdvisoryLockConnection(Connection connection, int pid, List<Long> keys)
             throws SQLException {
         this.connection = connection;
-        this.answer = connection.prepareStatement(ANSWER);
+        this.confirmation = connection.prepareStatement(CONFIRM);
         this.pid = pid;
         this.keys = new ArrayDeque<>(keys);
     }
@@ -91,7 +91,7 @@ public final class AdvisoryLockConnection implements AutoCloseable {
             throws SQLException {
         String name = "ringfence %s, process %d".formatted(replica, ProcessHandle.current().pid());
         Connection connection = database.connect(properties, name);
-        try (PreparedStatement here = connection.prepareStatement(HERE);
+        try (PreparedStatement here = connection.prepareStatement(SESSION_INFO);
                 ResultSet row = here.executeQuery()) {
             row.next();
             String schema = row.getString(2);
@@ -161,10 +161,10 @@ public final class AdvisoryLockConnection implements AutoCloseable {
      * prevent that.
      */
     public void confirm() throws SQLException {
-        try (ResultSet row = answer.executeQuery()) {
+        try (ResultSet row = confirmation.executeQuery()) {
             row.next();
             if (row.getInt(1) != pid)
-                throw new SQLException("the connection has switched to another session");
+                { throw new SQLException("the connection has switched to another session"); }
             if (row.getString(2).equals("off")) throw new SQLException(NO_FSYNC);
         }
     }

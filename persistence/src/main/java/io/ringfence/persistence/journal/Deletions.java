@@ -32,7 +32,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     private static final Logger LOG = LoggerFactory.getLogger(Deletions.class);
 
     /** The pause after a deletion, as a multiple of its duration, so that writes have priority. */
-    private static final int RESTS = 4;
+    private static final int PAUSE_FACTOR = 4;
 
     /** A deletion keeps a CPU of the database busy, for about 5 ms for each MiB. */
     private static final long STEP_BYTES = 2 << 20;
@@ -62,7 +62,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
 
     private final Target target;
     private Command newest = new Stored(0, 0);
-    private long begun;
+    private long startedUpTo;
     private boolean busy;
 
     /** All events up to this number are deleted; 0 if unknown. Has one writer at a time. */
@@ -84,7 +84,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Command.class, this::onCommand)
-                .onSignal(Terminated.class, ended -> onEnded())
+                .onSignal(Terminated.class, ended -> onEraserStopped())
                 .build();
     }
 
@@ -92,26 +92,26 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
         if (command.number() <= newest.number()) return this;
         newest = command;
         behind = busy;
-        if (!busy) begin(command);
+        if (!busy) start(command);
         return this;
     }
 
-    private Behavior<Command> onEnded() {
+    private Behavior<Command> onEraserStopped() {
         busy = false;
-        if (newest.number() > begun) begin(newest);
+        if (newest.number() > startedUpTo) start(newest);
         return this;
     }
 
-    private void begin(Command command) {
+    private void start(Command command) {
         busy = true;
         behind = false;
-        begun = command.number();
-        newest = new Stored(begun, 0);
+        startedUpTo = command.number();
+        newest = new Stored(startedUpTo, 0);
         Props eraser = Props.create(Eraser.class, () -> new Eraser(command));
         Adapter.watch(getContext(), Adapter.actorOf(getContext(), eraser));
     }
 
-    private record Rested() {}
+    private record Resume() {}
 
     /**
      * Stores the checkpoint, deletes the events that it covers and older snapshots, and stops. It
@@ -125,9 +125,9 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
         private final long upTo;
 
         /** All events up to this number are deleted. */
-        private long gone = erased;
+        private long deletedUpTo = erased;
 
-        private long askedNanos;
+        private long requestedNanos;
 
         Eraser(Command command) {
             this.command = command;
@@ -157,14 +157,15 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
         /** Replays one event to find the first remaining sequence number, if that is unknown. */
         @Override
         public Recovery recovery() {
-            return Recovery.create(SnapshotSelectionCriteria.none(), upTo, gone == 0 ? 1 : 0);
+            return Recovery.create(
+                    SnapshotSelectionCriteria.none(), upTo, deletedUpTo == 0 ? 1 : 0);
         }
 
         @Override
         public AbstractActor.Receive createReceiveRecover() {
             return receiveBuilder()
                     .match(RecoveryCompleted.class, done -> onRecovered())
-                    .matchAny(first -> gone = lastSequenceNr() - 1)
+                    .matchAny(first -> deletedUpTo = lastSequenceNr() - 1)
                     .build();
         }
 
@@ -174,7 +175,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
                     .match(SaveSnapshotSuccess.class, saved -> deleteNext())
                     .match(SaveSnapshotFailure.class, failed -> giveUp(failed.cause()))
                     .match(DeleteMessagesSuccess.class, this::onDeleted)
-                    .match(Rested.class, rested -> deleteNext())
+                    .match(Resume.class, resume -> deleteNext())
                     .match(DeleteMessagesFailure.class, failed -> giveUp(failed.cause()))
                     .match(DeleteSnapshotsFailure.class, failed -> giveUp(failed.cause()))
                     .match(DeleteSnapshotsSuccess.class, done -> getContext().stop(getSelf()))
@@ -187,17 +188,19 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
         }
 
         private void onDeleted(DeleteMessagesSuccess deleted) {
-            gone = deleted.toSequenceNr();
-            erased = gone;
-            Duration took = Duration.ofNanos(System.nanoTime() - askedNanos);
+            deletedUpTo = deleted.toSequenceNr();
+            erased = deletedUpTo;
+            Duration took = Duration.ofNanos(System.nanoTime() - requestedNanos);
             timers().startSingleTimer(
-                            Rested.class, new Rested(), took.multipliedBy(behind ? 0 : RESTS));
+                            Resume.class,
+                            new Resume(),
+                            took.multipliedBy(behind ? 0 : PAUSE_FACTOR));
         }
 
         private void deleteNext() {
-            askedNanos = System.nanoTime();
+            requestedNanos = System.nanoTime();
             long step = Math.min(target.step(), 1 + STEP_BYTES / Math.max(1, command.eventBytes()));
-            if (gone < upTo) deleteMessages(Math.min(upTo, gone + step));
+            if (deletedUpTo < upTo) deleteMessages(Math.min(upTo, deletedUpTo + step));
             else deleteSnapshots(SnapshotSelectionCriteria.create(upTo - 1, Long.MAX_VALUE));
         }
 

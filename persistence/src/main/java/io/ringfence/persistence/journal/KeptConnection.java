@@ -15,7 +15,7 @@ import slick.jdbc.JdbcDataSource;
  */
 public final class KeptConnection implements AutoCloseable {
     /** HikariCP also skips validation for this long. */
-    private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final JdbcDataSource pool;
     private final Map<String, PreparedStatement> statements = new HashMap<>();
@@ -29,7 +29,7 @@ public final class KeptConnection implements AutoCloseable {
     /** The statement may have been used before. All its parameters are set again. */
     PreparedStatement prepared(String sql) throws SQLException {
         long now = System.nanoTime();
-        if (connection != null && now - usedAt > REST_NANOS) giveBack();
+        if (connection != null && now - usedAt > IDLE_NANOS) release();
         if (connection == null) connection = pool.createConnection();
         usedAt = now;
         PreparedStatement known = statements.get(sql);
@@ -40,7 +40,7 @@ public final class KeptConnection implements AutoCloseable {
     }
 
     /** Also call it after an error: the pool replaces a broken connection. */
-    public void giveBack() throws SQLException {
+    public void release() throws SQLException {
         if (connection == null) return;
         Connection borrowed = connection;
         connection = null;
@@ -52,7 +52,7 @@ public final class KeptConnection implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         try (pool) {
-            giveBack();
+            release();
         }
     }
 }

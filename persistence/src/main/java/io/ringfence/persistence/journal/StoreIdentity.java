@@ -22,7 +22,7 @@ import java.util.Optional;
  *     keep this time. Empty without tables
  */
 record StoreIdentity(String schema, Optional<String> tablesCreated) {
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(60);
 
     private static final String READABLE_JOURNALS =
             """
@@ -36,7 +36,7 @@ record StoreIdentity(String schema, Optional<String> tablesCreated) {
             """;
 
     static StoreIdentity of(Database database) {
-        try (Connection connection = database.connect(ANSWER_LIMIT);
+        try (Connection connection = database.connect(QUERY_TIMEOUT);
                 Statement statement = connection.createStatement()) {
             String schema = Optional.ofNullable(connection.getSchema()).orElse("");
             if (Schema.version(statement) == 0) return new StoreIdentity(schema, Optional.empty());
@@ -55,7 +55,7 @@ record StoreIdentity(String schema, Optional<String> tablesCreated) {
     /** The schemas whose journal has events of one of these replicas. */
     static List<String> schemasWith(Database database, List<String> persistenceIds) {
         List<String> schemas = new ArrayList<>();
-        try (Connection connection = database.connect(ANSWER_LIMIT);
+        try (Connection connection = database.connect(QUERY_TIMEOUT);
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(READABLE_JOURNALS)) {
             while (row.next()) {

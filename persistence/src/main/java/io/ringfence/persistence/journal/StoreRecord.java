@@ -71,15 +71,15 @@ public final class StoreRecord {
         Optional<Properties> record = read();
         if (is(record, NONE)) return;
         if (is(record, EXTERNAL)) {
-            throw refusal(
+            throw rejection(
                     "has its journal in " + place(record.get()) + ", but no database is configured",
                     "Name that database with " + SET_URL);
         }
         if (Files.exists(postgres)) return;
         if (record.isPresent()) {
-            throw refusal("has lost its embedded database", "Put " + postgres + " back");
+            throw rejection("has lost its embedded database", "Put " + postgres + " back");
         }
-        throw refusal(
+        throw rejection(
                 "was used before, but has no embedded database, and no other is configured",
                 "Name its database with " + SET_URL);
     }
@@ -104,7 +104,7 @@ public final class StoreRecord {
             return;
         }
         String schema = record.get().getProperty(SCHEMA, "");
-        throw refusal(
+        throw rejection(
                 "has its journal in %s, but %s has %s in its current schema '%s'"
                         .formatted(
                                 place(record.get()),
@@ -119,14 +119,14 @@ public final class StoreRecord {
         List<String> schemas = StoreIdentity.schemasWith(database, ids);
         if (schemas.contains(found.schema())) return;
         if (Files.exists(postgres)) throw embeddedBefore(database, "");
-        throw refusal(
+        throw rejection(
                 "was used before, but %s has no data of its replica in the current schema '%s'"
                         .formatted(database.address(), found.schema()),
                 schemas.isEmpty() ? "Correct the JDBC URL" : select(schemas.get(0)));
     }
 
     private StartupException embeddedBefore(Database database, String more) {
-        return refusal(
+        return rejection(
                 "has its journal in the embedded database, but %s is configured"
                         .formatted(database.address()),
                 "Start without " + SET_URL + more);
@@ -147,7 +147,7 @@ public final class StoreRecord {
                 .formatted(record.getProperty(SCHEMA), record.getProperty(ADDRESS));
     }
 
-    private StartupException refusal(String finding, String advice) {
+    private StartupException rejection(String finding, String advice) {
         return new StartupException(
                 ("data directory %s %s. %s. To start this replica without its data, move the"
                                 + " directory away")

@@ -20,32 +20,35 @@ public record Command(int exitCode, String output) {
      *
      * @throws UncheckedIOException if the program cannot be started
      */
-    public static Command run(List<String> words, Path directory, Duration limit)
+    public static Command run(List<String> commandLine, Path directory, Duration limit)
             throws InterruptedException {
-        return run(words, Map.of(), "", directory, limit);
+        return run(commandLine, Map.of(), "", directory, limit);
     }
 
     /** Runs a program with additional environment variables and a short standard input. */
     static Command run(
-            List<String> words,
+            List<String> commandLine,
             Map<String, String> variables,
             String input,
             Path directory,
             Duration limit)
             throws InterruptedException {
         ProcessBuilder builder =
-                new ProcessBuilder(words).directory(directory.toFile()).redirectErrorStream(true);
+                new ProcessBuilder(commandLine)
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("PG"));
         builder.environment().put("LC_ALL", "C");
         builder.environment().putAll(variables);
         try {
-            return finish(builder.start(), words, input, limit);
+            return finish(builder.start(), commandLine, input, limit);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static Command finish(Process process, List<String> words, String input, Duration limit)
+    private static Command finish(
+            Process process, List<String> commandLine, String input, Duration limit)
             throws IOException, InterruptedException {
         try {
             try (OutputStream stream = process.getOutputStream()) {
@@ -53,7 +56,7 @@ public record Command(int exitCode, String output) {
             }
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new StartupException(
-                        words.get(0) + " did not end within " + limit.toSeconds() + " s");
+                        commandLine.get(0) + " did not end within " + limit.toSeconds() + " s");
             }
             String output =
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -68,9 +71,9 @@ public record Command(int exitCode, String output) {
     }
 
     /** Joins the last lines of a program's output, which usually explain its failure. */
-    static String lastLines(String said) {
+    static String lastLines(String output) {
         List<String> lines =
-                said.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+                output.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
         return String.join(
                 "; ", lines.subList(Math.max(0, lines.size() - REASON_LINES), lines.size()));
     }

@@ -27,17 +27,17 @@ public record FileOwner(int user, int group) {
      * otherwise. Other users cannot change owners.
      */
     public static void inherit(Path file) throws IOException {
-        if (Privileges.isRoot()) of(file.toAbsolutePath().getParent()).take(file);
+        if (Privileges.isRoot()) of(file.toAbsolutePath().getParent()).chown(file);
     }
 
     /** Changes the owner of a file or directory tree to this user and group. */
-    public void takeAll(Path root) throws IOException {
+    public void chownRecursively(Path root) throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : (Iterable<Path>) files::iterator) take(file);
+            for (Path file : (Iterable<Path>) files::iterator) chown(file);
         }
     }
 
-    private void take(Path file) throws IOException {
+    private void chown(Path file) throws IOException {
         if (Files.getAttribute(file, USER, LinkOption.NOFOLLOW_LINKS).equals(user)) return;
         Files.setAttribute(file, USER, user, LinkOption.NOFOLLOW_LINKS);
         Files.setAttribute(file, GROUP, group, LinkOption.NOFOLLOW_LINKS);

@@ -26,7 +26,7 @@ public record OsProcess(long pid, List<String> words) {
     private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(10);
 
     static List<OsProcess> all() {
-        if (!isProcThere()) return ProcessHandle.allProcesses().map(OsProcess::of).toList();
+        if (!hasProcFs()) return ProcessHandle.allProcesses().map(OsProcess::of).toList();
         try (Stream<Path> entries = Files.list(PROC)) {
             return entries.map(entry -> entry.getFileName().toString())
                     .filter(name -> name.chars().allMatch(Character::isDigit))
@@ -39,11 +39,11 @@ public record OsProcess(long pid, List<String> words) {
 
     /** Looks up one process without scanning all of them. */
     static OsProcess at(long pid) {
-        if (isProcThere()) return fromProc(pid);
+        if (hasProcFs()) return fromProc(pid);
         return ProcessHandle.of(pid).map(OsProcess::of).orElse(new OsProcess(pid, List.of()));
     }
 
-    private static boolean isProcThere() {
+    private static boolean hasProcFs() {
         return Files.isDirectory(PROC.resolve("self"));
     }
 

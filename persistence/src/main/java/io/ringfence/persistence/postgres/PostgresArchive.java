@@ -81,7 +81,7 @@ final class PostgresArchive {
         if (entry.isSymbolicLink()) {
             if (Files.isSymbolicLink(target)) return;
             Files.createSymbolicLink(target, Path.of(entry.getLinkName()));
-        } else if (entry.isFile() && !isWhole(target, entry.getSize())) {
+        } else if (entry.isFile() && !isComplete(target, entry.getSize())) {
             Path fresh = target.resolveSibling(target.getFileName() + ".new");
             Files.copy(content, fresh, StandardCopyOption.REPLACE_EXISTING);
             if ((entry.getMode() & 0b001_000_000) != 0
@@ -99,7 +99,7 @@ final class PostgresArchive {
      * Whether the file exists with that size. A temp file cleaner or a power loss can leave an
      * empty file. A link has size 0.
      */
-    static boolean isWhole(Path file, long bytes) throws IOException {
+    static boolean isComplete(Path file, long bytes) throws IOException {
         if (Files.isSymbolicLink(file)) return bytes == 0;
         return Files.isRegularFile(file) && Files.size(file) == bytes;
     }

@@ -32,7 +32,7 @@ public final class PostgresBinaries {
             Pattern.compile("postgres \\(PostgreSQL\\) (\\d+)\\.\\S+");
 
     /** {@code initdb} passes the path of the binaries to a shell, in double quotes. */
-    private static final Pattern EVALUATED = Pattern.compile("[\"$`\\\\]");
+    private static final Pattern SHELL_METACHARACTERS = Pattern.compile("[\"$`\\\\]");
 
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(2);
 
@@ -55,23 +55,23 @@ public final class PostgresBinaries {
     public static PostgresBinaries ready(Optional<Path> directory, Privileges privileges)
             throws InterruptedException {
         PostgresArchive archive = PostgresArchive.ofThisMachine();
-        List<String> refused = new ArrayList<>();
-        for (Path place : directory.map(List::of).orElseGet(PostgresBinaries::usualPlaces)) {
+        List<String> failures = new ArrayList<>();
+        for (Path place : directory.map(List::of).orElseGet(PostgresBinaries::defaultDirectories)) {
             try {
                 Path home = unpacked(archive, place.toAbsolutePath().normalize());
                 return new PostgresBinaries(
                         home, privileges, archive.digest(), major(home, privileges));
             } catch (IOException e) {
-                refused.add(place + " (" + e + ")");
+                failures.add(place + " (" + e + ")");
             }
         }
         throw new StartupException(
                 "PostgreSQL's programs cannot be unpacked and run in "
-                        + String.join(", nor in ", refused)
+                        + String.join(", nor in ", failures)
                         + ": set ringfence.embedded-postgres.binaries-directory");
     }
 
-    private static List<Path> usualPlaces() {
+    private static List<Path> defaultDirectories() {
         List<Path> places = new ArrayList<>();
         absolute(System.getenv("XDG_CACHE_HOME"))
                 .or(() -> absolute(System.getProperty("user.home")).map(h -> h.resolve(".cache")))
@@ -92,16 +92,16 @@ public final class PostgresBinaries {
 
     private static synchronized Path unpacked(PostgresArchive archive, Path place)
             throws IOException {
-        if (EVALUATED.matcher(place.toString()).find()) {
+        if (SHELL_METACHARACTERS.matcher(place.toString()).find()) {
             throw new IOException("PostgreSQL takes no path with one of \" $ ` \\ in it");
         }
         Path home = place.resolve("postgres-" + archive.digest().substring(0, 16));
         Files.createDirectories(place);
         checkOwner(place);
-        if (isWhole(home)) return home;
+        if (isComplete(home)) return home;
         try (FileChannel channel = FileChannel.open(place.resolve("lock"), CREATE, WRITE)) {
             channel.lock();
-            if (isWhole(home)) return home;
+            if (isComplete(home)) return home;
             if (Files.exists(home)) {
                 unpack(archive, home);
                 return home;
@@ -121,13 +121,13 @@ public final class PostgresBinaries {
     }
 
     /** Checks every file, because temp file cleaners delete them individually. */
-    static boolean isWhole(Path home) throws IOException {
+    static boolean isComplete(Path home) throws IOException {
         Path list = home.resolve(FILES);
         if (!Files.exists(list)) return false;
         for (String line : Files.readAllLines(list)) {
             int space = line.indexOf(' ');
             Path file = home.resolve(line.substring(space + 1));
-            if (!PostgresArchive.isWhole(file, Long.parseLong(line.substring(0, space)))) {
+            if (!PostgresArchive.isComplete(file, Long.parseLong(line.substring(0, space)))) {
                 return false;
             }
         }
@@ -148,13 +148,14 @@ public final class PostgresBinaries {
 
     private static String major(Path home, Privileges privileges)
             throws IOException, InterruptedException {
-        Command asked =
+        Command result =
                 Command.run(
                         privileges.command(List.of(program(home, "postgres"), "--version")),
                         home,
                         COMMAND_LIMIT);
-        Matcher version = VERSION.matcher(asked.output());
-        if (!version.matches()) throw new IOException("postgres --version says: " + asked.output());
+        Matcher version = VERSION.matcher(result.output());
+        if (!version.matches())
+            { throw new IOException("postgres --version says: " + result.output()); }
         return version.group(1);
     }
 
@@ -183,14 +184,14 @@ public final class PostgresBinaries {
     Command run(
             String program, List<String> arguments, Map<String, String> variables, Duration limit)
             throws InterruptedException {
-        List<String> words = new ArrayList<>(List.of(program(home, program)));
-        words.addAll(arguments);
-        return Command.run(privileges.command(words), variables, "", home, limit);
+        List<String> commandLine = new ArrayList<>(List.of(program(home, program)));
+        commandLine.addAll(arguments);
+        return Command.run(privileges.command(commandLine), variables, "", home, limit);
     }
 
     /** Runs one SQL statement on the data of a stopped server. Nothing is forced to disk. */
     Command execute(Path data, String statement) throws InterruptedException {
-        List<String> words =
+        List<String> commandLine =
                 List.of(
                         program("postgres"),
                         "--single",
@@ -207,7 +208,7 @@ public final class PostgresBinaries {
                         "scram_iterations=1",
                         "postgres");
         return Command.run(
-                privileges.command(words), Map.of(), statement + "\n", home, COMMAND_LIMIT);
+                privileges.command(commandLine), Map.of(), statement + "\n", home, COMMAND_LIMIT);
     }
 
     Privileges privileges() {

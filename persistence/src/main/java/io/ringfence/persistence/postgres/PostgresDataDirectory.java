@@ -40,7 +40,7 @@ public final class PostgresDataDirectory {
     private static final int STATUS_LINE = 7;
     private static final Pattern PORT_OPTION = Pattern.compile("\"-p\" \"(\\d+)\"");
 
-    private static final FileAttribute<?> OURS_ONLY =
+    private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     private final Path directory;
@@ -91,7 +91,7 @@ public final class PostgresDataDirectory {
         Files.createDirectory(unfinished);
         Path secret = directory.resolveSibling("postgres.secret");
         String password = random();
-        DurableFile.write(secret, password, OURS_ONLY);
+        DurableFile.write(secret, password, OWNER_ONLY);
         binaries.privileges().own(secret);
         if (template.filter(PostgresTemplate::exists).isPresent()) {
             template.get().copyTo(unfinished);

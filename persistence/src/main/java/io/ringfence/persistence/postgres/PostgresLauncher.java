@@ -17,7 +17,7 @@ public final class PostgresLauncher {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresLauncher.class);
     private static final String ADDRESS = "127.0.0.1";
     private static final int PORTS_TRIED_MAX = 5;
-    private static final int PORTS_ASKED_MAX = 100;
+    private static final int PORTS_PROBED_MAX = 100;
 
     /** Below the ephemeral range, where an outgoing connection could block a server restart. */
     private static final int PORT_MIN = 26_000;
@@ -44,23 +44,23 @@ public final class PostgresLauncher {
     public record Server(int port, boolean adopted) {}
 
     public Server launch() throws InterruptedException {
-        Deadline begun = Deadline.after(settings.startLimit());
+        Deadline deadline = Deadline.after(settings.startLimit());
         OptionalInt leftover =
                 new ServerAdoption(dataDirectory, settings, serverSettings.fingerprint())
                         .takeOver();
-        int port = leftover.isPresent() ? leftover.getAsInt() : startAnew();
+        int port = leftover.isPresent() ? leftover.getAsInt() : startServer();
         ServerQueries.createDatabase(dataDirectory, port);
         Server server = new Server(port, leftover.isPresent());
         LOG.info(
                 "PostgreSQL in {} {} in {} ms, on port {}",
                 dataDirectory.directory(),
                 server.adopted() ? "taken over" : "started",
-                begun.elapsed().toMillis(),
+                deadline.elapsed().toMillis(),
                 port);
         return server;
     }
 
-    private int startAnew() throws InterruptedException {
+    private int startServer() throws InterruptedException {
         try {
             if (!dataDirectory.exists()) {
                 dataDirectory.create(
@@ -80,21 +80,21 @@ public final class PostgresLauncher {
 
     /** Retries with another port if another process binds the chosen one first. */
     private int startOnAFreePort() throws IOException, InterruptedException {
-        String said = "";
+        String output = "";
         for (int tried = 0; tried < PORTS_TRIED_MAX; tried++) {
             int port = freePort(tried == 0 ? dataDirectory.lastPort() : OptionalInt.empty());
             long logged = dataDirectory.logBytes();
             Command started = start(port);
             if (started.succeeded()) return port;
-            said = dataDirectory.logFrom(logged);
-            if (said.isEmpty()) said = started.output();
-            if (!said.contains("could not bind")) break;
+            output = dataDirectory.logFrom(logged);
+            if (output.isEmpty()) output = started.output();
+            if (!output.contains("could not bind")) break;
         }
         throw new StartupException(
                 "PostgreSQL in "
                         + dataDirectory.directory()
                         + " did not start: "
-                        + Command.lastLines(said)
+                        + Command.lastLines(output)
                         + " (more in "
                         + dataDirectory.log()
                         + ")");
@@ -134,7 +134,7 @@ public final class PostgresLauncher {
     private int freePort(OptionalInt wanted) throws IOException {
         int port = wanted.orElseGet(() -> ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX));
         for (int tried = 0; !isFree(port); tried++) {
-            if (tried == PORTS_ASKED_MAX) {
+            if (tried == PORTS_PROBED_MAX) {
                 throw new IOException(
                         "no port between " + PORT_MIN + " and " + PORT_MAX + " is free");
             }

@@ -17,7 +17,7 @@ public record PostgresSettings(
         Optional<Path> binariesDirectory,
         Optional<Path> templateDirectory,
         Duration startLimit,
-        Duration answerLimit,
+        Duration responseLimit,
         Duration stopLimit,
         Map<String, String> server,
         Set<Integer> foreignPorts) {

@@ -17,23 +17,23 @@ public final class PostgresStopper {
 
     /** Waits, deferring interrupts, until all its processes have exited. Returns the time taken. */
     public static Duration stop(PostgresDataDirectory dataDirectory, Duration limit) {
-        Deadline begun = Deadline.after(limit);
-        if (!ended(dataDirectory, "INT", limit)) {
+        Deadline deadline = Deadline.after(limit);
+        if (!signalAndAwait(dataDirectory, "INT", limit)) {
             LOG.warn(
                     "PostgreSQL in {} did not stop within {} ms: stopping it at once",
                     dataDirectory.directory(),
                     limit.toMillis());
-            if (!ended(dataDirectory, "QUIT", IMMEDIATE_LIMIT)) kill(dataDirectory);
+            if (!signalAndAwait(dataDirectory, "QUIT", IMMEDIATE_LIMIT)) kill(dataDirectory);
         }
-        return begun.elapsed();
+        return deadline.elapsed();
     }
 
-    private static boolean ended(
+    private static boolean signalAndAwait(
             PostgresDataDirectory dataDirectory, String signal, Duration limit) {
         ServerProcesses processes = dataDirectory.processes();
         if (processes.postmaster().isEmpty()) return killOrphans(dataDirectory, processes);
         OsProcess.signal(signal, List.of(processes.postmaster().getAsLong()));
-        return Deadline.after(limit).awaitThroughInterrupts(() -> dataDirectory.processes().none());
+        return Deadline.after(limit).awaitUninterruptibly(() -> dataDirectory.processes().none());
     }
 
     /**
@@ -48,9 +48,9 @@ public final class PostgresStopper {
     /** Safe for the data: PostgreSQL recovers what was committed from its write-ahead log. */
     static void kill(PostgresDataDirectory dataDirectory) {
         LOG.warn("PostgreSQL in {} is killed", dataDirectory.directory());
-        boolean ended =
+        boolean exited =
                 Deadline.after(KILL_LIMIT)
-                        .awaitThroughInterrupts(
+                        .awaitUninterruptibly(
                                 () -> {
                                     ServerProcesses processes = dataDirectory.processes();
                                     if (!processes.none()) {
@@ -58,7 +58,7 @@ public final class PostgresStopper {
                                     }
                                     return processes.none();
                                 });
-        if (!ended) {
+        if (!exited) {
             throw new StartupException(
                     "processes of PostgreSQL in "
                             + dataDirectory.directory()

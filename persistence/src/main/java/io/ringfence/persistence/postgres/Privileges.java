@@ -54,10 +54,10 @@ public record Privileges(Optional<FileOwner> owner, List<String> prefix) {
      * @param database the server's directory, which need not exist yet
      */
     public static Privileges detect(Path database) throws InterruptedException {
-        boolean made = Files.exists(database);
-        FileOwner user = FileOwner.of(made ? database : database.toAbsolutePath().getParent());
+        boolean exists = Files.exists(database);
+        FileOwner user = FileOwner.of(exists ? database : database.toAbsolutePath().getParent());
         if (!isRoot()) {
-            if (made) requireOurs(database, user);
+            if (exists) requireOurs(database, user);
             return isNameless() ? nameless() : ORDINARY;
         }
         List<Privileges> ways = new ArrayList<>();
@@ -65,7 +65,7 @@ public record Privileges(Optional<FileOwner> owner, List<String> prefix) {
         ways.addAll(List.of(OWN_NAMESPACE, NOBODY));
         for (Privileges way : ways) {
             // initdb needs a user name, so an id without one cannot create the database.
-            if (way.runs("id", made ? "-u" : "-un") && !way.runsAs("0")) return way;
+            if (way.runs("id", exists ? "-u" : "-un") && !way.runsAs("0")) return way;
         }
         throw new StartupException(
                 "PostgreSQL refuses to run as root, and neither 'unshare -U' nor 'setpriv' works"
@@ -124,27 +124,27 @@ public record Privileges(Optional<FileOwner> owner, List<String> prefix) {
         return run("id", "-u").output().equals(userId);
     }
 
-    private boolean runs(String... words) throws InterruptedException {
-        return run(words).succeeded();
+    private boolean runs(String... commandLine) throws InterruptedException {
+        return run(commandLine).succeeded();
     }
 
-    private Command run(String... words) throws InterruptedException {
+    private Command run(String... commandLine) throws InterruptedException {
         try {
-            return Command.run(command(List.of(words)), Path.of("/"), PROBE_LIMIT);
+            return Command.run(command(List.of(commandLine)), Path.of("/"), PROBE_LIMIT);
         } catch (UncheckedIOException e) {
             return new Command(-1, e.getMessage());
         }
     }
 
     /** Prepends the prefix that switches the user. */
-    List<String> command(List<String> words) {
+    List<String> command(List<String> commandLine) {
         List<String> command = new ArrayList<>(prefix);
-        command.addAll(words);
+        command.addAll(commandLine);
         return command;
     }
 
     /** Makes the user who runs PostgreSQL the owner of a file or a whole directory. */
     void own(Path root) throws IOException {
-        if (owner.isPresent()) owner.get().takeAll(root);
+        if (owner.isPresent()) owner.get().chownRecursively(root);
     }
 }

@@ -43,13 +43,13 @@ final class ServerAdoption {
     /** A server that was just started has no pid file yet. A removed one is never recreated. */
     private boolean starting() {
         ServerProcesses processes = dataDirectory.processes();
-        boolean silent = dataDirectory.hasPidFile() && STARTING.contains(dataDirectory.status());
-        return processes.soon() || (processes.postmaster().isPresent() && silent);
+        boolean notReady = dataDirectory.hasPidFile() && STARTING.contains(dataDirectory.status());
+        return processes.isStarting() || (processes.postmaster().isPresent() && notReady);
     }
 
     /** Retries while the server does not respond: it may be recovering from a backend crash. */
     private OptionalInt adopt() throws InterruptedException {
-        Deadline limit = Deadline.after(settings.answerLimit());
+        Deadline limit = Deadline.after(settings.responseLimit());
         while (!limit.passed() && dataDirectory.processes().postmaster().isPresent()) {
             OptionalInt port = dataDirectory.port();
             try {

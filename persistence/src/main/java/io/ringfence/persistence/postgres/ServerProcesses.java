@@ -67,15 +67,17 @@ public record ServerProcesses(OptionalLong postmaster, List<Long> children, List
      */
     private static boolean worksElsewhere(OsProcess process, Path directory) {
         return process.workingDirectory()
-                .filter(works -> isOtherData(works, directory))
+                .filter(workingDirectory -> isOtherData(workingDirectory, directory))
                 .isPresent();
     }
 
-    private static boolean isOtherData(Path works, Path directory) {
+    private static boolean isOtherData(Path workingDirectory, Path directory) {
         try {
-            if (Files.readSymbolicLink(works).toString().endsWith(" (deleted)")) return true;
-            if (Files.exists(directory) && Files.isSameFile(works, directory)) return false;
-            return Files.exists(works.resolve("PG_VERSION"));
+            if (Files.readSymbolicLink(workingDirectory).toString().endsWith(" (deleted)"))
+                { return true; }
+            if (Files.exists(directory) && Files.isSameFile(workingDirectory, directory))
+                { return false; }
+            return Files.exists(workingDirectory.resolve("PG_VERSION"));
         } catch (IOException e) {
             return false;
         }
@@ -86,7 +88,7 @@ public record ServerProcesses(OptionalLong postmaster, List<Long> children, List
     }
 
     /** Whether a postmaster is about to start. */
-    boolean soon() {
+    boolean isStarting() {
         return postmaster.isEmpty() && !starters.isEmpty();
     }
 

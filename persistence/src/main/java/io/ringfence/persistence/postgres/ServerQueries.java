@@ -11,10 +11,10 @@ import java.time.Duration;
 
 /** Administrative queries to an embedded PostgreSQL server. */
 final class ServerQueries {
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
-    private static final Duration CREATE_LIMIT = Duration.ofSeconds(30);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(30);
     private static final String MAINTENANCE = "postgres";
-    private static final String WHO =
+    private static final String IDENTITY =
             "SELECT current_setting('data_directory'), current_setting(?, true)";
     private static final String END_SESSIONS =
             "SELECT count(*) FILTER (WHERE NOT pg_terminate_backend(pid, 1000)) FROM"
@@ -35,17 +35,17 @@ final class ServerQueries {
     static boolean claim(PostgresDataDirectory dataDirectory, int port, String fingerprint)
             throws SQLException {
         try (Connection connection =
-                dataDirectory.database(port, MAINTENANCE).connect(ANSWER_LIMIT)) {
+                dataDirectory.database(port, MAINTENANCE).connect(QUERY_TIMEOUT)) {
             return runs(connection, dataDirectory.directory(), fingerprint)
-                    && endsSessions(connection);
+                    && terminateSessions(connection);
         }
     }
 
     private static boolean runs(Connection connection, Path directory, String fingerprint)
             throws SQLException {
-        try (PreparedStatement who = connection.prepareStatement(WHO)) {
-            who.setString(1, ServerSettings.FINGERPRINT);
-            try (ResultSet row = who.executeQuery()) {
+        try (PreparedStatement identity = connection.prepareStatement(IDENTITY)) {
+            identity.setString(1, ServerSettings.FINGERPRINT);
+            try (ResultSet row = identity.executeQuery()) {
                 row.next();
                 if (!row.getString(1).equals(directory.toString())) {
                     throw new SQLException("that is the server of " + row.getString(1));
@@ -55,7 +55,7 @@ final class ServerQueries {
         }
     }
 
-    private static boolean endsSessions(Connection connection) throws SQLException {
+    private static boolean terminateSessions(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(END_SESSIONS)) {
             row.next();
@@ -68,7 +68,7 @@ final class ServerQueries {
      */
     static void createDatabase(PostgresDataDirectory dataDirectory, int port) {
         try (Connection connection =
-                        dataDirectory.database(port, MAINTENANCE).connect(CREATE_LIMIT);
+                        dataDirectory.database(port, MAINTENANCE).connect(CREATE_TIMEOUT);
                 Statement statement = connection.createStatement();
                 ResultSet found = statement.executeQuery(EXISTS)) {
             if (!found.next()) statement.execute(CREATE);

@@ -19,7 +19,7 @@ record ServerSettings(String file, String fingerprint) {
             Map<String, String> chosen, PostgresDataDirectory dataDirectory, String programs) {
         Map<String, String> all = new TreeMap<>(chosen);
         all.putAll(required(dataDirectory.name()));
-        all.putAll(reachingTheDisk(System.getProperty("os.name")));
+        all.putAll(walSyncSettings(System.getProperty("os.name")));
         String lines =
                 all.entrySet().stream()
                         .map(
@@ -44,7 +44,7 @@ record ServerSettings(String file, String fingerprint) {
     }
 
     /** On macOS, {@code fsync} returns while the data is still in the drive's cache. */
-    static Map<String, String> reachingTheDisk(String system) {
+    static Map<String, String> walSyncSettings(String system) {
         return system.startsWith("Mac")
                 ? Map.of("wal_sync_method", "fsync_writethrough")
                 : Map.of();

@@ -100,9 +100,9 @@ public final class ChunkConnections implements AutoCloseable {
         try (Connection connection = pool.getConnection()) {
             return work.on(connection);
         } catch (SQLException e) {
-            String said = what + " in " + database + ": " + e.getMessage();
-            if (DiskDamage.causes(e)) throw new ChunkFailure.Corrupt(said, e);
-            throw new ChunkFailure.Unavailable(said, e);
+            String message = what + " in " + database + ": " + e.getMessage();
+            if (DiskDamage.causes(e)) throw new ChunkFailure.Corrupt(message, e);
+            throw new ChunkFailure.Unavailable(message, e);
         }
     }
 

@@ -92,7 +92,7 @@ public record ChunkFiles(Optional<Path> folder) {
     }
 
     /** Creates the folder, and removes the files that no row refers to. */
-    void open(Set<String> named) {
+    void open(Set<String> referenced) {
         if (folder.isEmpty()) return;
         List<String> orphaned;
         try {
@@ -100,7 +100,8 @@ public record ChunkFiles(Optional<Path> folder) {
             FileOwner.inherit(folder.get());
             force(folder.get().getParent());
             try (Stream<Path> files = Files.list(folder.get())) {
-                orphaned = files.map(this::name).filter(name -> !named.contains(name)).toList();
+                orphaned =
+                        files.map(this::name).filter(name -> !referenced.contains(name)).toList();
             }
         } catch (IOException e) {
             throw new ChunkFailure.Unavailable("opening the folder of chunks: " + e, e);

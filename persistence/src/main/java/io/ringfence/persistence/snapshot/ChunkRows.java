@@ -23,7 +23,7 @@ record ChunkRows(ChunkSql sql, ChunkFiles files, long claim) {
     static final String DRAFT = "draft:";
 
     /** The key prefix of chunks on damaged pages, whose removal failed and is not retried. */
-    static final String ROTTEN = DRAFT + "rotten:";
+    static final String DAMAGED = DRAFT + "rotten:";
 
     private static final Logger LOG = LoggerFactory.getLogger(ChunkRows.class);
 
@@ -60,15 +60,16 @@ record ChunkRows(ChunkSql sql, ChunkFiles files, long claim) {
     }
 
     /** Moves the draft's chunks in {@code [from, to)} to the snapshot's final key. */
-    void name(Connection connection, Key draft, Key whole, int from, int to) throws SQLException {
-        BitSet there = sql.numbers(connection, whole, from, to);
-        for (int i = there.nextSetBit(0); i >= 0; i = there.nextSetBit(i + 1)) {
+    void publish(Connection connection, Key draft, Key target, int from, int to)
+            throws SQLException {
+        BitSet existing = sql.numbers(connection, target, from, to);
+        for (int i = existing.nextSetBit(0); i >= 0; i = existing.nextSetBit(i + 1)) {
             Optional<Stored> ours = sql.read(connection, draft, i);
-            if (ours.isPresent() && !holds(connection, whole, i, ours.get())) {
-                remove(connection, whole, i);
+            if (ours.isPresent() && !holds(connection, target, i, ours.get())) {
+                remove(connection, target, i);
             }
         }
-        checkClaim(sql.name(connection, claim, draft, whole.contentKey(), from, to));
+        checkClaim(sql.rekey(connection, claim, draft, target.contentKey(), from, to));
     }
 
     /** Removes at most {@code max} chunks, and returns their count. */
@@ -78,8 +79,8 @@ record ChunkRows(ChunkSql sql, ChunkFiles files, long claim) {
         } catch (SQLException e) {
             if (!DiskDamage.causes(e)) throw e;
         }
-        BitSet there = sql.numbers(connection, key, 0, Integer.MAX_VALUE);
-        int[] first = there.stream().limit(max).toArray();
+        BitSet existing = sql.numbers(connection, key, 0, Integer.MAX_VALUE);
+        int[] first = existing.stream().limit(max).toArray();
         for (int number : first) remove(connection, key, number);
         return first.length;
     }
@@ -97,8 +98,8 @@ record ChunkRows(ChunkSql sql, ChunkFiles files, long claim) {
                     number,
                     key.entryId(),
                     e.getMessage());
-            String orphaned = ROTTEN + UUID.randomUUID();
-            checkClaim(sql.name(connection, claim, key, orphaned, number, number + 1));
+            String orphaned = DAMAGED + UUID.randomUUID();
+            checkClaim(sql.rekey(connection, claim, key, orphaned, number, number + 1));
         }
     }
 

@@ -13,12 +13,12 @@ import java.util.Optional;
 
 /** Verifies the chunks of one key, which must be passed in order. */
 public final class ChunkScan {
-    private static final int SENTENCES_MAX = 10;
+    private static final int PROBLEMS_MAX = 10;
 
     private final Key key;
     private final Optional<ChunkedSnapshot> snapshot;
     private final MessageDigest digest = RecordStream.sha256();
-    private final List<String> wrong = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
     private boolean corrupt;
     private boolean incomplete;
     private int next;
@@ -42,7 +42,7 @@ public final class ChunkScan {
         return key;
     }
 
-    public void look(int number, Stored chunk) {
+    public void add(int number, Stored chunk) {
         chunks++;
         bytes += chunk.bytes().length;
         if (snapshot.isEmpty()) return;
@@ -61,7 +61,7 @@ public final class ChunkScan {
     }
 
     /** Records a chunk that cannot be read because its PostgreSQL page is damaged. */
-    public void lookAway(int number) {
+    public void addUnreadable(int number) {
         chunks++;
         if (snapshot.isEmpty()) return;
         missingUpTo(number);
@@ -72,19 +72,19 @@ public final class ChunkScan {
     private void missingUpTo(int number) {
         if (number <= next) return;
         incomplete = true;
-        say(
+        report(
                 number == next + 1
                         ? "chunk " + next + " is missing"
                         : "chunks " + next + " to " + (number - 1) + " are missing");
     }
 
-    private void corrupt(String sentence) {
+    private void corrupt(String problem) {
         corrupt = true;
-        say(sentence);
+        report(problem);
     }
 
-    private void say(String sentence) {
-        if (wrong.size() < SENTENCES_MAX) wrong.add(sentence);
+    private void report(String problem) {
+        if (problems.size() < PROBLEMS_MAX) problems.add(problem);
     }
 
     /** The result. Called once, after the last chunk. */
@@ -93,12 +93,13 @@ public final class ChunkScan {
             missingUpTo(snapshot.get().chunks());
             checkComplete(snapshot.get());
         }
-        return new ChunksFinding(key.entryId(), key.contentKey(), verdict(), chunks, bytes, wrong);
+        return new ChunksFinding(
+                key.entryId(), key.contentKey(), verdict(), chunks, bytes, problems);
     }
 
-    private void checkComplete(ChunkedSnapshot whole) {
+    private void checkComplete(ChunkedSnapshot expected) {
         String found = HexFormat.of().formatHex(digest.digest());
-        if (!incomplete && !corrupt && !found.equals(whole.digest())) {
+        if (!incomplete && !corrupt && !found.equals(expected.digest())) {
             corrupt("the digest of all its chunks is " + found);
         }
     }

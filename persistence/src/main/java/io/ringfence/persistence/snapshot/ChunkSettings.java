@@ -14,7 +14,7 @@ public record ChunkSettings(
         long writtenBytesPerSecond,
         int connections,
         int waitingMax,
-        int pieceChunks,
+        int batchChunks,
         long connectionTimeoutMillis,
         Config properties) {
 

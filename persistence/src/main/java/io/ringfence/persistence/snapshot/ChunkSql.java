@@ -33,7 +33,7 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
     }
 
     /** The number and size of the chunks with a key. */
-    record Lot(Key key, int chunks, long bytes) {}
+    record Summary(Key key, int chunks, long bytes) {}
 
     /** A stored chunk, with the checksum that was computed when it was written. */
     public record Stored(int crc32c, byte[] bytes) {}
@@ -60,7 +60,7 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
                     + " AND number >= ? AND number <= ? ORDER BY number LIMIT ?) RETURNING"
                     + " coalesce(file, '') AS file) SELECT (SELECT count(*) FROM held), (SELECT"
                     + " array_agg(file) FROM gone)";
-    private static final String NAME =
+    private static final String REKEY =
             HELD
                     + "named AS (UPDATE ringfence_chunk d SET content_key = ? FROM held WHERE "
                     + KEY
@@ -74,7 +74,7 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
     private static final String FILES = "SELECT file FROM ringfence_chunk WHERE file IS NOT NULL";
     private static final String NUMBERS =
             "SELECT number FROM ringfence_chunk WHERE " + KEY + " AND number >= ? AND number < ?";
-    private static final String LOTS =
+    private static final String SUMMARIES =
             "SELECT epoch, log_index, content_key, count(*), sum(octet_length(payload) +"
                     + " file_bytes) FROM ringfence_chunk WHERE persistence_id = ? GROUP BY 1, 2, 3"
                     + " ORDER BY 1, 2, 3";
@@ -115,9 +115,9 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
      * Changes the content key of the draft's chunks, except where the target chunk exists. Does not
      * read or move payloads. Returns false if another process has the claim.
      */
-    boolean name(Connection connection, long claim, Key draft, String name, int from, int to)
+    boolean rekey(Connection connection, long claim, Key draft, String name, int from, int to)
             throws SQLException {
-        try (PreparedStatement update = connection.prepareStatement(NAME)) {
+        try (PreparedStatement update = connection.prepareStatement(REKEY)) {
             int next = setHeld(update, claim);
             update.setString(next++, name);
             next = setKey(update, next, draft);
@@ -218,15 +218,15 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
     }
 
     /** Ordered by entry id. Reads no payload. */
-    List<Lot> lots(Connection connection) throws SQLException {
-        try (PreparedStatement lots = connection.prepareStatement(LOTS)) {
-            lots.setString(1, persistenceId);
-            List<Lot> found = new ArrayList<>();
-            try (ResultSet row = lots.executeQuery()) {
+    List<Summary> summaries(Connection connection) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(SUMMARIES)) {
+            statement.setString(1, persistenceId);
+            List<Summary> found = new ArrayList<>();
+            try (ResultSet row = statement.executeQuery()) {
                 while (row.next()) {
                     EntryId id = EntryId.of(row.getLong(1), row.getLong(2));
                     Key key = new Key(id, row.getString(3));
-                    found.add(new Lot(key, row.getInt(4), row.getLong(5)));
+                    found.add(new Summary(key, row.getInt(4), row.getLong(5)));
                 }
             }
             return found;

@@ -10,7 +10,7 @@ import java.util.List;
  * @param contentKey a {@link ChunkedSnapshot#contentKey}, or the key of a draft
  * @param chunks the number of stored chunks
  * @param bytes their total size
- * @param wrong descriptions of the first few missing or corrupt chunks
+ * @param problems descriptions of the first few missing or corrupt chunks
  */
 public record ChunksFinding(
         EntryId entryId,
@@ -18,10 +18,10 @@ public record ChunksFinding(
         Verdict verdict,
         int chunks,
         long bytes,
-        List<String> wrong) {
+        List<String> problems) {
 
     public ChunksFinding {
-        wrong = List.copyOf(wrong);
+        problems = List.copyOf(problems);
     }
 
     /** Whether a stored snapshot can be used. */

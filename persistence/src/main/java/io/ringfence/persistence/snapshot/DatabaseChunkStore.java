@@ -10,7 +10,7 @@ import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.PresentChunks;
 import io.ringfence.persistence.Schema;
 import io.ringfence.persistence.snapshot.ChunkSql.Key;
-import io.ringfence.persistence.snapshot.ChunkSql.Lot;
+import io.ringfence.persistence.snapshot.ChunkSql.Summary;
 import io.ringfence.persistence.snapshot.ChunkSql.Stored;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
@@ -37,7 +37,7 @@ public final class DatabaseChunkStore implements ChunkStore {
     private final ChunkSettings settings;
     private final ChunkConnections connections;
     private final ChunkRows rows;
-    private final Runnable closing;
+    private final Runnable onClose;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Set<Key> drafts = ConcurrentHashMap.newKeySet();
 
@@ -45,12 +45,12 @@ public final class DatabaseChunkStore implements ChunkStore {
     private final Set<Set<EntryId>> spared = new CopyOnWriteArraySet<>();
 
     private DatabaseChunkStore(
-            ChunkSql sql, ChunkConnections connections, long claim, Runnable closing) {
+            ChunkSql sql, ChunkConnections connections, long claim, Runnable onClose) {
         this.sql = sql;
         this.settings = connections.settings();
         this.connections = connections;
         this.rows = new ChunkRows(sql, connections.files(), claim);
-        this.closing = closing;
+        this.onClose = onClose;
     }
 
     /** Opens and claims the store, for a process that holds the lock on the data directory. */
@@ -73,7 +73,7 @@ public final class DatabaseChunkStore implements ChunkStore {
             Database database, Config config, String persistenceId, Ownership ownership) {
         ChunkConnections connections = new ChunkConnections(database, ChunkSettings.of(config));
         try {
-            clearFiles(connections);
+            removeOrphanedFiles(connections);
             return open(connections, persistenceId, ownership, connections::close);
         } catch (RuntimeException e) {
             connections.close();
@@ -86,7 +86,7 @@ public final class DatabaseChunkStore implements ChunkStore {
      *
      * @throws ChunkFailure.Unavailable if the database does not respond
      */
-    static void clearFiles(ChunkConnections connections) {
+    static void removeOrphanedFiles(ChunkConnections connections) {
         Set<String> named = connections.runHere("looking for files of chunks", ChunkSql::files);
         connections.files().open(named);
     }
@@ -95,13 +95,13 @@ public final class DatabaseChunkStore implements ChunkStore {
             ChunkConnections connections,
             String persistenceId,
             Ownership ownership,
-            Runnable closing) {
+            Runnable onClose) {
         ChunkSql sql = new ChunkSql(persistenceId, true);
         long claim =
                 ownership instanceof ChunkConnections.LockSession lock
                         ? lock.run(CLAIMING, sql::claim)
                         : connections.runHere(CLAIMING, sql::claim);
-        return new DatabaseChunkStore(sql, connections, claim, closing);
+        return new DatabaseChunkStore(sql, connections, claim, onClose);
     }
 
     @Override
@@ -122,7 +122,7 @@ public final class DatabaseChunkStore implements ChunkStore {
                     "chunk %d of %s has %d bytes, not %d"
                             .formatted(number, snapshot, snapshot.sizeOf(number), chunk.size()));
         }
-        return Futures.plain(insert(Key.of(snapshot), number, chunk));
+        return Futures.unwrapped(insert(Key.of(snapshot), number, chunk));
     }
 
     private static void checkNumber(ChunkedSnapshot snapshot, int number) {
@@ -189,17 +189,21 @@ public final class DatabaseChunkStore implements ChunkStore {
         return connections.run(
                 "listing snapshots",
                 connection ->
-                        sql.lots(connection).stream()
-                                .filter(lot -> !lot.key().contentKey().startsWith(ChunkRows.DRAFT))
+                        sql.summaries(connection).stream()
+                                .filter(
+                                        summary ->
+                                                !summary.key()
+                                                        .contentKey()
+                                                        .startsWith(ChunkRows.DRAFT))
                                 .map(DatabaseChunkStore::held)
                                 .toList());
     }
 
-    private static Held held(Lot lot) {
+    private static Held held(Summary summary) {
         return new Held(
-                ChunkedSnapshot.of(lot.key().entryId(), lot.key().contentKey()),
-                lot.chunks(),
-                lot.bytes());
+                ChunkedSnapshot.of(summary.key().entryId(), summary.key().contentKey()),
+                summary.chunks(),
+                summary.bytes());
     }
 
     @Override
@@ -215,7 +219,7 @@ public final class DatabaseChunkStore implements ChunkStore {
 
     @Override
     public CompletionStage<Void> remove(ChunkedSnapshot snapshot) {
-        return Futures.plain(removeAll(Key.of(snapshot), 0).thenAccept(gone -> {}));
+        return Futures.unwrapped(removeAll(Key.of(snapshot), 0).thenAccept(gone -> {}));
     }
 
     /**
@@ -226,7 +230,7 @@ public final class DatabaseChunkStore implements ChunkStore {
         return removeSome(key)
                 .thenCompose(
                         gone ->
-                                gone < settings.pieceChunks()
+                                gone < settings.batchChunks()
                                         ? CompletableFuture.completedFuture(before + gone)
                                         : afterBatch()
                                                 .thenCompose(
@@ -235,7 +239,7 @@ public final class DatabaseChunkStore implements ChunkStore {
 
     private CompletableFuture<Void> afterBatch() {
         if (rows.files().folder().isPresent()) return CompletableFuture.completedFuture(null);
-        long bytes = (long) settings.pieceChunks() * settings.chunkBytes();
+        long bytes = (long) settings.batchChunks() * settings.chunkBytes();
         long micros = bytes * 1_000_000 / writtenBytesPerSecond();
         return CompletableFuture.runAsync(
                 () -> {}, CompletableFuture.delayedExecutor(micros, TimeUnit.MICROSECONDS));
@@ -244,7 +248,7 @@ public final class DatabaseChunkStore implements ChunkStore {
     private CompletableFuture<Integer> removeSome(Key key) {
         return connections.run(
                 "removing chunks",
-                connection -> rows.removeSome(connection, key, settings.pieceChunks()));
+                connection -> rows.removeSome(connection, key, settings.batchChunks()));
     }
 
     @Override
@@ -255,22 +259,22 @@ public final class DatabaseChunkStore implements ChunkStore {
         drafts.forEach(draft -> ids.add(draft.entryId()));
         CompletableFuture<Long> removed =
                 connections
-                        .run("listing snapshots", sql::lots)
+                        .run("listing snapshots", sql::summaries)
                         .thenCompose(
-                                lots ->
+                                summaries ->
                                         removeEach(
-                                                lots.stream()
-                                                        .map(Lot::key)
+                                                summaries.stream()
+                                                        .map(Summary::key)
                                                         .filter(key -> !staying.contains(key))
                                                         .filter(DatabaseChunkStore::isRemovable)
                                                         .toList(),
                                                 ids,
                                                 0));
-        return Futures.plain(removed.whenComplete((gone, failure) -> spared.remove(ids)));
+        return Futures.unwrapped(removed.whenComplete((gone, failure) -> spared.remove(ids)));
     }
 
     private static boolean isRemovable(Key key) {
-        return !key.contentKey().startsWith(ChunkRows.ROTTEN);
+        return !key.contentKey().startsWith(ChunkRows.DAMAGED);
     }
 
     private CompletableFuture<Long> removeEach(List<Key> keys, Set<EntryId> ids, long before) {
@@ -291,7 +295,7 @@ public final class DatabaseChunkStore implements ChunkStore {
 
     @Override
     public void close() {
-        if (!closed.getAndSet(true)) closing.run();
+        if (!closed.getAndSet(true)) onClose.run();
     }
 
     private static void checkComplete(PresentChunks present) {
@@ -313,7 +317,7 @@ public final class DatabaseChunkStore implements ChunkStore {
                 throw new IllegalArgumentException(
                         "no chunk " + number + " of " + chunk.size() + " bytes");
             }
-            return Futures.plain(insert(key, number, chunk));
+            return Futures.unwrapped(insert(key, number, chunk));
         }
 
         @Override
@@ -322,30 +326,30 @@ public final class DatabaseChunkStore implements ChunkStore {
                 throw new IllegalArgumentException(
                         snapshot + " is not a snapshot at " + key.entryId());
             }
-            return Futures.plain(
-                    name(snapshot, 0)
+            return Futures.unwrapped(
+                    publish(snapshot, 0)
                             .thenCompose(done -> discard())
                             .thenCompose(done -> present(snapshot))
                             .thenAccept(DatabaseChunkStore::checkComplete));
         }
 
-        private CompletableFuture<Void> name(ChunkedSnapshot snapshot, int from) {
+        private CompletableFuture<Void> publish(ChunkedSnapshot snapshot, int from) {
             if (from >= snapshot.chunks()) return CompletableFuture.completedFuture(null);
-            int to = from + settings.pieceChunks();
+            int to = from + settings.batchChunks();
             return connections
                     .run(
                             "naming chunks",
                             connection -> {
-                                rows.name(connection, key, Key.of(snapshot), from, to);
+                                rows.publish(connection, key, Key.of(snapshot), from, to);
                                 return null;
                             })
-                    .thenCompose(done -> name(snapshot, to));
+                    .thenCompose(done -> publish(snapshot, to));
         }
 
         @Override
         public CompletionStage<Void> discard() {
             if (!written.getAndSet(true)) connections.writers().decrementAndGet();
-            return Futures.plain(removeAll(key, 0).thenAccept(gone -> drafts.remove(key)));
+            return Futures.unwrapped(removeAll(key, 0).thenAccept(gone -> drafts.remove(key)));
         }
     }
 }

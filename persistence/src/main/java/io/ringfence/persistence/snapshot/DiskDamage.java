@@ -14,16 +14,14 @@ public final class DiskDamage {
     /** Whether the failure or one of its causes is such an error. */
     public static boolean causes(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof SQLException answer && isOne(answer)) return true;
+            if (cause instanceof SQLException error && isDamage(error)) return true;
         }
         return false;
     }
 
     /** Ignores pool timeouts, which repeat the SQLSTATE of the last connection attempt. */
-    private static boolean isOne(SQLException answer) {
-        String state = answer.getSQLState();
-        return !(answer instanceof SQLTransientException)
-                && state != null
-                && STATES.contains(state);
+    private static boolean isDamage(SQLException error) {
+        String state = error.getSQLState();
+        return !(error instanceof SQLTransientException) && state != null && STATES.contains(state);
     }
 }

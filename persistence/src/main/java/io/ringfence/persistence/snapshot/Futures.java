@@ -8,7 +8,7 @@ final class Futures {
     private Futures() {}
 
     /** Mirrors {@code other}, but fails with the unwrapped cause. */
-    static <T> CompletableFuture<T> plain(CompletableFuture<T> other) {
+    static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> other) {
         CompletableFuture<T> plain = new CompletableFuture<>();
         other.whenComplete(
                 (result, failure) -> {

@@ -7,21 +7,21 @@ import java.security.NoSuchAlgorithmException;
 /** The snapshot format before chunking: a fixed-size header, then length-prefixed records. */
 public final class RecordStream {
     /** The header of version 1, which has only state records. */
-    public static final String WORD = "ringfence snapshot 1\n";
+    public static final String HEADER = "ringfence snapshot 1\n";
 
     /** The header of version 2: sessions precede the state. */
-    static final String WORD_WITH_SESSIONS = "ringfence snapshot 2\n";
+    static final String HEADER_WITH_SESSIONS = "ringfence snapshot 2\n";
 
     /** The header of version 3: sessions, timers and outboxes precede the state. */
-    static final String WORD_WITH_EFFECTS = "ringfence snapshot 3\n";
+    static final String HEADER_WITH_EFFECTS = "ringfence snapshot 3\n";
 
     /** The size of each record's big-endian length prefix. */
     static final int LENGTH_BYTES = 4;
 
     private RecordStream() {}
 
-    static byte[] bytes(String word) {
-        return word.getBytes(StandardCharsets.US_ASCII);
+    static byte[] bytes(String header) {
+        return header.getBytes(StandardCharsets.US_ASCII);
     }
 
     static MessageDigest sha256() {

@@ -24,31 +24,31 @@ public final class SharedChunkConnections {
 
     /** Opens and claims a store like {@link DatabaseChunkStore#open}. */
     public ChunkStore open(Database database, String persistenceId, Ownership ownership) {
-        ChunkConnections used = begin(database);
+        ChunkConnections used = acquire(database);
         try {
-            return DatabaseChunkStore.open(used, persistenceId, ownership, this::end);
+            return DatabaseChunkStore.open(used, persistenceId, ownership, this::release);
         } catch (RuntimeException e) {
-            end();
+            release();
             throw e;
         }
     }
 
-    private synchronized ChunkConnections begin(Database database) {
+    private synchronized ChunkConnections acquire(Database database) {
         ChunkConnections used =
                 connections.orElseGet(() -> new ChunkConnections(database, settings));
         connections = Optional.of(used);
         stores++;
         try {
-            if (!cleared) DatabaseChunkStore.clearFiles(used);
+            if (!cleared) DatabaseChunkStore.removeOrphanedFiles(used);
             cleared = true;
             return used;
         } catch (RuntimeException e) {
-            end();
+            release();
             throw e;
         }
     }
 
-    private void end() {
+    private void release() {
         unused().ifPresent(ChunkConnections::close);
     }
 

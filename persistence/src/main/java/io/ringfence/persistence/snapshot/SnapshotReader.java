@@ -41,7 +41,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
     // Null until the sessions are read.
     private Sessions sessions;
     private PendingEffects effects = PendingEffects.NONE;
-    private int asked;
+    private int requested;
     private int taken;
     private long left;
 
@@ -69,23 +69,23 @@ public final class SnapshotReader implements Iterator<byte[]> {
      * Builds a value from all records of a snapshot. If that fails, verifies the bytes again to
      * distinguish disk corruption from a decoding error.
      *
-     * @param making must consume every record; called on this thread
+     * @param decoder must consume every record; called on this thread
      * @throws ChunkFailure.Corrupt if the bytes differ from those that were written
      * @throws ChunkFailure.Missing if a chunk is missing
      * @throws ChunkFailure.Unavailable if the database did not respond; the caller can retry
      * @throws ChunkFailure.Unreadable if the bytes are intact, but the function failed, even with
      *     an {@link Error}, or left records unread
      */
-    public static <T> T whole(
-            ChunkStore store, ChunkedSnapshot snapshot, Function<SnapshotReader, T> making) {
+    public static <T> T readAll(
+            ChunkStore store, ChunkedSnapshot snapshot, Function<SnapshotReader, T> decoder) {
         SnapshotReader reader = new SnapshotReader(store, snapshot);
         try {
-            T made = making.apply(reader);
+            T value = decoder.apply(reader);
             // The reader checks the digest at the end. Until then its records cannot be trusted.
             if (reader.hasNext()) throw new IllegalArgumentException("records were left over");
-            return made;
+            return value;
         } catch (Exception | Error e) {
-            if (reader.failure instanceof ChunkFailure.Unavailable away) throw away;
+            if (reader.failure instanceof ChunkFailure.Unavailable unavailable) throw unavailable;
             verify(store, snapshot);
             throw new ChunkFailure.Unreadable(snapshot, e);
         }
@@ -95,7 +95,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
     public Sessions sessions() {
         if (failure != null) throw failure;
         if (sessions == null) {
-            int version = readWord();
+            int version = readHeader();
             // Not null, so that hasNext() does not recurse while the sessions are decoded.
             sessions = Sessions.NONE;
             if (version >= 2) sessions = SessionCodec.decode(this);
@@ -117,7 +117,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
      * @throws IllegalArgumentException unless they are those that were written
      */
     public void verifyHead(Sessions written, PendingEffects pending) {
-        int version = readWord();
+        int version = readHeader();
         sessions = written;
         effects = pending;
         if (version >= 2) SessionCodec.verify(written, this);
@@ -154,11 +154,11 @@ public final class SnapshotReader implements Iterator<byte[]> {
     }
 
     /** Returns the version of the snapshot. */
-    private int readWord() {
-        byte[] plain = RecordStream.bytes(RecordStream.WORD);
+    private int readHeader() {
+        byte[] plain = RecordStream.bytes(RecordStream.HEADER);
         byte[] found = take(plain.length);
-        if (Arrays.equals(RecordStream.bytes(RecordStream.WORD_WITH_SESSIONS), found)) return 2;
-        if (Arrays.equals(RecordStream.bytes(RecordStream.WORD_WITH_EFFECTS), found)) return 3;
+        if (Arrays.equals(RecordStream.bytes(RecordStream.HEADER_WITH_SESSIONS), found)) return 2;
+        if (Arrays.equals(RecordStream.bytes(RecordStream.HEADER_WITH_EFFECTS), found)) return 3;
         if (Arrays.equals(plain, found)) return 1;
         failure =
                 new ChunkFailure.Corrupt(
@@ -195,8 +195,8 @@ public final class SnapshotReader implements Iterator<byte[]> {
     }
 
     private ByteBuffer checkedChunk() {
-        while (asked < snapshot.chunks() && ahead.size() < AHEAD_MAX) {
-            ahead.add(store.read(snapshot, asked++));
+        while (requested < snapshot.chunks() && ahead.size() < AHEAD_MAX) {
+            ahead.add(store.read(snapshot, requested++));
         }
         ByteBuffer bytes = await(ahead.remove()).buffer();
         digest.update(bytes.duplicate());

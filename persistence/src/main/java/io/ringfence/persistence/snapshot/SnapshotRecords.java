@@ -22,9 +22,9 @@ public record SnapshotRecords(Sessions sessions, PendingEffects effects, Iterato
     }
 
     /** The header of the earliest format version that can express this snapshot. */
-    String word() {
-        if (!effects.isEmpty()) return RecordStream.WORD_WITH_EFFECTS;
-        return sessions.isEmpty() ? RecordStream.WORD : RecordStream.WORD_WITH_SESSIONS;
+    String header() {
+        if (!effects.isEmpty()) return RecordStream.HEADER_WITH_EFFECTS;
+        return sessions.isEmpty() ? RecordStream.HEADER : RecordStream.HEADER_WITH_SESSIONS;
     }
 
     Iterator<byte[]> all() {

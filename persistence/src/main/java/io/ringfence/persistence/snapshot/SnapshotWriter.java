@@ -24,10 +24,10 @@ public final class SnapshotWriter {
     private final ChunkStore store;
     private final ChunkStore.Draft draft;
     private final EntryId entryId;
-    private final RecordCutter cutter;
+    private final RecordChunker chunker;
     private final Executor executor;
     private final CompletableFuture<ChunkedSnapshot> result = new CompletableFuture<>();
-    private final Deque<CompletionStage<Void>> flights = new ArrayDeque<>();
+    private final Deque<CompletionStage<Void>> inFlight = new ArrayDeque<>();
 
     /** When the next chunk may be written. */
     private long dueNanos = System.nanoTime();
@@ -39,7 +39,7 @@ public final class SnapshotWriter {
         this.store = store;
         this.draft = store.draft(entryId);
         this.entryId = entryId;
-        this.cutter = new RecordCutter(records, store.chunkBytes());
+        this.chunker = new RecordChunker(records, store.chunkBytes());
         this.executor = executor;
     }
 
@@ -64,13 +64,13 @@ public final class SnapshotWriter {
     /** Writes chunks up to the in-flight limit, and continues when the oldest is stored. */
     private void step() {
         try {
-            while (flights.size() < IN_FLIGHT_MAX && !result.isDone()) {
-                Payload chunk = cutter.next();
+            while (inFlight.size() < IN_FLIGHT_MAX && !result.isDone()) {
+                Payload chunk = chunker.next();
                 if (chunk.size() == 0) {
-                    land();
+                    drainAndSeal();
                     return;
                 }
-                flights.add(draft.write(next++, chunk));
+                inFlight.add(draft.write(next++, chunk));
                 dueNanos += store.chunkBytes() * 1_000_000_000L / store.writtenBytesPerSecond();
             }
         } catch (Exception | Error e) {
@@ -81,19 +81,19 @@ public final class SnapshotWriter {
         afterTheOldest(this::step);
     }
 
-    private void land() {
-        if (flights.isEmpty()) seal();
-        else afterTheOldest(this::land);
+    private void drainAndSeal() {
+        if (inFlight.isEmpty()) seal();
+        else afterTheOldest(this::drainAndSeal);
     }
 
     private void afterTheOldest(Runnable then) {
         if (result.isDone()) {
-            draftEnds();
+            discardDraft();
             return;
         }
-        flights.remove()
-                .handleAsync((done, failure) -> goOn(then, failure), paced())
-                .exceptionally(refused -> stop(refused));
+        inFlight.remove()
+                .handleAsync((done, failure) -> resume(then, failure), paced())
+                .exceptionally(rejection -> stop(rejection));
     }
 
     /** The executor, delayed until the next chunk is due. */
@@ -103,20 +103,20 @@ public final class SnapshotWriter {
         return CompletableFuture.delayedExecutor(early, TimeUnit.NANOSECONDS, executor);
     }
 
-    private Void goOn(Runnable then, Throwable failure) {
+    private Void resume(Runnable then, Throwable failure) {
         if (failure == null) then.run();
         else fail(failure);
         return null;
     }
 
     /** Handles the executor's rejection of a task. */
-    private Void stop(Throwable refused) {
-        fail(Futures.cause(refused));
+    private Void stop(Throwable rejection) {
+        fail(Futures.cause(rejection));
         return null;
     }
 
     private void seal() {
-        ChunkedSnapshot snapshot = cutter.described(entryId);
+        ChunkedSnapshot snapshot = chunker.snapshot(entryId);
         draft.seal(snapshot)
                 .whenComplete(
                         (done, failure) -> {
@@ -126,13 +126,13 @@ public final class SnapshotWriter {
     }
 
     private void fail(Throwable failure) {
-        draftEnds().whenComplete((done, also) -> result.completeExceptionally(failure));
+        discardDraft().whenComplete((done, also) -> result.completeExceptionally(failure));
     }
 
     /** Discards the draft after the in-flight writes, so that no chunk is left behind. */
-    private CompletionStage<Void> draftEnds() {
+    private CompletionStage<Void> discardDraft() {
         CompletableFuture<?>[] open =
-                flights.stream()
+                inFlight.stream()
                         .map(CompletionStage::toCompletableFuture)
                         .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(open)

@@ -1,13 +1,13 @@
 package io.ringfence.persistence.inspection;
 
-import static io.ringfence.persistence.ChunkScene.NEW;
-import static io.ringfence.persistence.ChunkScene.OLD;
-import static io.ringfence.persistence.ChunkScene.done;
+import static io.ringfence.persistence.ChunkFixture.NEW;
+import static io.ringfence.persistence.ChunkFixture.OLD;
+import static io.ringfence.persistence.ChunkFixture.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.ChunkScene;
+import io.ringfence.persistence.ChunkFixture;
 import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.DataDirectory;
@@ -54,12 +54,12 @@ class JournalInspectionTest {
 
     @TempDir Path temporary;
 
-    private ChunkScene scene;
+    private ChunkFixture scene;
     private Database database;
 
     @BeforeEach
     void prepareADatabase() throws Exception {
-        scene = ChunkScene.in(SERVER);
+        scene = ChunkFixture.in(SERVER);
         database = scene.database;
     }
 
@@ -88,8 +88,8 @@ class JournalInspectionTest {
                         + " sequence_number = 1",
                 "UPDATE event_journal SET event_ser_id = 7 WHERE sequence_number = 2");
         List<JournalFinding> found = events();
-        assertThat(((JournalFinding.Unreadable) found.get(0)).wrong()).contains("checksum");
-        assertThat(((JournalFinding.Unreadable) found.get(1)).wrong()).contains("serializer 7");
+        assertThat(((JournalFinding.Unreadable) found.get(0)).problem()).contains("checksum");
+        assertThat(((JournalFinding.Unreadable) found.get(1)).problem()).contains("serializer 7");
         assertThat(found.get(2)).isInstanceOf(JournalFinding.ReadableRow.class);
     }
 
@@ -128,19 +128,19 @@ class JournalInspectionTest {
             inspection.states(ID, found::add);
         }
         assertThat(found.get(0).state()).contains(state);
-        assertThat(found.get(0).wrong()).isEmpty();
+        assertThat(found.get(0).problem()).isEmpty();
         assertThat(found.get(1).state()).isEmpty();
-        assertThat(found.get(1).wrong()).contains("checksum");
+        assertThat(found.get(1).problem()).contains("checksum");
     }
 
     @Test
     @DisplayName("N9 snapshots are classified as whole, incomplete, corrupt or draft")
     void snapshotsAreClassifiedAsWholeIncompleteCorruptOrDraft() throws Exception {
         try (ChunkStore store = scene.open()) {
-            ChunkedSnapshot incomplete = ChunkScene.write(store, OLD, ChunkScene.records(8, 1));
-            ChunkScene.write(store, NEW, ChunkScene.records(8, 2));
-            ChunkedSnapshot corrupt = ChunkScene.write(store, NEW, ChunkScene.records(8, 3));
-            done(store.draft(NEW).write(0, ChunkScene.chunks(ChunkScene.records(8, 4)).get(0)));
+            ChunkedSnapshot incomplete = ChunkFixture.write(store, OLD, ChunkFixture.records(8, 1));
+            ChunkFixture.write(store, NEW, ChunkFixture.records(8, 2));
+            ChunkedSnapshot corrupt = ChunkFixture.write(store, NEW, ChunkFixture.records(8, 3));
+            done(store.draft(NEW).write(0, ChunkFixture.chunks(ChunkFixture.records(8, 4)).get(0)));
             for (int number : List.of(2, 3, 5)) done(store.remove(incomplete, number));
             SharedServer.run(
                     database,
@@ -152,14 +152,14 @@ class JournalInspectionTest {
                     .containsExactlyInAnyOrder(
                             Verdict.INCOMPLETE, Verdict.WHOLE, Verdict.CORRUPT, Verdict.DRAFT);
             assertThat(found.get(0).entryId()).isEqualTo(OLD);
-            assertThat(found.get(0).wrong())
+            assertThat(found.get(0).problems())
                     .containsExactly("chunks 2 to 3 are missing", "chunk 5 is missing");
             assertThat(found)
                     .filteredOn(f -> f.verdict() == Verdict.CORRUPT)
                     .allSatisfy(
                             f -> {
                                 assertThat(f.contentKey()).isEqualTo(corrupt.contentKey());
-                                assertThat(f.wrong())
+                                assertThat(f.problems())
                                         .hasSize(1)
                                         .first()
                                         .asString()
@@ -171,7 +171,7 @@ class JournalInspectionTest {
     @Test
     void swappedChunksAreReportedAsCorrupt() throws Exception {
         try (ChunkStore store = scene.open()) {
-            ChunkScene.write(store, OLD, ChunkScene.records(8, 1));
+            ChunkFixture.write(store, OLD, ChunkFixture.records(8, 1));
         }
         SharedServer.run(
                 database,
@@ -180,14 +180,14 @@ class JournalInspectionTest {
                 "UPDATE ringfence_chunk SET number = 2 WHERE number = -1");
         assertThat(chunks())
                 .singleElement()
-                .satisfies(f -> assertThat(f.wrong()).first().asString().contains("digest"));
+                .satisfies(f -> assertThat(f.problems()).first().asString().contains("digest"));
     }
 
     @Test
     void persistenceIdsAreListed() throws Exception {
         insert(1, new Event.TermAdvanced(Term.of(1)));
         try (ChunkStore store = scene.open()) {
-            ChunkScene.write(store, OLD, List.of());
+            ChunkFixture.write(store, OLD, List.of());
         }
         SharedServer.run(database, "UPDATE ringfence_chunk SET persistence_id = 'ringfence|g|r2'");
         try (JournalInspection inspection = JournalInspection.of(database)) {

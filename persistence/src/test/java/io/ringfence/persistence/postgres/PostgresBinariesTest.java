@@ -71,12 +71,12 @@ class PostgresBinariesTest {
         Path aside = temporary.resolve("aside");
         for (Path file : List.of(home.resolve("bin/initdb"), aLink(), aLibrary())) {
             Files.move(file, aside);
-            assertThat(PostgresBinaries.isWhole(home)).as("without %s", file).isFalse();
+            assertThat(PostgresBinaries.isComplete(home)).as("without %s", file).isFalse();
             Files.move(aside, file);
-            assertThat(PostgresBinaries.isWhole(home)).isTrue();
+            assertThat(PostgresBinaries.isComplete(home)).isTrue();
         }
         Files.write(aLibrary(), new byte[0]);
-        assertThat(PostgresBinaries.isWhole(home)).isFalse();
+        assertThat(PostgresBinaries.isComplete(home)).isFalse();
     }
 
     @Test

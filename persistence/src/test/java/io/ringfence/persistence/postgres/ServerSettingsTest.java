@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 class ServerSettingsTest {
     @Test
     void onMacOsAWriteWaitsForTheDrive() {
-        assertThat(ServerSettings.reachingTheDisk("Mac OS X"))
+        assertThat(ServerSettings.walSyncSettings("Mac OS X"))
                 .containsEntry("wal_sync_method", "fsync_writethrough");
-        assertThat(ServerSettings.reachingTheDisk("Linux")).isEmpty();
+        assertThat(ServerSettings.walSyncSettings("Linux")).isEmpty();
     }
 }

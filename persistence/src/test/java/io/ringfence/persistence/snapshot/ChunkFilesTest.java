@@ -1,14 +1,14 @@
 package io.ringfence.persistence.snapshot;
 
-import static io.ringfence.persistence.ChunkScene.NEW;
-import static io.ringfence.persistence.ChunkScene.OLD;
-import static io.ringfence.persistence.ChunkScene.done;
+import static io.ringfence.persistence.ChunkFixture.NEW;
+import static io.ringfence.persistence.ChunkFixture.OLD;
+import static io.ringfence.persistence.ChunkFixture.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.persistence.ChunkFailure;
-import io.ringfence.persistence.ChunkScene;
+import io.ringfence.persistence.ChunkFixture;
 import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.ChunkStoreTest;
 import io.ringfence.persistence.ChunkedSnapshot;
@@ -30,8 +30,8 @@ public class ChunkFilesTest extends ChunkStoreTest {
     private static final int NOBODY = 65534;
 
     @Override
-    public ChunkScene prepared() throws Exception {
-        return ChunkScene.inFiles(SERVER);
+    public ChunkFixture prepared() throws Exception {
+        return ChunkFixture.inFiles(SERVER);
     }
 
     private Path folder() {
@@ -64,10 +64,10 @@ public class ChunkFilesTest extends ChunkStoreTest {
     @DisplayName("N10 files are removed with their chunks")
     void filesAreRemovedWithTheirChunks() throws Exception {
         try (ChunkStore store = scene.open()) {
-            ChunkedSnapshot old = ChunkScene.write(store, OLD, STATE);
-            ChunkedSnapshot newer = ChunkScene.write(store, NEW, STATE);
+            ChunkedSnapshot old = ChunkFixture.write(store, OLD, STATE);
+            ChunkedSnapshot newer = ChunkFixture.write(store, NEW, STATE);
             assertThat(files()).hasSize(old.chunks() + newer.chunks());
-            ChunkScene.write(store, NEW, STATE);
+            ChunkFixture.write(store, NEW, STATE);
             assertThat(files()).as("written twice").hasSize(old.chunks() + newer.chunks());
             done(store.write(newer, 0, CHUNKS.get(0)));
             assertThat(files()).as("received too").hasSize(old.chunks() + newer.chunks());
@@ -81,7 +81,7 @@ public class ChunkFilesTest extends ChunkStoreTest {
     void orphanedFilesAreRemoved() throws Exception {
         ChunkedSnapshot snapshot;
         try (ChunkStore store = scene.open()) {
-            snapshot = ChunkScene.write(store, OLD, STATE);
+            snapshot = ChunkFixture.write(store, OLD, STATE);
         }
         Files.writeString(folder().resolve("left"), "by a crash");
         try (ChunkStore store = scene.open()) {
@@ -94,7 +94,7 @@ public class ChunkFilesTest extends ChunkStoreTest {
     @DisplayName("N9 a missing or truncated file is a corrupt chunk, and can be rewritten")
     void aLostFileIsACorruptChunk() throws Exception {
         try (ChunkStore store = scene.open()) {
-            ChunkedSnapshot snapshot = ChunkScene.write(store, OLD, STATE);
+            ChunkedSnapshot snapshot = ChunkFixture.write(store, OLD, STATE);
             Files.delete(file(1));
             assertCorrupt(store, snapshot, "chunk 1", "0 bytes, not 1000");
             done(store.write(snapshot, 1, CHUNKS.get(1)));
@@ -129,7 +129,7 @@ public class ChunkFilesTest extends ChunkStoreTest {
         byte[] megabyte = new byte[1 << 20];
         try (ChunkStore store = scene.open(ConfigFactory.load())) {
             long before = logged();
-            ChunkScene.write(store, OLD, Stream.generate(() -> megabyte).limit(8).toList());
+            ChunkFixture.write(store, OLD, Stream.generate(() -> megabyte).limit(8).toList());
             done(store.removeAllBut(List.of()));
             assertThat(logged() - before).isLessThan(LOG_BYTES_MAX);
         }

@@ -55,34 +55,34 @@ public record Candidacy(
     /**
      * A node's current view of its group.
      *
-     * @param chance fresh random bits
+     * @param randomBits fresh random bits
      * @param heardAtMillis when the replica last heard from a leader that may still be alive
      * @param awaitedUntilMillis see {@link Candidates#awaitedUntilMillis}
      * @param before the number of nodes whose turn precedes this node's: see {@link
      *     Candidacy#before}
      * @param founded whether the replica belongs to a bootstrapped group
      */
-    public record Sight(
+    public record Observation(
             long nowMillis,
-            long chance,
+            long randomBits,
             OptionalLong heardAtMillis,
             long awaitedUntilMillis,
             int before,
             boolean founded) {}
 
     /** The initial state, once the replica has recovered from its journal. */
-    public static Candidacy begin(Times times, Sight sight) {
-        long now = sight.nowMillis();
+    public static Candidacy initial(Times times, Observation observed) {
+        long now = observed.nowMillis();
         return new Candidacy(times, now, now, OptionalLong.empty(), 0, 0, false);
     }
 
     /** Updates leader failure detection. Called periodically while this node runs no leader. */
-    public Candidacy on(Sight sight) {
+    public Candidacy on(Observation observed) {
         CandidacyBuilder draft = CandidacyBuilder.builder(this);
-        long now = sight.nowMillis();
+        long now = observed.nowMillis();
         if (now - lookedAtMillis > times.silence() / 2) draft.awakeSinceMillis(now);
         draft.lookedAtMillis(now);
-        if (isHeard(sight, draft.awakeSinceMillis())) {
+        if (isLeaderAlive(observed, draft.awakeSinceMillis())) {
             draft.missingSinceMillis(OptionalLong.empty());
             draft.restsUntilMillis(0);
             draft.attempts(0);
@@ -92,21 +92,21 @@ public record Candidacy(
         return draft.build();
     }
 
-    private boolean isHeard(Sight sight, long awakeSinceMillis) {
-        if (sight.heardAtMillis().isEmpty()) return false;
-        long heardAt = sight.heardAtMillis().getAsLong();
+    private boolean isLeaderAlive(Observation observed, long awakeSinceMillis) {
+        if (observed.heardAtMillis().isEmpty()) return false;
+        long heardAt = observed.heardAtMillis().getAsLong();
         long silentSince = Math.max(heardAt, awakeSinceMillis);
-        return sight.nowMillis() - silentSince < times.silence();
+        return observed.nowMillis() - silentSince < times.silence();
     }
 
     /** Whether it is this node's turn to start a leader. */
-    public boolean isDue(Sight sight) {
-        if (missingSinceMillis.isEmpty() || sight.nowMillis() < restsUntilMillis) return false;
-        long turn = sight.founded() ? times.turn() : FOUNDING_TURNS * times.election();
+    public boolean isDue(Observation observed) {
+        if (missingSinceMillis.isEmpty() || observed.nowMillis() < restsUntilMillis) return false;
+        long turn = observed.founded() ? times.turn() : FOUNDING_TURNS * times.election();
         // A node whose replica is unfit to lead campaigns only if no other node does.
         long others = unfit ? times.election() : 0;
-        long since = Math.max(missingSinceMillis.getAsLong(), sight.awaitedUntilMillis());
-        return sight.nowMillis() >= since + sight.before() * turn + others;
+        long since = Math.max(missingSinceMillis.getAsLong(), observed.awaitedUntilMillis());
+        return observed.nowMillis() >= since + observed.before() * turn + others;
     }
 
     /** The leader's process has exited, or the cluster has removed its node. */
@@ -127,28 +127,28 @@ public record Candidacy(
      * The local leader has stopped because another leader is alive. The backoff doubles with each
      * attempt, and half of it is random jitter.
      */
-    public Candidacy endedInVain(Sight sight) {
+    public Candidacy attemptFailed(Observation observed) {
         long doubled = times.backoff() << Math.min(attempts, DOUBLINGS_MAX);
         long pause = Math.min(doubled, times.silence());
         return CandidacyBuilder.builder(this)
-                .lookedAtMillis(sight.nowMillis())
+                .lookedAtMillis(observed.nowMillis())
                 .missingSinceMillis(OptionalLong.empty())
                 .restsUntilMillis(
-                        sight.nowMillis()
+                        observed.nowMillis()
                                 + pause / 2
-                                + Math.floorMod(sight.chance(), pause / 2 + 1))
+                                + Math.floorMod(observed.randomBits(), pause / 2 + 1))
                 .attempts(attempts + 1)
                 .build();
     }
 
     /** The local leader has led and then stopped. Leaves time for a successor, if one is up. */
-    public Candidacy resigned(Sight sight) {
-        return sight.before() > 0 ? stopped(sight.nowMillis()) : this;
+    public Candidacy resigned(Observation observed) {
+        return observed.before() > 0 ? stopped(observed.nowMillis()) : this;
     }
 
     /** The local leader has stopped because its replica is unfit to lead. */
-    public Candidacy endedUnfit(Sight sight) {
-        return CandidacyBuilder.builder(endedInVain(sight)).unfit(true).build();
+    public Candidacy endedUnfit(Observation observed) {
+        return CandidacyBuilder.builder(attemptFailed(observed)).unfit(true).build();
     }
 
     /** The replica has written entries again, so it is no longer considered unfit. */
@@ -164,7 +164,7 @@ public record Candidacy(
     /**
      * The number of nodes whose turn precedes that of {@code replica}.
      *
-     * @param away the replicas whose nodes are known to be unable to start a leader
+     * @param down the replicas whose nodes are known to be unable to start a leader
      * @param lost the replica whose node ran the last leader
      * @param founded whether the group is bootstrapped. Until then, nodes that are not up yet keep
      *     their turns, because bootstrap needs them too
@@ -172,13 +172,13 @@ public record Candidacy(
     public static int before(
             ReplicaId replica,
             Collection<ReplicaId> voters,
-            Collection<ReplicaId> away,
+            Collection<ReplicaId> down,
             Optional<ReplicaId> lost,
             boolean founded) {
         boolean last = lost.equals(Optional.of(replica));
         TreeSet<ReplicaId> others = new TreeSet<>(voters);
         if (!last) lost.ifPresent(others::remove);
-        if (founded) others.removeAll(away);
+        if (founded) others.removeAll(down);
         others.remove(replica);
         return last ? others.size() : others.headSet(replica).size();
     }

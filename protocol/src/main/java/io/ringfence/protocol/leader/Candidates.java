@@ -51,31 +51,31 @@ public record Candidates(Term term, Optional<ReplicaId> led, SortedMap<ReplicaId
      * @param sent false before that write, true after it
      * @param timeoutMillis the election timeout
      */
-    public Candidates after(Response answer, boolean sent, long nowMillis, long timeoutMillis) {
-        ReplicaId here = answer.from().replica();
-        ReplicaId candidate = answer.leader().replica();
-        if (answer instanceof Response.Appended) return ledBy(candidate, answer.term());
-        long stage = stage(answer);
+    public Candidates after(Response response, boolean sent, long nowMillis, long timeoutMillis) {
+        ReplicaId here = response.from().replica();
+        ReplicaId candidate = response.leader().replica();
+        if (response instanceof Response.Appended) return ledBy(candidate, response.term());
+        long stage = stage(response);
         long rank = 2 * stage + (sent ? 1 : 0);
         Step last = steps.get(candidate);
         boolean repeated = last != null && rank <= last.rank() && !candidate.equals(here);
-        if (stage == NO_STEP || repeated) return new Candidates(answer.term(), led, steps);
+        if (stage == NO_STEP || repeated) return new Candidates(response.term(), led, steps);
         boolean yields = stage == PRE_VOTE && hasToYield(candidate, here, nowMillis);
         SortedMap<ReplicaId, Step> next = new TreeMap<>(steps);
         next.put(candidate, new Step(rank, yields ? 0 : nowMillis + timeoutMillis));
-        return new Candidates(answer.term(), led, Collections.unmodifiableSortedMap(next));
+        return new Candidates(response.term(), led, Collections.unmodifiableSortedMap(next));
     }
 
-    private static long stage(Response answer) {
-        if (answer instanceof Response.ProbeAnswer m) {
+    private static long stage(Response response) {
+        if (response instanceof Response.ProbeAnswer m) {
             // A pre-vote that finds a live leader does not lead to a campaign. The local candidate
             // may repeat its pre-vote until a read lease expires, and keeps its place meanwhile.
             boolean local = m.leader().replica().equals(m.from().replica());
             return local || m.hears().isEmpty() ? PRE_VOTE : NO_STEP;
         }
-        if (answer instanceof Response.Granted) return VOTE;
-        if (answer instanceof Response.FoundAccepted) return BOOTSTRAP;
-        if (answer instanceof Response.LogFetched m) return FETCH + m.after().index().value();
+        if (response instanceof Response.Granted) return VOTE;
+        if (response instanceof Response.FoundAccepted) return BOOTSTRAP;
+        if (response instanceof Response.LogFetched m) return FETCH + m.after().index().value();
         return NO_STEP;
     }
 

@@ -49,7 +49,7 @@ public record Election(
      */
     record Recovery(Response.Granted source, Response.Granted reading, Log log) {}
 
-    static Election begin(Nonce nonce, long now) {
+    static Election initial(Nonce nonce, long now) {
         return new Election(
                 nonce,
                 new TreeMap<>(),
@@ -86,7 +86,7 @@ public record Election(
     }
 
     /** Clears the votes for another campaign, and keeps the pre-vote responses. */
-    Election anew() {
+    Election withoutVotes() {
         return ElectionBuilder.builder(this).grants(new TreeMap<>()).taken(new TreeMap<>()).build();
     }
 

@@ -40,7 +40,7 @@ public record History(
     private static final int POSITIONS_MAX = 32;
 
     /** This incarnation of the replica had stored all entries up to {@code match} durably. */
-    record Acknowledged(Incarnation life, Index match) {}
+    record Acknowledged(Incarnation incarnation, Index match) {}
 
     /** Adds a report of {@code by}. It completes an earlier report about the same position. */
     History applied(ReplicaId by, Fingerprint fingerprint) {
@@ -121,25 +121,25 @@ public record History(
     }
 
     /** Records a voter's match index when its stream is closed. */
-    History acknowledged(ReplicaId by, Incarnation life, Index match) {
-        if (hadAcknowledged(by, life).isAfter(match)) return this;
+    History acknowledged(ReplicaId by, Incarnation incarnation, Index match) {
+        if (hadAcknowledged(by, incarnation).isAfter(match)) return this;
         SortedMap<ReplicaId, Acknowledged> more = new TreeMap<>(acknowledged);
-        more.put(by, new Acknowledged(life, match));
+        more.put(by, new Acknowledged(incarnation, match));
         return new History(
                 positions, held, restored, overrun, Collections.unmodifiableSortedMap(more));
     }
 
     /** The last index that this incarnation acknowledged on an earlier stream. */
-    Index hadAcknowledged(ReplicaId replica, Incarnation life) {
+    Index hadAcknowledged(ReplicaId replica, Incarnation incarnation) {
         Acknowledged last = acknowledged.get(replica);
-        return last != null && last.life().equals(life) ? last.match() : Index.ZERO;
+        return last != null && last.incarnation().equals(incarnation) ? last.match() : Index.ZERO;
     }
 
     SortedMap<ReplicaId, Fingerprint> at(Index index) {
         return Optional.ofNullable(positions.get(index)).orElseGet(TreeMap::new);
     }
 
-    boolean isNews(ReplicaId by, Fingerprint fingerprint) {
+    boolean isNew(ReplicaId by, Fingerprint fingerprint) {
         Fingerprint known = at(fingerprint.index()).get(by);
         return known == null || !fingerprint.or(known).equals(known);
     }

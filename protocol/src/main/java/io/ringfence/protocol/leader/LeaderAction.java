@@ -23,13 +23,13 @@ public sealed interface LeaderAction {
     record Reject(long request, Rejection rejection) implements LeaderAction {}
 
     /** The read may run once the local replica has applied all entries up to {@code at}. */
-    record AnswerRead(long request, Index at) implements LeaderAction {}
+    record AllowRead(long request, Index at) implements LeaderAction {}
 
     /** The membership is as requested, since entry {@code at}, which may predate the request. */
-    record AnswerMembers(long request, Members members, EntryId at) implements LeaderAction {}
+    record RespondMembers(long request, Members members, EntryId at) implements LeaderAction {}
 
     /** Respond that the outcome of the request is unknown. */
-    record Doubt(long request, String reason) implements LeaderAction {}
+    record RespondUnknown(long request, String reason) implements LeaderAction {}
 
     /**
      * Leadership has ended. Pending entries from {@code unsentFrom} on were never sent, and are
@@ -47,5 +47,5 @@ public sealed interface LeaderAction {
     record TakeState(EntryId fence) implements LeaderAction {}
 
     /** Log a message for the operator. */
-    record Report(String sentence) implements LeaderAction {}
+    record Report(String message) implements LeaderAction {}
 }

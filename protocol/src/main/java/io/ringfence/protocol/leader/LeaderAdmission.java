@@ -21,7 +21,7 @@ final class LeaderAdmission {
     }
 
     void onOpenSession(LeaderStep step, OpenSession m) {
-        propose(step, m.request(), new Content.OpenSession(m.limits(), m.takesRoom()));
+        propose(step, m.request(), new Content.OpenSession(m.limits(), m.evictsIdle()));
     }
 
     void onCloseSession(LeaderStep step, CloseSession m) {
@@ -76,7 +76,7 @@ final class LeaderAdmission {
     }
 
     static String notServing(LeaderState s) {
-        ServingState said = s.serving().elsewhere();
-        return said instanceof ServingState.NotServing n ? n.reason() : s.phase().name();
+        ServingState serving = s.serving().elsewhere();
+        return serving instanceof ServingState.NotServing n ? n.reason() : s.phase().name();
     }
 }

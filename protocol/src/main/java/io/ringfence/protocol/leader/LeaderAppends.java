@@ -25,7 +25,7 @@ final class LeaderAppends {
         while (now.open()
                 && now.catchUp().isEmpty()
                 && !now.next().isAfter(log.lastId().index())
-                && mayFollow(step, now)) {
+                && maySendMore(step, now)) {
             List<Entry> entries =
                     log.slice(now.next(), settings.batchEntriesMax(), settings.batchBytesMax());
             append(step, now, entries);
@@ -35,7 +35,7 @@ final class LeaderAppends {
         if (now != p) step.become(step.replication().with(now).sent(now.next()));
     }
 
-    private static boolean mayFollow(LeaderStep step, Progress p) {
+    private static boolean maySendMore(LeaderStep step, Progress p) {
         if (p.inFlight().isEmpty() || isDistant(step, p)) return true;
         LeaderSettings settings = step.settings();
         Log log = step.replication().log();
@@ -85,15 +85,15 @@ final class LeaderAppends {
     }
 
     /** Sends an empty append, as a heartbeat or to confirm a read round. */
-    static void beat(LeaderStep step, Progress p) {
+    static void heartbeat(LeaderStep step, Progress p) {
         if (!p.open()) return;
         append(step, p, List.of());
         Replication r = step.replication();
-        step.become(r.with(p.spoken(r.commitIndex(), step.now())));
+        step.become(r.with(p.heartbeatSent(r.commitIndex(), step.now())));
     }
 
     /** Sends only the commit index. The replica does not respond. */
-    static void tellCommit(LeaderStep step, Progress p) {
+    static void sendCommitIndex(LeaderStep step, Progress p) {
         append(step, p, List.of(), true);
         Replication r = step.replication();
         step.become(r.with(p.told(r.commitIndex())));
@@ -108,10 +108,10 @@ final class LeaderAppends {
     }
 
     /** Whether every replica holds all of the log, and knows that it is committed. */
-    static boolean isLevel(LeaderState s) {
+    static boolean allCaughtUp(LeaderState s) {
         Replication r = s.replication().orElseThrow();
         Index last = r.log().lastId().index();
-        for (Progress p : r.progress().values()) if (!p.isLevelWith(last)) return false;
+        for (Progress p : r.progress().values()) if (!p.isCaughtUpTo(last)) return false;
         return r.commitIndex().equals(last);
     }
 }

@@ -8,7 +8,7 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.Local.Propose;
 import io.ringfence.protocol.message.MachineMessage.Acknowledge;
 import io.ringfence.protocol.message.Message;
@@ -31,15 +31,15 @@ final class LeaderCommands {
     }
 
     void onPropose(LeaderStep step, Propose m) {
-        take(step, m.request(), m, m.payload().size());
+        submit(step, m.request(), m, m.payload().size());
     }
 
     void onAcknowledge(LeaderStep step, Acknowledge m) {
-        if (m.command().isPresent()) take(step, m.request(), m, m.command().get().size());
+        if (m.command().isPresent()) submit(step, m.request(), m, m.command().get().size());
         else if (admission.admits(step, m.request(), 0)) acknowledge(step, m, now(step));
     }
 
-    private void take(LeaderStep step, long request, Message message, int bytes) {
+    private void submit(LeaderStep step, long request, Message message, int bytes) {
         if (!admission.admits(step, request, bytes)) return;
         DeferredRequests deferred = step.replication().deferred();
         long now = now(step);
@@ -115,7 +115,7 @@ final class LeaderCommands {
         Replication r = step.replication();
         Entry command =
                 Entry.of(nextId(step), stamp, new Content.Command(m.payload(), m.session()));
-        StateAhead.Decided decided =
+        SpeculativeState.Decided decided =
                 r.ahead().orElseThrow().decide(command, r.log().version(), r.log().format());
         if (r.log().format() < EntryEffects.FORMAT && hasEffects(decided.entry())) {
             if (entries.activateEffects(step)) {
@@ -169,7 +169,7 @@ final class LeaderCommands {
     }
 
     /** The replicated clock keeps running while a round stamps entries with an earlier time. */
-    private static void append(LeaderStep step, StateAhead.Decided decided) {
+    private static void append(LeaderStep step, SpeculativeState.Decided decided) {
         long behindMillis = now(step) - decided.entry().stampMillis();
         step.become(step.replication().append(decided, step.now() - behindMillis));
         step.appended();

@@ -46,14 +46,15 @@ final class LeaderElection {
             step.stepDown(NotServingReasons.notElected(s));
             return;
         }
-        if (step.now() - s.election().askedAtMillis() < againMillis(step)) return;
+        if (step.now() - s.election().askedAtMillis() < resendMillis(step)) return;
         // A replica that has not responded by now may never vote, so stop counting on it.
         if (s.phase() == LeaderPhase.CAMPAIGNING) giveUpIfLost(step, Collections.emptySortedSet());
-        if (step.state().phase() == s.phase() && step.state().id().equals(s.id())) ask(step);
+        if (step.state().phase() == s.phase() && step.state().id().equals(s.id()))
+            { sendRequests(step); }
     }
 
     /** Pre-votes are resent sooner: they are cheap, and a starting node may have missed one. */
-    private static long againMillis(LeaderStep step) {
+    private static long resendMillis(LeaderStep step) {
         long retransmit = step.settings().retransmitMillis();
         return step.state().phase() == LeaderPhase.PROBING
                 ? Math.min(retransmit, step.settings().backoffMillis())
@@ -74,22 +75,23 @@ final class LeaderElection {
 
     private void probe(LeaderStep step) {
         long chance = step.state().clock().chance();
-        Election begun = Election.begin(new Nonce(chance), step.now());
-        step.become(step.state().probing(fresh(step, chance), begun));
-        ask(step);
+        Election started = Election.initial(new Nonce(chance), step.now());
+        step.become(step.state().probing(newLeaderId(step, chance), started));
+        sendRequests(step);
     }
 
-    private static LeaderId fresh(LeaderStep step, long chance) {
+    private static LeaderId newLeaderId(LeaderStep step, long chance) {
         String name = step.localReplica() + "-" + Long.toString(chance & Long.MAX_VALUE, 36);
         return new LeaderId(step.localReplica(), name);
     }
 
     /** Sends the current phase's request to each replica that has not responded. Idempotent. */
-    void ask(LeaderStep step) {
+    void sendRequests(LeaderStep step) {
         step.become(step.election().askedAt(step.now()));
         LeaderState s = step.state();
         Election e = s.election();
-        for (ReplicaId to : s.phase() == LeaderPhase.FOUNDING ? founders(e) : step.present()) {
+        for (ReplicaId to :
+                s.phase() == LeaderPhase.FOUNDING ? initialVoters(e) : step.knownReplicas()) {
             if (s.phase() == LeaderPhase.PROBING && !e.probed().containsKey(to)) {
                 step.send(to, new Probe(e.nonce(), s.id(), step.roster()));
             } else if (s.phase() == LeaderPhase.CAMPAIGNING && !e.grants().containsKey(to)) {
@@ -100,7 +102,7 @@ final class LeaderElection {
         }
     }
 
-    private static Set<ReplicaId> founders(Election e) {
+    private static Set<ReplicaId> initialVoters(Election e) {
         return e.founding().orElseThrow().voters().keySet();
     }
 
@@ -110,15 +112,15 @@ final class LeaderElection {
      */
     private void handOverIfSilent(LeaderStep step) {
         SortedMap<ReplicaId, ProbeAnswer> probed = step.election().probed();
-        boolean often = step.state().retryState().failures() >= LocalReplicaFailure.ATTEMPTS;
+        boolean repeated = step.state().retryState().failures() >= LocalReplicaFailure.ATTEMPTS;
         boolean failed = step.state().retryState().retry().isPresent();
-        if ((often || failed) && LocalReplicaFailure.othersVote(step)) {
+        if ((repeated || failed) && LocalReplicaFailure.othersVote(step)) {
             String reason = "the replica on this node, " + step.localReplica() + ", does not vote";
             step.act(new LeaderAction.HandOver(reason));
             return;
         }
         if (step.state().phase() != LeaderPhase.PROBING) return;
-        boolean led = probed.values().stream().anyMatch(answer -> answer.hears().isPresent());
+        boolean led = probed.values().stream().anyMatch(response -> response.hears().isPresent());
         LogChoice choice = choice(step);
         String replica = "the replica on this node, " + step.localReplica() + ",";
         if (step.roster().isJoining() && !choice.mayVoteHere()) {
@@ -126,7 +128,7 @@ final class LeaderElection {
         }
         if (led || choice.anywhere().isEmpty()) return;
         if (!probed.containsKey(step.localReplica())) {
-            if (often) step.act(new LeaderAction.HandOver(replica + " does not answer"));
+            if (repeated) step.act(new LeaderAction.HandOver(replica + " does not answer"));
         } else if (choice.here().isEmpty()) {
             // Other replicas have a less up-to-date log, whose voters do respond.
             String reason = replica + " has a log whose new voters do not respond";
@@ -141,10 +143,10 @@ final class LeaderElection {
 
     void onProbeAnswer(LeaderStep step, ProbeAnswer m) {
         if (!m.nonce().equals(step.election().nonce())) return;
-        Optional<LeaderId> heard = other(step, m);
+        Optional<LeaderId> heard = remoteLeader(step, m);
         if (heard.filter(leader -> isGone(step, leader)).isPresent()) {
             // That replica will soon learn that its leader is gone. Retry at the next tick.
-            askSoon(step);
+            resendAtNextTick(step);
             return;
         }
         step.become(step.election().probed(m));
@@ -153,11 +155,11 @@ final class LeaderElection {
         LogChoice choice = choice(step);
         boolean quorum = electorate(step, choice).isMetBy(e.probed().keySet());
         if (!quorum && choice.anywhere().isEmpty()) return;
-        for (ProbeAnswer answer : e.probed().values()) {
+        for (ProbeAnswer response : e.probed().values()) {
             // Leader stickiness: do not disrupt a replica that has a live leader.
-            Optional<LeaderId> other = other(step, answer);
+            Optional<LeaderId> other = remoteLeader(step, response);
             if (other.isPresent()) {
-                step.standBy(other.get(), answer.from().replica());
+                step.standBy(other.get(), response.from().replica());
                 return;
             }
         }
@@ -166,8 +168,8 @@ final class LeaderElection {
     }
 
     /** The remote leader that the replica follows, unless it has resigned in favour of this one. */
-    private static Optional<LeaderId> other(LeaderStep step, ProbeAnswer answer) {
-        return answer.hears()
+    private static Optional<LeaderId> remoteLeader(LeaderStep step, ProbeAnswer response) {
+        return response.hears()
                 .filter(leader -> !leader.replica().equals(step.localReplica()))
                 .filter(leader -> !step.state().resigned().equals(Optional.of(leader)));
     }
@@ -183,7 +185,7 @@ final class LeaderElection {
                 && probesFor < step.settings().electionTimeoutMillis() / 2;
     }
 
-    private static void askSoon(LeaderStep step) {
+    private static void resendAtNextTick(LeaderStep step) {
         step.become(step.election().askedAt(step.now() - step.settings().retransmitMillis()));
     }
 
@@ -194,10 +196,10 @@ final class LeaderElection {
 
     /** Whether enough voters responded. A campaign without them would only waste a term. */
     private static boolean mayWin(LeaderStep step, LogChoice choice) {
-        if (choice.whole().isPresent()) return true;
+        if (choice.adoptable().isPresent()) return true;
         SortedMap<ReplicaId, ProbeAnswer> probed = step.election().probed();
         return !step.roster().isJoining()
-                && probed.keySet().containsAll(step.present())
+                && probed.keySet().containsAll(step.knownReplicas())
                 && LogSummary.origin(LogSummary.ofAll(probed)).isPresent();
     }
 
@@ -213,14 +215,14 @@ final class LeaderElection {
     private void campaign(LeaderStep step) {
         Term highest = step.state().highest().max(step.state().term());
         step.become(step.state().with(highest.next()).in(LeaderPhase.CAMPAIGNING));
-        ask(step);
+        sendRequests(step);
     }
 
     /** Each vote counts once. The local replica's must be among them. */
     void onGranted(LeaderStep step, Granted m) {
         if (!m.term().equals(step.state().term())) return;
         step.become(step.election().granted(m));
-        recovery.judge(step);
+        recovery.evaluateVotes(step);
         if (step.state().phase() == LeaderPhase.CAMPAIGNING) giveUpIfLost(step, unanswered(step));
     }
 
@@ -231,7 +233,7 @@ final class LeaderElection {
     }
 
     private static Set<ReplicaId> unanswered(LeaderStep step) {
-        Set<ReplicaId> unanswered = new TreeSet<>(step.present());
+        Set<ReplicaId> unanswered = new TreeSet<>(step.knownReplicas());
         unanswered.removeIf(step::isGone);
         unanswered.removeAll(step.election().grants().keySet());
         unanswered.removeAll(step.election().taken().keySet());
@@ -276,14 +278,14 @@ final class LeaderElection {
             return;
         }
         String names = rivals.stream().map(LeaderId::name).collect(joining(", "));
-        step.makeWay("epoch " + step.state().term() + " went to " + names);
+        step.yieldToRival("epoch " + step.state().term() + " went to " + names);
     }
 
     /** Campaigns in the next term under a new leader id, so that no earlier vote counts. */
     private void campaignAgain(LeaderStep step) {
         LeaderState s = step.state();
-        LeaderId fresh = fresh(step, s.clock().chance() + s.term().value());
-        step.become(s.probing(fresh, s.election().anew()));
+        LeaderId fresh = newLeaderId(step, s.clock().chance() + s.term().value());
+        step.become(s.probing(fresh, s.election().withoutVotes()));
         campaign(step);
     }
 
@@ -304,6 +306,6 @@ final class LeaderElection {
         }
         // The vote may still be held for the read lease of the leader that resigned.
         boolean campaigns = step.state().phase() == LeaderPhase.CAMPAIGNING;
-        if (campaigns && step.state().resigned().isPresent()) askSoon(step);
+        if (campaigns && step.state().resigned().isPresent()) resendAtNextTick(step);
     }
 }

@@ -49,8 +49,8 @@ final class LeaderEntries {
     EntryId append(LeaderStep step, Content content) {
         Entry entry = following(step, content);
         step.become(step.replication().append(entry, step.now()));
-        boolean names = content instanceof Content.MembersChanged;
-        if (names || content instanceof Content.Readmitted) onNamed(step);
+        boolean changesMembers = content instanceof Content.MembersChanged;
+        if (changesMembers || content instanceof Content.Readmitted) refreshMembership(step);
         return entry.id();
     }
 
@@ -60,14 +60,14 @@ final class LeaderEntries {
     }
 
     /** Recomputes the membership. A membership entry takes effect as soon as it is appended. */
-    void onNamed(LeaderStep step) {
+    void refreshMembership(LeaderStep step) {
         Replication r = step.replication();
         Members members = rules.members(r.log(), r.founding(), r.commitIndex());
-        EntryId named = named(r.log(), r.founding());
-        step.become(r.membership().now(members, named, step.now()));
+        EntryId named = lastMembershipEntry(r.log(), r.founding());
+        step.become(r.membership().updated(members, named, step.now()));
     }
 
-    static EntryId named(Log log, Founding founding) {
+    static EntryId lastMembershipEntry(Log log, Founding founding) {
         return log.memberHistory()
                 .namedMembers(founding)
                 .map(NamedMembers::at)

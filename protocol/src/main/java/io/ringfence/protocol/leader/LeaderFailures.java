@@ -27,19 +27,19 @@ final class LeaderFailures {
     }
 
     void onLocalReplicaFailed(LeaderStep step, Failure failure) {
-        if (failure instanceof Failure.Transient f) tryAgain(step, f.reason());
+        if (failure instanceof Failure.Transient f) scheduleRetry(step, f.reason());
         else react(step, failure);
     }
 
     /** Handles a failure that is not retried. */
     static void react(LeaderStep step, Failure failure) {
-        if (failure instanceof Failure.Superseded f) step.makeWay(f.reason());
-        else if (failure instanceof Failure.Permanent f) step.poison(f.cause());
+        if (failure instanceof Failure.Superseded f) step.yieldToRival(f.reason());
+        else if (failure instanceof Failure.Permanent f) step.failPermanently(f.cause());
         else throw new AssertionError("no reaction to " + failure);
     }
 
     /** Schedules one retry for any number of failures. A waiting leader retries anyway. */
-    private static void tryAgain(LeaderStep step, String reason) {
+    private static void scheduleRetry(LeaderStep step, String reason) {
         if (step.state().phase() == LeaderPhase.WAITING) return;
         RetryState retryState = step.state().retryState();
         Optional<RetryState.Retry> last = retryState.retry();
@@ -54,13 +54,14 @@ final class LeaderFailures {
     }
 
     /** A replica may be readable but not writable, so only a write proves that it has recovered. */
-    void onLocalReplicaAnswered(LeaderStep step, Response m) {
+    void onLocalReplicaResponse(LeaderStep step, Response m) {
         RetryState retryState = step.state().retryState();
         boolean tried = retryState.retry().filter(RetryState.Retry::tried).isPresent();
-        if (tried && showsThatItIsWell(step, m)) step.become(step.state().with(retryState.well()));
+        if (tried && provesRecovery(step, m))
+            { step.become(step.state().with(retryState.recovered())); }
     }
 
-    private static boolean showsThatItIsWell(LeaderStep step, Response m) {
+    private static boolean provesRecovery(LeaderStep step, Response m) {
         if (m instanceof Response.StreamOpened || m instanceof Response.VoteHeld) return false;
         if (m instanceof Response.StreamUnknown || m instanceof Response.Mismatch) return false;
         if (!(m instanceof Response.Appended a) || !step.state().phase().replicates()) return true;
@@ -89,6 +90,6 @@ final class LeaderFailures {
         LeaderPhase phase = step.state().phase();
         if (phase.replicates()) replication.reopenLocalStream(step);
         else if (phase == LeaderPhase.RECOVERING) recovery.retry(step);
-        else election.ask(step);
+        else election.sendRequests(step);
     }
 }

@@ -27,39 +27,39 @@ final class LeaderHistory {
 
     /** Records a report, and returns whether it was new. May make the leader step down. */
     boolean onReport(LeaderStep step, Standing from, Report report) {
-        onMachine(step, from.replica(), !report.restoring());
+        setRestored(step, from.replica(), !report.restoring());
         Replication r = step.replication();
-        boolean silent = report.equals(Report.NONE);
-        if (silent || !isJudged(from, r.membership().members())) return false;
-        List<Fingerprint> said = new ArrayList<>(report.fingerprints());
-        report.snapshot().ifPresent(s -> said.add(s.fingerprint()));
+        boolean empty = report.equals(Report.NONE);
+        if (empty || !isChecked(from, r.membership().members())) return false;
+        List<Fingerprint> reported = new ArrayList<>(report.fingerprints());
+        report.snapshot().ifPresent(s -> reported.add(s.fingerprint()));
         History history = r.history();
-        SortedSet<Index> news = new TreeSet<>();
-        for (Fingerprint f : said) {
-            if (!history.isNews(from.replica(), f)) continue;
+        SortedSet<Index> changed = new TreeSet<>();
+        for (Fingerprint f : reported) {
+            if (!history.isNew(from.replica(), f)) continue;
             history = history.applied(from.replica(), f);
-            news.add(f.index());
+            changed.add(f.index());
         }
         boolean another =
                 report.snapshot().isPresent()
                         && !report.snapshot()
                                 .equals(Optional.ofNullable(history.held().get(from.replica())));
         if (another) history = history.holding(from.replica(), report.snapshot().get());
-        if (news.isEmpty() && !another) return false;
+        if (changed.isEmpty() && !another) return false;
         step.become(r.with(history));
-        for (Index index : news) {
-            if (step.state().phase().replicates()) judge(step, index);
+        for (Index index : changed) {
+            if (step.state().phase().replicates()) checkDigests(step, index);
         }
         return true;
     }
 
     /** Learners are checked for divergence too, but only voters determine the correct digest. */
-    private boolean isJudged(Standing from, Members members) {
+    private boolean isChecked(Standing from, Members members) {
         boolean learns = from.isVoter() && members.learners().containsKey(from.replica());
         return learns || rules.acknowledgementCounts(from, members);
     }
 
-    private static void onMachine(LeaderStep step, ReplicaId replica, boolean restored) {
+    private static void setRestored(LeaderStep step, ReplicaId replica, boolean restored) {
         Replication r = step.replication();
         boolean known = r.history().restored().contains(replica);
         if (known != restored) step.become(r.with(r.history().restored(replica, restored)));
@@ -67,12 +67,12 @@ final class LeaderHistory {
 
     /** The replica may have restarted with a new state machine, or as another incarnation. */
     void onOpened(LeaderStep step, ReplicaId replica, boolean another) {
-        onMachine(step, replica, false);
+        setRestored(step, replica, false);
         if (another) forget(step, replica);
     }
 
     /** Remembers a voter's match index when its stream is closed, to detect lost writes later. */
-    void onGivenUp(LeaderStep step, Progress known) {
+    void onStreamClosed(LeaderStep step, Progress known) {
         Standing by = known.standing().filter(Standing::isVoter).orElse(null);
         if (by == null || known.match().equals(Index.ZERO)) return;
         Replication r = step.replication();
@@ -85,7 +85,7 @@ final class LeaderHistory {
      * epoch: its data was restored from a copy, or its disk lost writes that it reported as
      * durable. It may have lost its votes too, so it has to become a recovering replica.
      */
-    boolean isForgetful(LeaderStep step, Progress p, Standing from, EntryId last) {
+    boolean quarantineIfWritesLost(LeaderStep step, Progress p, Standing from, EntryId last) {
         Index had = step.replication().history().hadAcknowledged(p.replica(), from.incarnation());
         if (!from.isVoter() || !last.index().isBefore(had)) return false;
         String reason =
@@ -106,12 +106,12 @@ final class LeaderHistory {
         step.become(r.with(r.history().without(replica)));
     }
 
-    private void judge(LeaderStep step, Index index) {
+    private void checkDigests(LeaderStep step, Index index) {
         SortedMap<ReplicaId, Fingerprint> here = step.replication().history().at(index);
         List<ReplicaId> diverged = rules.diverged(here, rules.quorum(step.members()));
-        for (ReplicaId each : diverged) condemn(step, each, index);
+        for (ReplicaId each : diverged) quarantineDiverged(step, each, index);
         if (diverged.isEmpty() && isContradictory(here)) {
-            step.act(new LeaderAction.Report(unsettled(index, here)));
+            step.act(new LeaderAction.Report(disagreement(index, here)));
         }
         if (diverged.contains(step.localReplica())) {
             String reason =
@@ -121,15 +121,15 @@ final class LeaderHistory {
         }
     }
 
-    private static String unsettled(Index index, SortedMap<ReplicaId, Fingerprint> here) {
+    private static String disagreement(Index index, SortedMap<ReplicaId, Fingerprint> here) {
         StringBuilder text = new StringBuilder();
         text.append("replicas differ at ").append(index).append(", and no quorum agrees:");
         here.forEach(
-                (replica, said) ->
+                (replica, reported) ->
                         text.append(' ')
                                 .append(replica)
                                 .append(' ')
-                                .append(Describe.applied(said)));
+                                .append(Describe.applied(reported)));
         return text.toString();
     }
 
@@ -140,7 +140,7 @@ final class LeaderHistory {
         return false;
     }
 
-    private void condemn(LeaderStep step, ReplicaId replica, Index index) {
+    private void quarantineDiverged(LeaderStep step, ReplicaId replica, Index index) {
         Replication r = step.replication();
         Progress p = r.progress().get(replica);
         String reason = replica + " differs at " + index + " from what a quorum applied";

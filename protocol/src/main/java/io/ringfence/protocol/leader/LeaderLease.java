@@ -37,27 +37,27 @@ final class LeaderLease {
     }
 
     /** If so, the leader needs ticks for renewals even while the group is idle. */
-    boolean isOffered() {
+    boolean isEnabled() {
         return leaseMillis > 0;
     }
 
     void onTick(LeaderStep step) {
         ReadLease lease = step.state().reads().lease();
         boolean leads = step.state().phase() == LeaderPhase.SERVING;
-        if (leaseMillis == 0 || !leads || lease.over()) return;
+        if (leaseMillis == 0 || !leads || lease.released()) return;
         Moment now = step.state().clock().moment();
         boolean fresh =
                 lease.lastSent().filter(s -> s.isWithin(leaseMillis / RENEWALS, now)).isPresent();
         if (fresh) return;
-        become(step, lease.asking(now, RENEWALS));
-        say(step, leaseMillis);
+        become(step, lease.renewing(now, RENEWALS));
+        sendHoldVote(step, leaseMillis);
     }
 
     private static void become(LeaderStep step, ReadLease lease) {
         step.become(step.state().with(step.state().reads().with(lease)));
     }
 
-    private static void say(LeaderStep step, long millis) {
+    private static void sendHoldVote(LeaderStep step, long millis) {
         LeaderState s = step.state();
         Round round = s.reads().lease().round();
         for (Progress p : step.replication().progress().values()) {
@@ -73,10 +73,10 @@ final class LeaderLease {
         ReadLease lease = step.state().reads().lease();
         Moment sent = lease.sent().get(m.round());
         if (sent == null) {
-            step.become(step.state().late());
+            step.become(step.state().countLateResponse());
             return;
         }
-        Moment from = rules.leaseBegins(sent, step.state().clock().moment());
+        Moment from = rules.leaseStart(sent, step.state().clock().moment());
         become(step, lease.holding(new ReadLease.Held(m.from(), from)));
     }
 
@@ -88,7 +88,7 @@ final class LeaderLease {
         boolean leads = step.state().phase() == LeaderPhase.SERVING;
         if (leads && isHeld(step, rules.readAt(step.state().clock().moment(), m))) {
             Index commit = step.replication().commitIndex();
-            step.act(new LeaderAction.AnswerRead(m.request(), commit));
+            step.act(new LeaderAction.AllowRead(m.request(), commit));
             become(step, step.state().reads().lease().answering());
         } else {
             reads.onRead(step, new Local.Read(m.request()));
@@ -96,14 +96,14 @@ final class LeaderLease {
     }
 
     private boolean isHeld(LeaderStep step, Moment now) {
-        return begins(step).filter(from -> from.isWithin(leaseMillis, now)).isPresent();
+        return leaseStart(step).filter(from -> from.isWithin(leaseMillis, now)).isPresent();
     }
 
     /**
      * The time since which a majority has held its votes. The majority must include the local
      * replica, so that another process that takes over this replica also waits for the lease.
      */
-    private Optional<Moment> begins(LeaderStep step) {
+    private Optional<Moment> leaseStart(LeaderStep step) {
         Replication r = step.replication();
         Members voters = rules.leaseVoters(step.members(), r.founding());
         Map<ReplicaId, Moment> held = new TreeMap<>();
@@ -120,8 +120,8 @@ final class LeaderLease {
      * it stay linearizable, because they saw the newest state at their time.
      */
     static void end(LeaderStep step) {
-        if (!step.state().reads().lease().isAsked()) return;
-        say(step, 0);
+        if (!step.state().reads().lease().wasRequested()) return;
+        sendHoldVote(step, 0);
         become(step, step.state().reads().lease().ended());
     }
 

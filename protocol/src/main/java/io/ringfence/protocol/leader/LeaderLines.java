@@ -34,10 +34,10 @@ public final class LeaderLines {
         if (action instanceof LeaderAction.Reject a) {
             return "reject #" + a.request() + ": " + Describe.rejection(a.rejection());
         }
-        if (action instanceof LeaderAction.AnswerRead a) {
+        if (action instanceof LeaderAction.AllowRead a) {
             return "answer read #" + a.request() + " at " + a.at();
         }
-        if (action instanceof LeaderAction.AnswerMembers a) {
+        if (action instanceof LeaderAction.RespondMembers a) {
             return "answer #"
                     + a.request()
                     + ": "
@@ -45,7 +45,7 @@ public final class LeaderLines {
                     + " at "
                     + a.at();
         }
-        if (action instanceof LeaderAction.Doubt a) {
+        if (action instanceof LeaderAction.RespondUnknown a) {
             return "answer #" + a.request() + " unknown: " + a.reason();
         }
         if (action instanceof LeaderAction.Abandon a) {
@@ -54,7 +54,7 @@ public final class LeaderLines {
         if (action instanceof LeaderAction.HandOver a) return "hand over: " + a.reason();
         if (action instanceof LeaderAction.End a) return "end: " + a.reason();
         if (action instanceof LeaderAction.TakeState a) return "take state after " + a.fence();
-        if (action instanceof LeaderAction.Report a) return "report: " + a.sentence();
+        if (action instanceof LeaderAction.Report a) return "report: " + a.message();
         throw new AssertionError("no line for " + action);
     }
 }

@@ -31,12 +31,12 @@ import java.util.TreeSet;
  */
 final class LeaderMembers {
     private final SafetyRules rules;
-    private final MemberRefusals refusals;
+    private final MemberChangeValidator refusals;
     private final LeaderReads reads;
 
     LeaderMembers(SafetyRules rules, LeaderReads reads) {
         this.rules = rules;
-        this.refusals = new MemberRefusals(rules);
+        this.refusals = new MemberChangeValidator(rules);
         this.reads = reads;
     }
 
@@ -52,20 +52,22 @@ final class LeaderMembers {
             return Optional.empty();
         }
         Membership now = step.replication().membership();
-        boolean unexpected = m.ifAt().isPresent() && !m.ifAt().get().equals(now.named());
+        boolean unexpected = m.ifAt().isPresent() && !m.ifAt().get().equals(now.changedBy());
         if (unexpected) {
-            String other = "the members were changed since, by entry " + now.named();
+            String other = "the members were changed since, by entry " + now.changedBy();
             reject(step, m.request(), other + ": " + Describe.members(now.members()));
             return Optional.empty();
         }
-        boolean known = isDone(m.change(), now.members()) || isMeant(m.change(), now.members());
+        boolean known = isDone(m.change(), now.members()) || isScheduled(m.change(), now.members());
         Optional<String> refusal = known ? Optional.empty() : refusals.refusal(step, m.change());
         if (refusal.isPresent()) {
             reject(step, m.request(), refusal.get());
             return Optional.empty();
         }
         step.become(
-                now.plus(new Membership.Waiting(m.request(), m.change(), now.named(), step.now())));
+                now.plus(
+                        new Membership.Waiting(
+                                m.request(), m.change(), now.changedBy(), step.now())));
         if (known) return next(step);
         Members changed = after(m.change(), now.members());
         // Voters are removed only after enough of the remaining ones have confirmed a round.
@@ -94,11 +96,11 @@ final class LeaderMembers {
     }
 
     /** Whether the change is already recorded, and only waits for learners to catch up. */
-    private static boolean isMeant(MemberChange change, Members m) {
+    private static boolean isScheduled(MemberChange change, Members m) {
         if (change instanceof MemberChange.Promote c) {
             for (ReplicaId each : c.replicas()) {
-                boolean meant = Aim.TO_VOTE.equals(m.learners().get(each));
-                if (!meant && !m.voters().containsKey(each)) return false;
+                boolean scheduled = Aim.TO_VOTE.equals(m.learners().get(each));
+                if (!scheduled && !m.voters().containsKey(each)) return false;
             }
             return true;
         }
@@ -131,8 +133,8 @@ final class LeaderMembers {
 
     /** A voter has one successor. Any other learner that was to replace it stays a learner. */
     private static void forgetSuccessors(SortedMap<ReplicaId, Aim> learners, ReplicaId voter) {
-        Aim heir = Aim.toReplace(voter);
-        learners.replaceAll((learner, aim) -> aim.equals(heir) ? Aim.NONE : aim);
+        Aim replacement = Aim.toReplace(voter);
+        learners.replaceAll((learner, aim) -> aim.equals(replacement) ? Aim.NONE : aim);
     }
 
     /** The joint membership for a pending removal, if any. Rejects a removal that timed out. */
@@ -151,11 +153,11 @@ final class LeaderMembers {
     }
 
     private static String tooFew(LeaderStep step, Members left) {
-        Set<ReplicaId> level = level(step, left.voters().keySet(), Round.ZERO);
+        Set<ReplicaId> ready = caughtUp(step, left.voters().keySet(), Round.ZERO);
         return "a majority of the voters that would be left, "
                 + left.voters().keySet()
                 + ", has to answer and to have the whole log; now "
-                + (level.isEmpty() ? "none does" : "only " + level + " do");
+                + (ready.isEmpty() ? "none does" : "only " + ready + " do");
     }
 
     /** The joint membership that promotes the learners that are ready; empty if none is. */
@@ -193,14 +195,14 @@ final class LeaderMembers {
         boolean awaited = false;
         for (var each : now.learners().entrySet()) {
             if (!each.getValue().votes()) continue;
-            boolean level = !level(step, List.of(each.getKey()), Round.ZERO).isEmpty();
+            boolean ready = !caughtUp(step, List.of(each.getKey()), Round.ZERO).isEmpty();
             if (each.getValue().inPlaceOf().isPresent()) {
-                if (level) successors.add(each.getKey());
-            } else if (level) {
+                if (ready) successors.add(each.getKey());
+            } else if (ready) {
                 further.add(each.getKey());
             } else {
                 Progress p = step.replication().progress().get(each.getKey());
-                awaited |= p != null && LeaderQuorum.isRecent(step, p);
+                awaited |= p != null && LeaderQuorum.isResponsive(step, p);
             }
         }
         boolean odd = (now.voters().size() + further.size()) % 2 == 1;
@@ -218,14 +220,14 @@ final class LeaderMembers {
             if (m.asked().isPresent()) step.become(m.asking(Optional.empty()));
             return joint;
         }
-        Round asked = reads.ask(step, m.asked());
+        Round asked = reads.requestRound(step, m.asked());
         step.become(step.replication().membership().asking(Optional.of(asked)));
         Set<ReplicaId> voters = joint.get().voters().keySet();
         Set<ReplicaId> joining = new TreeSet<>(voters);
         joining.removeAll(m.members().voters().keySet());
-        Set<ReplicaId> level = level(step, voters, asked);
-        boolean there = Quorum.majorityOf(voters).isMetBy(level) && level.containsAll(joining);
-        return there ? joint : Optional.empty();
+        Set<ReplicaId> ready = caughtUp(step, voters, asked);
+        boolean enough = Quorum.majorityOf(voters).isMetBy(ready) && ready.containsAll(joining);
+        return enough ? joint : Optional.empty();
     }
 
     /**
@@ -233,24 +235,24 @@ final class LeaderMembers {
      *
      * @param asked the round that they must have confirmed
      */
-    private static Set<ReplicaId> level(
+    private static Set<ReplicaId> caughtUp(
             LeaderStep step, Collection<ReplicaId> replicas, Round asked) {
         Replication r = step.replication();
         long window = (long) step.settings().windowMax() * step.settings().batchEntriesMax();
-        Set<ReplicaId> level = new TreeSet<>();
+        Set<ReplicaId> ready = new TreeSet<>();
         for (ReplicaId replica : replicas) {
             Progress p = r.progress().get(replica);
-            if (p == null || !p.open() || !LeaderQuorum.isRecent(step, p)) continue;
+            if (p == null || !p.open() || !LeaderQuorum.isResponsive(step, p)) continue;
             boolean sound =
                     p.standing().filter(Standing::isVoter).isPresent() && !p.program().reader();
             boolean restored = r.history().restored().contains(replica) && p.catchUp().isEmpty();
             boolean near = r.log().lastId().index().minus(p.match()) <= window;
             // A future voter must have the entry that marks it, and must have read its disk since.
-            Index told = r.fence().max(r.membership().named().index());
-            boolean whole = near && !p.match().isBefore(told);
-            if (sound && restored && whole && !p.confirmed().isBefore(asked)) level.add(replica);
+            Index required = r.fence().max(r.membership().changedBy().index());
+            boolean upToDate = near && !p.match().isBefore(required);
+            if (sound && restored && upToDate && !p.confirmed().isBefore(asked)) ready.add(replica);
         }
-        return level;
+        return ready;
     }
 
     /** The next membership to append after a tick or a commit; usually empty. */
@@ -260,12 +262,12 @@ final class LeaderMembers {
         if (!m.isBusy()) return Optional.empty();
         Members now = m.members();
         Index commit = step.replication().commitIndex();
-        if (rules.mayFinish(now, m.named().index(), commit)) {
+        if (rules.mayFinishChange(now, m.changedBy().index(), commit)) {
             return Optional.of(new Members(now.voters(), new TreeMap<>(), now.learners()));
         }
-        if (now.areChanging()) return takenBack(step, m);
-        if (m.named().index().isAfter(commit)) return Optional.empty();
-        answer(step, m);
+        if (now.areChanging()) return reverted(step, m);
+        if (m.changedBy().index().isAfter(commit)) return Optional.empty();
+        respond(step, m);
         if (isLeaving(step)) return Optional.empty();
         Membership left = step.replication().membership();
         return confirmed(step, removed(step, left).or(() -> promoted(step, now)));
@@ -275,7 +277,7 @@ final class LeaderMembers {
      * Reverts a joint membership that the new voters do not acknowledge in time. They would
      * otherwise block every commit, including their own removal.
      */
-    private static Optional<Members> takenBack(LeaderStep step, Membership m) {
+    private static Optional<Members> reverted(LeaderStep step, Membership m) {
         if (step.now() - m.sinceMillis() < step.settings().checkQuorumMillis() / 2) {
             return Optional.empty();
         }
@@ -291,13 +293,13 @@ final class LeaderMembers {
         return Optional.of(new Members(now.before(), new TreeMap<>(), learners));
     }
 
-    private static void answer(LeaderStep step, Membership m) {
+    private static void respond(LeaderStep step, Membership m) {
         List<Membership.Waiting> left = new ArrayList<>();
-        EntryId named = m.named();
+        EntryId named = m.changedBy();
         for (Membership.Waiting each : m.waiting()) {
             if (isDone(each.change(), m.members())) {
-                step.act(new LeaderAction.AnswerMembers(each.request(), m.members(), named));
-            } else if (isMeant(each.change(), m.members())
+                step.act(new LeaderAction.RespondMembers(each.request(), m.members(), named));
+            } else if (isScheduled(each.change(), m.members())
                     || m.removal().equals(Optional.of(each))) {
                 left.add(each);
             } else {
@@ -313,7 +315,8 @@ final class LeaderMembers {
     boolean isLeaving(LeaderStep step) {
         Replication r = step.replication();
         Membership m = r.membership();
-        boolean over = !m.members().areChanging() && !m.named().index().isAfter(r.commitIndex());
+        boolean over =
+                !m.members().areChanging() && !m.changedBy().index().isAfter(r.commitIndex());
         return over && !m.members().voters().containsKey(step.localReplica());
     }
 
@@ -322,7 +325,7 @@ final class LeaderMembers {
         SortedSet<ReplicaId> all = step.members().all();
         for (Progress p : step.replication().progress().values()) {
             boolean member = all.contains(p.replica()) || p.replica().equals(step.localReplica());
-            if (member || LeaderQuorum.isRecent(step, p)) continue;
+            if (member || LeaderQuorum.isResponsive(step, p)) continue;
             step.become(step.replication().without(p.replica()));
         }
     }

@@ -26,16 +26,16 @@ final class LeaderQuorum {
     Optional<String> lost(LeaderStep step) {
         Replication r = step.replication();
         long limit = step.settings().checkQuorumMillis();
-        Set<ReplicaId> heard = new TreeSet<>();
+        Set<ReplicaId> responsive = new TreeSet<>();
         for (Progress p : r.progress().values()) {
-            if (isRecent(step, p) && mayCount(r, p)) heard.add(p.replica());
+            if (isResponsive(step, p) && mayCount(r, p)) responsive.add(p.replica());
         }
         Quorum needed = needed(step);
-        if (!needed.isMetBy(heard)) {
-            heard.retainAll(needed.all());
+        if (!needed.isMetBy(responsive)) {
+            responsive.retainAll(needed.all());
             return Optional.of(
                     "lost the quorum: "
-                            + heard.size()
+                            + responsive.size()
                             + " of "
                             + needed.all().size()
                             + " replicas answered in the last "
@@ -44,7 +44,7 @@ final class LeaderQuorum {
         }
         Progress localReplica = r.progress().get(step.localReplica());
         String name = "the local replica " + step.localReplica();
-        if (!isRecent(step, localReplica)) {
+        if (!isResponsive(step, localReplica)) {
             return Optional.of(name + " was silent for " + limit + " ms");
         }
         boolean recovering = localReplica.standing().filter(Standing::isRecovering).isPresent();
@@ -65,7 +65,7 @@ final class LeaderQuorum {
     private Quorum needed(LeaderStep step) {
         Replication r = step.replication();
         Members members = step.members();
-        boolean unconfirmed = r.membership().named().index().isAfter(r.commitIndex());
+        boolean unconfirmed = r.membership().changedBy().index().isAfter(r.commitIndex());
         boolean ours = step.state().phase() == LeaderPhase.SERVING;
         return members.areChanging() && unconfirmed && ours
                 ? Quorum.majorityOf(members.before().keySet())
@@ -73,7 +73,7 @@ final class LeaderQuorum {
     }
 
     /** Whether the replica has responded within the check-quorum interval. */
-    static boolean isRecent(LeaderStep step, Progress p) {
+    static boolean isResponsive(LeaderStep step, Progress p) {
         return step.now() - p.heardAtMillis() < step.settings().checkQuorumMillis();
     }
 
@@ -106,7 +106,7 @@ final class LeaderQuorum {
         Replication r = step.replication();
         Progress p = r.progress().get(replica);
         return p.open()
-                && isRecent(step, p)
+                && isResponsive(step, p)
                 && counts(r, p)
                 && !p.match().isBefore(r.fence())
                 && r.history().restored().contains(replica);

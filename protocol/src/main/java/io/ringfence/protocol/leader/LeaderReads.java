@@ -38,7 +38,7 @@ final class LeaderReads {
      * Requests a round that starts after the first call. Call again with the returned round until
      * it has started, because a round in flight completes first.
      */
-    Round ask(LeaderStep step, Optional<Round> asked) {
+    Round requestRound(LeaderStep step, Optional<Round> asked) {
         Round round = asked.orElseGet(() -> step.state().reads().round().next());
         boolean due = step.state().reads().round().isBefore(round);
         if (due && !step.state().reads().inFlight()) start(step);
@@ -50,7 +50,7 @@ final class LeaderReads {
         Index commit = step.replication().commitIndex();
         step.become(step.state().with(step.state().reads().started(commit)));
         for (Progress p : step.replication().progress().values()) {
-            LeaderAppends.beat(step, p);
+            LeaderAppends.heartbeat(step, p);
         }
         confirm(step);
     }
@@ -60,8 +60,8 @@ final class LeaderReads {
         Reads reads = step.state().reads();
         if (!reads.inFlight() || step.state().phase() != LeaderPhase.SERVING) return;
         if (!rules.readIsConfirmed(reads.round(), confirmedByQuorum(step))) return;
-        for (long request : Reads.Chain.toList(reads.asked())) {
-            step.act(new LeaderAction.AnswerRead(request, reads.at()));
+        for (long request : Reads.Chain.toList(reads.confirming())) {
+            step.act(new LeaderAction.AllowRead(request, reads.at()));
         }
         step.become(step.state().with(reads.answered()));
         if (reads.waiting() != null) start(step);

@@ -42,12 +42,12 @@ final class LeaderRecovery {
     }
 
     /** Starts log recovery or bootstrap, if the votes so far allow it. */
-    void judge(LeaderStep step) {
+    void evaluateVotes(LeaderStep step) {
         SortedMap<ReplicaId, Granted> grants = step.election().grants();
         if (!grants.containsKey(step.localReplica())) return;
         List<LogSummary> answers = grants.values().stream().map(LogSummary::of).toList();
         LogChoice choice = new LogChoice(rules, step.localReplica(), answers);
-        Optional<LogSummary> log = choice.whole();
+        Optional<LogSummary> log = choice.adoptable();
         if (log.isPresent()) {
             Granted source = grants.get(log.get().from().replica());
             recover(step, choice.group().orElseThrow(), source);
@@ -55,9 +55,9 @@ final class LeaderRecovery {
         }
         SortedMap<ReplicaId, LogSummary> known = known(step);
         Optional<EntryId> origin = LogSummary.origin(known.values());
-        boolean asked = known.keySet().containsAll(step.present());
+        boolean asked = known.keySet().containsAll(step.knownReplicas());
         if (origin.isPresent() && asked && rules.mayFound(step.roster(), grants)) {
-            found(step, grants, origin.get());
+            bootstrap(step, grants, origin.get());
         }
     }
 
@@ -74,7 +74,7 @@ final class LeaderRecovery {
         return known;
     }
 
-    private void found(LeaderStep step, SortedMap<ReplicaId, Granted> grants, EntryId origin) {
+    private void bootstrap(LeaderStep step, SortedMap<ReplicaId, Granted> grants, EntryId origin) {
         SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>();
         for (Granted g : grants.values()) {
             boolean founds = step.roster().voters().contains(g.from().replica());
@@ -97,7 +97,7 @@ final class LeaderRecovery {
         Founding founding = e.founding().orElseThrow();
         if (!e.accepted().keySet().containsAll(founding.voters().keySet())) return;
         if (founding.isAnew()) recoverOrigin(step, founding);
-        else replication.begin(step, founding, Log.EMPTY, Index.ZERO, History.NONE);
+        else replication.start(step, founding, Log.EMPTY, Index.ZERO, History.NONE);
     }
 
     /** Disaster recovery: adopts the recovery source's log, which one of the new voters has. */
@@ -182,7 +182,7 @@ final class LeaderRecovery {
         if (m.after().equals(r.log().base())) return;
         Index last = Index.of(Math.min(m.hint().value(), m.after().index().value()) - 1);
         Index kept = last.max(r.log().base().index());
-        next(step, new Recovery(r.source(), r.reading(), r.log().cutAfter(kept)));
+        next(step, new Recovery(r.source(), r.reading(), r.log().truncateAfter(kept)));
     }
 
     void onTick(LeaderStep step) {
@@ -234,10 +234,10 @@ final class LeaderRecovery {
         }
         boolean localReplica = counted.contains(step.localReplica());
         if (!localReplica || !rules.quorum(members).isMetBy(counted)) {
-            lack(step, localReplica, counted.size(), members.all().size());
+            onTooFewVotes(step, localReplica, counted.size(), members.all().size());
             return;
         }
-        replication.begin(step, group, r.log(), commit.min(r.log().lastId().index()), history);
+        replication.start(step, group, r.log(), commit.min(r.log().lastId().index()), history);
     }
 
     /**
@@ -246,7 +246,8 @@ final class LeaderRecovery {
      * replica's disk, leadership is transferred. Otherwise the leader waits for slower replicas,
      * and chooses the best log again.
      */
-    private static void lack(LeaderStep step, boolean localReplica, int counted, int members) {
+    private static void onTooFewVotes(
+            LeaderStep step, boolean localReplica, int counted, int members) {
         Election e = step.election();
         boolean again = step.state().retryState().failures() > 0;
         int answered = e.grants().size() + e.taken().size();

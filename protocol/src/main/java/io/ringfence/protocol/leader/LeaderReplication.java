@@ -59,7 +59,7 @@ final class LeaderReplication {
     }
 
     /** Opens a stream to every replica and appends the no-op entry (Raft §5.4.2). */
-    void begin(LeaderStep step, Founding group, Log adopted, Index commit, History history) {
+    void start(LeaderStep step, Founding group, Log adopted, Index commit, History history) {
         LeaderState s = step.state();
         SortedMap<ReplicaId, Progress> progress = new TreeMap<>();
         StreamId stream = StreamId.NONE;
@@ -82,15 +82,18 @@ final class LeaderReplication {
                         0,
                         history,
                         step.now(),
-                        Membership.of(members, LeaderEntries.named(adopted, group), step.now()),
-                        readiness.given(),
+                        Membership.of(
+                                members,
+                                LeaderEntries.lastMembershipEntry(adopted, group),
+                                step.now()),
+                        readiness.initialState(),
                         DeferredRequests.NONE);
         step.become(s.in(LeaderPhase.FENCING).with(r).with(Reads.NONE));
         step.publish(new ServingState.NotServing("fencing epoch " + s.term()), s.retryState());
         entries.append(step, new Content.NoOp());
         entries.raiseVersion(step);
         for (Progress p : progress.values()) streams.open(step, p);
-        readiness.begin(step);
+        readiness.start(step);
     }
 
     void onChangeMembers(LeaderStep step, ChangeMembers m) {
@@ -116,11 +119,11 @@ final class LeaderReplication {
     private void leave(LeaderStep step) {
         Replication r = step.replication();
         if (!r.commitIndex().equals(r.log().lastId().index())) return;
-        Round asked = reads.ask(step, r.membership().asked());
+        Round asked = reads.requestRound(step, r.membership().asked());
         step.become(step.replication().membership().asking(Optional.of(asked)));
         boolean applied = !r.progress().get(step.localReplica()).confirmed().isBefore(asked);
         if (applied) {
-            step.makeRoom("the replica on this node, " + step.localReplica() + ", was removed");
+            step.handOver("the replica on this node, " + step.localReplica() + ", was removed");
         }
     }
 
@@ -133,11 +136,11 @@ final class LeaderReplication {
     void onStreamOpened(LeaderStep step, StreamOpened m) {
         Progress p = step.replication().progress().get(m.from().replica());
         if (p.open() || !m.stream().equals(p.stream())) {
-            step.become(step.state().late());
+            step.become(step.state().countLateResponse());
             return;
         }
         // The stream stays closed, and the handshake is retried until the replica is recovering.
-        if (history.isForgetful(step, p, m.from(), m.last())) return;
+        if (history.quarantineIfWritesLost(step, p, m.from(), m.last())) return;
         Log log = step.replication().log();
         Index held = rules.matchAtOpening(log, m.last());
         Index last = m.last().index().min(log.lastId().index());
@@ -149,13 +152,13 @@ final class LeaderReplication {
         if (m.last().index().isBefore(log.base().index())) {
             snapshots.fallBehind(step, m.from().replica());
         }
-        advance(step);
+        advanceCommit(step);
         if (!step.state().phase().replicates()) return;
         entries.raiseVersion(step);
         replicateTo(step, m.from().replica());
         // Even with nothing to send, the replica's log may end in conflicting entries.
         Progress current = step.replication().progress().get(m.from().replica());
-        if (current.inFlight().isEmpty()) LeaderAppends.beat(step, current);
+        if (current.inFlight().isEmpty()) LeaderAppends.heartbeat(step, current);
     }
 
     /** The replica has restarted, or is another incarnation, so it needs a new stream. */
@@ -172,14 +175,14 @@ final class LeaderReplication {
                 sender.get().acknowledged(m.from(), m.match(), m.round(), step.now());
         step.become(step.replication().with(acknowledged.halted(m.report().halted())));
         snapshots.onAcknowledged(step, m.from().replica());
-        advance(step);
-        readiness.serveIfMay(step);
+        advanceCommit(step);
+        readiness.serveIfReady(step);
         readiness.onHalted(step);
         if (!step.state().phase().replicates()) return;
         reads.confirm(step);
-        boolean news = history.onReport(step, m.from(), m.report());
+        boolean changed = history.onReport(step, m.from(), m.report());
         if (!step.state().phase().replicates()) return;
-        if (news) snapshots.onHeld(step);
+        if (changed) snapshots.onHeld(step);
         if (!sound && quorum.isSound(step, m.from().replica())) openToRecovering(step);
         replicateTo(step, m.from().replica());
         LeaderAppends.fillDistant(step);
@@ -231,7 +234,7 @@ final class LeaderReplication {
     private Optional<Progress> progressOf(LeaderStep step, Standing from, StreamId stream) {
         Progress p = step.replication().progress().get(from.replica());
         if (!p.open() || !stream.equals(p.stream())) {
-            step.become(step.state().late());
+            step.become(step.state().countLateResponse());
             return Optional.empty();
         }
         // A delayed duplicate of the handshake may open the same stream to the next incarnation of
@@ -268,8 +271,8 @@ final class LeaderReplication {
             }
             return;
         }
-        boolean whole = r.history().restored().contains(replica);
-        if (!whole || p.match().isBefore(r.commitIndex())) return;
+        boolean restored = r.history().restored().contains(replica);
+        if (!restored || p.match().isBefore(r.commitIndex())) return;
         Content.Readmitted entry = new Content.Readmitted(replica, standing.incarnation());
         boolean named =
                 r.log()
@@ -283,7 +286,7 @@ final class LeaderReplication {
     }
 
     /** Commit: the highest index on a quorum of voters, if its epoch is ours (Raft §5.4.2). */
-    private void advance(LeaderStep step) {
+    private void advanceCommit(LeaderStep step) {
         Replication r = step.replication();
         SortedMap<ReplicaId, Index> acknowledged = new TreeMap<>();
         for (Progress p : r.progress().values()) {
@@ -298,16 +301,16 @@ final class LeaderReplication {
     }
 
     private void commit(LeaderStep step, Index index) {
-        Index named = step.replication().membership().named().index();
+        Index named = step.replication().membership().changedBy().index();
         boolean confirmed = named.isAfter(step.replication().commitIndex());
         step.become(step.replication().committed(index));
-        if (confirmed) entries.onNamed(step);
-        readiness.serveIfMay(step);
+        if (confirmed) entries.refreshMembership(step);
+        readiness.serveIfReady(step);
         if (!step.state().phase().replicates()) return;
         // The local replica answers the clients, so it learns the commit index at once. The others
         // learn it with the next append.
         Progress localReplica = step.replication().progress().get(step.localReplica());
-        if (localReplica.open()) LeaderAppends.tellCommit(step, localReplica);
+        if (localReplica.open()) LeaderAppends.sendCommitIndex(step, localReplica);
     }
 
     /** Reopens the stream to the local replica, which has failed and lost it. */
@@ -330,7 +333,7 @@ final class LeaderReplication {
         }
         LeaderMembers.forgetRemoved(step);
         entries.raiseVersion(step);
-        readiness.serveIfMay(step);
+        readiness.serveIfReady(step);
         advanceMembers(step);
     }
 
@@ -349,9 +352,9 @@ final class LeaderReplication {
             step.become(step.replication().with(p.lost(now)));
             LeaderAppends.fill(step, step.replication().progress().get(p.replica()));
         } else if (now - p.sentAtMillis() >= settings.heartbeatMillis()) {
-            LeaderAppends.beat(step, p);
+            LeaderAppends.heartbeat(step, p);
         } else if (p.lacks(step.replication().commitIndex())) {
-            LeaderAppends.tellCommit(step, p);
+            LeaderAppends.sendCommitIndex(step, p);
         }
     }
 }

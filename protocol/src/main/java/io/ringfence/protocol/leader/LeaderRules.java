@@ -6,7 +6,7 @@ import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.SnapshotSkipping;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.Local.CloseSession;
 import io.ringfence.protocol.message.Local.EndLease;
 import io.ringfence.protocol.message.Local.LeaseRead;
@@ -59,7 +59,12 @@ public final class LeaderRules {
     private final LeaderReadiness readiness;
 
     public LeaderRules(SafetyRules rules, SnapshotSettings settings, long leaseMillis) {
-        this(rules, settings, SnapshotSkipping.NONE, leaseMillis, Optional.of(StateAhead.COMMANDS));
+        this(
+                rules,
+                settings,
+                SnapshotSkipping.NONE,
+                leaseMillis,
+                Optional.of(SpeculativeState.COMMANDS));
     }
 
     /**
@@ -71,7 +76,7 @@ public final class LeaderRules {
             SnapshotSettings settings,
             SnapshotSkipping skipping,
             long leaseMillis,
-            Optional<StateAhead> ahead) {
+            Optional<SpeculativeState> ahead) {
         this.reads = new LeaderReads(rules);
         this.lease = new LeaderLease(rules, reads, leaseMillis);
         LeaderSnapshots snapshots = new LeaderSnapshots(rules, settings, skipping);
@@ -96,7 +101,7 @@ public final class LeaderRules {
             SnapshotSettings settings,
             SnapshotSkipping skipping,
             Follower.Times times,
-            Optional<StateAhead> ahead) {
+            Optional<SpeculativeState> ahead) {
         return new LeaderRules(SafetyRules.ALL, settings, skipping, times.leaseMillis(), ahead);
     }
 
@@ -120,7 +125,7 @@ public final class LeaderRules {
         LeaderStep step = new LeaderStep(state);
         boolean ticked = false;
         for (Message message : messages) {
-            take(step, message);
+            handle(step, message);
             ticked |= message instanceof Tick;
         }
         commands.proceed(step, ticked);
@@ -142,21 +147,21 @@ public final class LeaderRules {
     }
 
     /** Whether the leader needs a tick soon, to send the commit index to a replica. */
-    public static boolean hasMoreToSay(LeaderState state) {
+    public static boolean needsFlush(LeaderState state) {
         return LeaderAppends.owesCommit(state);
     }
 
     /** Whether the leader has nothing to do except for heartbeats. */
-    public boolean isCalm(LeaderState state) {
+    public boolean isIdle(LeaderState state) {
         return state.phase() == LeaderPhase.SERVING
                 && state.retryState().retry().isEmpty()
                 && !state.reads().inFlight()
-                && !lease.isOffered()
+                && !lease.isEnabled()
                 && !state.replication().orElseThrow().membership().isBusy()
-                && LeaderAppends.isLevel(state);
+                && LeaderAppends.allCaughtUp(state);
     }
 
-    private void take(LeaderStep step, Message message) {
+    private void handle(LeaderStep step, Message message) {
         if (message instanceof Tick m) onTick(step, m);
         else if (message instanceof Propose m) commands.onPropose(step, m);
         else if (message instanceof Acknowledge m) commands.onAcknowledge(step, m);
@@ -174,15 +179,15 @@ public final class LeaderRules {
         else if (message instanceof LocalReplicaFailed m) {
             failures.onLocalReplicaFailed(step, m.failure());
         } else if (message instanceof StateTaken m) readiness.onStateTaken(step, m);
-        else if (message instanceof Response m) onAnswer(step, m);
+        else if (message instanceof Response m) onResponse(step, m);
         else throw new AssertionError("no rule of a leader for " + message);
     }
 
     private void onPresent(LeaderStep step, ReplicasPresent m) {
-        boolean news = !step.state().present().equals(m.replicas());
+        boolean changed = !step.state().present().equals(m.replicas());
         step.become(step.state().with(m.replicas()));
         // The node that joined or left may be the one that this leader was waiting for.
-        if (news && step.state().phase() == LeaderPhase.WAITING) {
+        if (changed && step.state().phase() == LeaderPhase.WAITING) {
             step.become(step.state().waiting(step.now(), step.state().retryState()));
         }
         replication.onPresent(step);
@@ -203,14 +208,14 @@ public final class LeaderRules {
     }
 
     /** A response with a newer term makes the leader step down. */
-    private void onAnswer(LeaderStep step, Response m) {
+    private void onResponse(LeaderStep step, Response m) {
         // Ignores responses from replicas outside the group.
         boolean known =
                 step.state().phase().replicates()
                         ? step.replication().progress().containsKey(m.from().replica())
-                        : step.present().contains(m.from().replica());
+                        : step.knownReplicas().contains(m.from().replica());
         if (!known) {
-            step.become(step.state().late());
+            step.become(step.state().countLateResponse());
             return;
         }
         step.become(step.state().seen(m.term()));
@@ -223,11 +228,11 @@ public final class LeaderRules {
         }
         // The mailbox outlives a campaign, so it may hold responses to an earlier one.
         if (!m.leader().equals(step.state().id())) {
-            step.become(step.state().late());
+            step.become(step.state().countLateResponse());
             return;
         }
         if (m.from().replica().equals(step.localReplica())) {
-            failures.onLocalReplicaAnswered(step, m);
+            failures.onLocalReplicaResponse(step, m);
         }
         dispatch(step, m);
     }
@@ -263,7 +268,7 @@ public final class LeaderRules {
             lease.onVoteHeld(step, a);
         } else {
             // A response for an earlier phase, such as a late vote, changes nothing.
-            step.become(step.state().late());
+            step.become(step.state().countLateResponse());
         }
     }
 }

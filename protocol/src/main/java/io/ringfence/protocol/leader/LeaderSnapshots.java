@@ -22,7 +22,7 @@ import java.util.TreeSet;
  */
 final class LeaderSnapshots {
     /** The check-quorum intervals to wait for the voters' digests, or for a stalled transfer. */
-    private static final int PATIENCE = 2;
+    private static final int WAIT_INTERVALS = 2;
 
     private static final int DOUBLINGS_MAX = 20;
 
@@ -59,16 +59,16 @@ final class LeaderSnapshots {
         Holder best = null;
         for (var held : step.replication().history().held().entrySet()) {
             Holder h = new Holder(held.getKey(), held.getValue());
-            if (catchUp.unfit().contains(h.replica) || !mayOffer(step, p, h)) continue;
+            if (catchUp.failedSources().contains(h.replica) || !mayOffer(step, p, h)) continue;
             if (best == null || isBetter(step, catchUp, h, best)) best = h;
         }
         if (best == null) {
-            step.become(step.replication().with(p.behind(catchUp.anew(step.now()))));
+            step.become(step.replication().with(p.behind(catchUp.reset(step.now()))));
             return;
         }
         SnapshotCatchUp offered = catchUp.offered(best.snapshot, best.replica, step.now());
         step.become(step.replication().with(p.behind(offered)));
-        say(step, p, offered.offer().orElseThrow());
+        sendOffer(step, p, offered.offer().orElseThrow());
     }
 
     private record Holder(ReplicaId replica, Snapshot snapshot) {}
@@ -78,8 +78,8 @@ final class LeaderSnapshots {
      * than the leader's node, which is the busiest.
      */
     private static boolean isBetter(LeaderStep step, SnapshotCatchUp catchUp, Holder a, Holder b) {
-        boolean begun = catchUp.begun().equals(Optional.of(a.snapshot.id()));
-        if (begun != catchUp.begun().equals(Optional.of(b.snapshot.id()))) return begun;
+        boolean resumes = catchUp.partial().equals(Optional.of(a.snapshot.id()));
+        if (resumes != catchUp.partial().equals(Optional.of(b.snapshot.id()))) return resumes;
         int byAge = a.snapshot.index().compareTo(b.snapshot.index());
         if (byAge != 0) return byAge > 0;
         return b.replica.equals(step.localReplica());
@@ -91,16 +91,16 @@ final class LeaderSnapshots {
         boolean useful =
                 !h.replica.equals(to.replica())
                         && counts(r, source)
-                        && LeaderQuorum.isRecent(step, source)
+                        && LeaderQuorum.isResponsive(step, source)
                         && r.log().holds(h.snapshot.at())
                         && h.snapshot.index().isAfter(to.match());
         long waited = step.now() - to.catchUp().orElseThrow().sinceMillis();
-        boolean recovering = waited < PATIENCE * step.settings().checkQuorumMillis();
-        return useful && isTrusted(step, h.snapshot, recovering);
+        boolean mayWait = waited < WAIT_INTERVALS * step.settings().checkQuorumMillis();
+        return useful && isTrusted(step, h.snapshot, mayWait);
     }
 
     /** Whether the voters' digests allow another replica to install the snapshot. */
-    private boolean isTrusted(LeaderStep step, Snapshot snapshot, boolean recovering) {
+    private boolean isTrusted(LeaderStep step, Snapshot snapshot, boolean mayWait) {
         Replication r = step.replication();
         SortedMap<ReplicaId, Fingerprint> here = r.history().at(snapshot.index());
         Set<ReplicaId> agreeing = new TreeSet<>();
@@ -108,14 +108,15 @@ final class LeaderSnapshots {
         boolean contradicted = false;
         for (Progress p : r.progress().values()) {
             if (step.members().voter(p.replica()).isEmpty()) continue;
-            Fingerprint said = here.get(p.replica());
-            if (said != null && said.contradicts(snapshot.fingerprint())) contradicted = true;
-            else if (said != null && said.state().equals(snapshot.state())) {
+            Fingerprint reported = here.get(p.replica());
+            if (reported != null && reported.contradicts(snapshot.fingerprint()))
+                { contradicted = true; }
+            else if (reported != null && reported.state().equals(snapshot.state())) {
                 agreeing.add(p.replica());
-            } else if (mayYetSpeak(step, p, snapshot.index())) open++;
+            } else if (mayStillReport(step, p, snapshot.index())) open++;
         }
         boolean vouched = rules.quorum(step.members()).isMetBy(agreeing);
-        return rules.mayResynchronise(vouched, contradicted, open > 0 && recovering);
+        return rules.mayResynchronise(vouched, contradicted, open > 0 && mayWait);
     }
 
     /**
@@ -123,8 +124,8 @@ final class LeaderSnapshots {
      * voter that has the entry. A replica that has never responded to this leader, or has left the
      * cluster, is assumed to be down.
      */
-    private boolean mayYetSpeak(LeaderStep step, Progress p, Index at) {
-        if (!LeaderQuorum.isRecent(step, p) || step.isGone(p.replica())) return false;
+    private boolean mayStillReport(LeaderStep step, Progress p, Index at) {
+        if (!LeaderQuorum.isResponsive(step, p) || step.isGone(p.replica())) return false;
         if (p.standing().isEmpty()) {
             return step.now() - p.heardAtMillis() < step.settings().retransmitMillis();
         }
@@ -136,7 +137,7 @@ final class LeaderSnapshots {
                 && rules.acknowledgementCounts(p.standing().get(), r.membership().members());
     }
 
-    private static void say(LeaderStep step, Progress to, SnapshotCatchUp.Offer offer) {
+    private static void sendOffer(LeaderStep step, Progress to, SnapshotCatchUp.Offer offer) {
         LeaderState s = step.state();
         step.send(
                 to.replica(),
@@ -158,33 +159,34 @@ final class LeaderSnapshots {
         }
         if (!step.replication().log().holds(offer.snapshot().at())) {
             overrun(step, p);
-            offer(step, p.behind(catchUp.anew(now)));
+            offer(step, p.behind(catchUp.reset(now)));
             return;
         }
-        if (now - offer.movedAtMillis() >= PATIENCE * step.settings().checkQuorumMillis()) {
+        if (now - offer.progressAtMillis()
+                >= WAIT_INTERVALS * step.settings().checkQuorumMillis()) {
             offer(step, p.behind(catchUp.without(offer.source())));
-        } else if (now - offer.saidAtMillis() >= step.settings().retransmitMillis()) {
-            step.become(step.replication().with(p.behind(catchUp.said(now))));
-            say(step, p, offer);
+        } else if (now - offer.sentAtMillis() >= step.settings().retransmitMillis()) {
+            step.become(step.replication().with(p.behind(catchUp.resent(now))));
+            sendOffer(step, p, offer);
         }
     }
 
     void onProgress(LeaderStep step, Progress p, SnapshotProgress m) {
-        Progress heard = p.heard(m.from(), step.now());
+        Progress heard = p.responded(m.from(), step.now());
         step.become(step.replication().with(heard));
         SnapshotCatchUp catchUp = p.catchUp().orElse(null);
-        boolean of =
+        boolean aboutOffer =
                 catchUp != null
                         && catchUp.offer()
                                 .map(o -> o.snapshot().id())
                                 .equals(Optional.of(m.snapshot()));
-        if (!of) return;
+        if (!aboutOffer) return;
         // Ignore a problem with a source that has since been replaced.
         boolean useless =
                 m.trouble().isPresent()
                         && catchUp.offer().orElseThrow().source().equals(m.source());
         if (!useless) {
-            SnapshotCatchUp moved = catchUp.moved(m.stored(), step.now());
+            SnapshotCatchUp moved = catchUp.progressed(m.stored(), step.now());
             step.become(step.replication().with(heard.behind(moved)));
             return;
         }
@@ -196,8 +198,8 @@ final class LeaderSnapshots {
     void onAcknowledged(LeaderStep step, ReplicaId replica) {
         Replication r = step.replication();
         Progress p = r.progress().get(replica);
-        boolean whole = !p.match().isBefore(r.commitIndex());
-        if (whole && r.history().overrun().containsKey(replica)) {
+        boolean upToDate = !p.match().isBefore(r.commitIndex());
+        if (upToDate && r.history().overrun().containsKey(replica)) {
             r = r.with(r.history().caughtUp(replica));
             step.become(r);
         }
@@ -208,7 +210,7 @@ final class LeaderSnapshots {
         } else if (offer != null && !p.match().isBefore(offer.snapshot().index())) {
             // The replica has installed the snapshot, but the log was compacted further meanwhile.
             overrun(step, p);
-            offer(step, p.behind(p.catchUp().get().anew(step.now())));
+            offer(step, p.behind(p.catchUp().get().reset(step.now())));
         }
     }
 
@@ -229,7 +231,8 @@ final class LeaderSnapshots {
     /** The transfer has to start over. Next time the leader keeps more of its log. */
     private static void overrun(LeaderStep step, Progress p) {
         Replication r = step.replication();
-        if (LeaderQuorum.isRecent(step, p)) step.become(r.with(r.history().overrun(p.replica())));
+        if (LeaderQuorum.isResponsive(step, p))
+            { step.become(r.with(r.history().overrun(p.replica()))); }
     }
 
     /**
@@ -251,7 +254,8 @@ final class LeaderSnapshots {
         Replication r = step.replication();
         Index cut = r.log().base().index();
         for (Snapshot s : r.history().held().values()) {
-            if (isCut(step, s)) cut = cut.max(SnapshotPositions.cut(settings, r.log(), s.index()));
+            if (mayCompactBehind(step, s))
+                { cut = cut.max(SnapshotPositions.compactionIndex(settings, r.log(), s.index())); }
         }
         // The local replica applies what its leader was asked for: nothing of that may pass it by.
         cut = cut.min(r.progress().get(step.localReplica()).match());
@@ -271,7 +275,7 @@ final class LeaderSnapshots {
         Replication r = step.replication();
         Index needed = r.log().lastId().index();
         for (Progress p : r.progress().values()) {
-            if (!p.open() || !LeaderQuorum.isRecent(step, p)) continue;
+            if (!p.open() || !LeaderQuorum.isResponsive(step, p)) continue;
             Optional<SnapshotCatchUp.Offer> offer = p.catchUp().flatMap(SnapshotCatchUp::offer);
             if (offer.isPresent()) needed = needed.min(offer.get().snapshot().index());
             else if (p.catchUp().isEmpty()) needed = needed.min(p.match());
@@ -280,7 +284,7 @@ final class LeaderSnapshots {
     }
 
     /** Compacts behind snapshots that can be offered, and behind any when memory runs short. */
-    private boolean isCut(LeaderStep step, Snapshot s) {
+    private boolean mayCompactBehind(LeaderStep step, Snapshot s) {
         Replication r = step.replication();
         boolean committed = r.log().holds(s.at()) && !s.index().isAfter(r.commitIndex());
         return committed && (isFull(r) || isTrusted(step, s, true));

@@ -74,7 +74,7 @@ public record LeaderState(
                 new LeaderId(localReplica, "none"),
                 Term.ZERO,
                 new ServingState.NotServing("starting"),
-                Election.begin(new Nonce(0), 0),
+                Election.initial(new Nonce(0), 0),
                 Optional.empty(),
                 Reads.NONE,
                 Collections.emptySortedSet(),
@@ -83,7 +83,7 @@ public record LeaderState(
     }
 
     /** The configured voters, and all replicas whose nodes are in the cluster. */
-    SortedSet<ReplicaId> everybody() {
+    SortedSet<ReplicaId> knownReplicas() {
         SortedSet<ReplicaId> all = new TreeSet<>(seat.roster().voters());
         all.addAll(present);
         return all;
@@ -172,7 +172,7 @@ public record LeaderState(
         return LeaderStateBuilder.builder(this).resigned(Optional.of(resigned)).build();
     }
 
-    LeaderState late() {
+    LeaderState countLateResponse() {
         return LeaderStateBuilder.builder(this).lateAnswers(lateAnswers + 1).build();
     }
 }

@@ -86,9 +86,9 @@ final class LeaderStep {
 
     /** Publishes each change once. */
     void publish(ServingState serving, RetryState retryState) {
-        boolean news = !serving.equals(state.serving());
+        boolean changed = !serving.equals(state.serving());
         state = state.with(serving, retryState);
-        if (news) actions.add(new LeaderAction.Publish(serving));
+        if (changed) actions.add(new LeaderAction.Publish(serving));
     }
 
     /** Ends the leadership or the campaign. Every pending request gets exactly one response. */
@@ -97,14 +97,14 @@ final class LeaderStep {
     }
 
     /** Steps down for a leadership transfer, and waits one election timeout before a pre-vote. */
-    void makeRoom(String reason) {
+    void handOver(String reason) {
         act(new LeaderAction.HandOver(reason));
         stepDown(reason);
         become(state.waiting(now() + settings().electionTimeoutMillis(), state.retryState()));
     }
 
     /** Steps down for a faster candidate, and backs off so that it has time to start serving. */
-    void makeWay(String reason) {
+    void yieldToRival(String reason) {
         stepDown(reason);
         long pause = settings().electionTimeoutMillis() / 2;
         pause += Math.floorMod(state.clock().chance(), pause + 1);
@@ -113,7 +113,7 @@ final class LeaderStep {
 
     /** Steps down without counting a failure, so the backoff does not grow. */
     void standBy(String reason) {
-        end(new ServingState.NotServing(reason), reason, state.retryState().over());
+        end(new ServingState.NotServing(reason), reason, state.retryState().reset());
     }
 
     /**
@@ -122,15 +122,15 @@ final class LeaderStep {
      * restarting on a full disk would never transfer its leadership.
      */
     void standBy(LeaderId other, ReplicaId hearing) {
-        String reason = NotServingReasons.disturbed(hearing, other);
+        String reason = NotServingReasons.preVoteBlocked(hearing, other);
         boolean known = !other.equals(LeaderId.SPENT);
-        RetryState then = known ? state.retryState().over() : state.retryState();
+        RetryState then = known ? state.retryState().reset() : state.retryState();
         if (known) act(new LeaderAction.End(reason));
         end(new ServingState.NotServing(reason), reason, then);
     }
 
     /** Steps down permanently. */
-    void poison(String cause) {
+    void failPermanently(String cause) {
         end(new ServingState.Poisoned(cause), cause, state.retryState().failed());
     }
 
@@ -157,7 +157,7 @@ final class LeaderStep {
         rejectDeferred(new Rejection.NotServing(reason));
         act(new LeaderAction.Abandon(r.unsent(), reason));
         for (Membership.Waiting each : r.membership().waiting()) {
-            act(new LeaderAction.Doubt(each.request(), reason));
+            act(new LeaderAction.RespondUnknown(each.request(), reason));
         }
     }
 
@@ -166,8 +166,8 @@ final class LeaderStep {
         return replication().membership().members();
     }
 
-    SortedSet<ReplicaId> present() {
-        return state.everybody();
+    SortedSet<ReplicaId> knownReplicas() {
+        return state.knownReplicas();
     }
 
     /** Whether this node has reported that the replica's node is not in the cluster. */

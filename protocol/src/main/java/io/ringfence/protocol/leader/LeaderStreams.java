@@ -54,13 +54,13 @@ final class LeaderStreams {
     }
 
     void openAgain(LeaderStep step, Progress p) {
-        Progress asked = p.asked(step.now());
+        Progress asked = p.handshakeSent(step.now());
         step.become(step.replication().with(asked));
         open(step, asked);
     }
 
     void reopen(LeaderStep step, Progress known, Standing by) {
-        history.onGivenUp(step, known);
+        history.onStreamClosed(step, known);
         Progress p = known.asRecovering(by);
         StreamId fresh = step.replication().lastStream().next();
         Progress opening = p.reopening(fresh, step.now());

@@ -80,7 +80,7 @@ final class LeaderVersions {
     }
 
     /** Why a leader could not serve from that replica; empty if no obstacle is known. */
-    static Optional<String> hindrance(LeaderStep step, Progress p) {
+    static Optional<String> obstacle(LeaderStep step, Progress p) {
         if (p.halted().isPresent()) return p.halted();
         int version = step.replication().log().version();
         Program program = p.program();
@@ -112,7 +112,7 @@ final class LeaderVersions {
     }
 
     /** A status message that lists the members that block the first version. */
-    static String untold(LeaderStep step) {
+    static String missingVersions(LeaderStep step) {
         List<String> silent = new ArrayList<>();
         for (ReplicaId member : step.members().all()) {
             Progress p = step.replication().progress().get(member);
@@ -124,14 +124,15 @@ final class LeaderVersions {
     }
 
     /** Whether another responsive voter could serve, so that a leadership transfer would help. */
-    static boolean isAbleElsewhere(LeaderStep step) {
+    static boolean otherCanServe(LeaderStep step) {
         Replication r = step.replication();
         for (Progress p : r.progress().values()) {
             boolean here = p.replica().equals(step.localReplica());
             boolean voter = p.standing().filter(by -> isVoter(step, by)).isPresent();
-            boolean there = p.open() && LeaderQuorum.isRecent(step, p);
-            boolean whole = !p.match().isBefore(r.fence());
-            if (!here && voter && there && whole && hindrance(step, p).isEmpty()) return true;
+            boolean responsive = p.open() && LeaderQuorum.isResponsive(step, p);
+            boolean upToDate = !p.match().isBefore(r.fence());
+            if (!here && voter && responsive && upToDate && obstacle(step, p).isEmpty())
+                { return true; }
         }
         return false;
     }

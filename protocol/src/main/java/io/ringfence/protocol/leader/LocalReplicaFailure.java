@@ -26,7 +26,7 @@ final class LocalReplicaFailure {
 
     /** Steps down, and transfers leadership if other replicas can write. */
     static void stepDown(LeaderStep step, String reason) {
-        if (othersWrite(step)) step.makeRoom(reason);
+        if (othersWrite(step)) step.handOver(reason);
         else step.stepDown(reason);
     }
 
@@ -37,14 +37,14 @@ final class LocalReplicaFailure {
         Set<ReplicaId> writing = new TreeSet<>();
         for (Progress p : step.replication().progress().values()) {
             boolean voter = p.standing().filter(by -> isVoter(step, by)).isPresent();
-            boolean counts = voter && LeaderQuorum.isRecent(step, p);
+            boolean counts = voter && LeaderQuorum.isResponsive(step, p);
             if (!counts || p.replica().equals(step.localReplica())) continue;
             answering.add(p.replica());
             if (!p.match().isBefore(lacking(step))) writing.add(p.replica());
         }
         Quorum majority = step.members().quorum();
-        boolean often = step.state().retryState().failures() >= ATTEMPTS;
-        boolean enough = often ? !writing.isEmpty() : majority.isMetBy(writing);
+        boolean repeated = step.state().retryState().failures() >= ATTEMPTS;
+        boolean enough = repeated ? !writing.isEmpty() : majority.isMetBy(writing);
         return enough && majority.isMetBy(answering);
     }
 

@@ -79,7 +79,7 @@ final class LogChoice {
     }
 
     /** Like {@link #here}, but empty if the log lacks the recovery source's entries. */
-    Optional<LogSummary> whole() {
+    Optional<LogSummary> adoptable() {
         return here().filter(log -> rules.holdsOrigin(group.orElseThrow(), log.last()));
     }
 

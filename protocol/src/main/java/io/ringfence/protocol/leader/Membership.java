@@ -12,7 +12,7 @@ import java.util.Optional;
  * The members of a leader's log, and the requests to change them.
  *
  * @param members the latest membership in the log, committed or not
- * @param named the entry that last changed the membership; zero for the initial one
+ * @param changedBy the entry that last changed the membership; zero for the initial one
  * @param sinceMillis when that entry was appended, or was found in the log
  * @param waiting requests that have no outcome yet
  * @param asked the round that replicas must confirm before the next step, so that no change starts
@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public record Membership(
         Members members,
-        EntryId named,
+        EntryId changedBy,
         long sinceMillis,
         List<Waiting> waiting,
         Optional<Round> asked) {
@@ -35,14 +35,14 @@ public record Membership(
         waiting = List.copyOf(waiting);
     }
 
-    static Membership of(Members members, EntryId named, long nowMillis) {
-        return new Membership(members, named, nowMillis, List.of(), Optional.empty());
+    static Membership of(Members members, EntryId changedBy, long nowMillis) {
+        return new Membership(members, changedBy, nowMillis, List.of(), Optional.empty());
     }
 
-    Membership now(Members members, EntryId named, long nowMillis) {
-        long since = named.equals(this.named) ? sinceMillis : nowMillis;
-        Optional<Round> still = named.equals(this.named) ? asked : Optional.empty();
-        return new Membership(members, named, since, waiting, still);
+    Membership updated(Members members, EntryId changedBy, long nowMillis) {
+        long since = changedBy.equals(this.changedBy) ? sinceMillis : nowMillis;
+        Optional<Round> still = changedBy.equals(this.changedBy) ? asked : Optional.empty();
+        return new Membership(members, changedBy, since, waiting, still);
     }
 
     Membership plus(Waiting one) {
@@ -52,18 +52,18 @@ public record Membership(
     }
 
     Membership with(List<Waiting> waiting) {
-        return new Membership(members, named, sinceMillis, waiting, asked);
+        return new Membership(members, changedBy, sinceMillis, waiting, asked);
     }
 
     Membership asking(Optional<Round> round) {
-        return new Membership(members, named, sinceMillis, waiting, round);
+        return new Membership(members, changedBy, sinceMillis, waiting, round);
     }
 
     /** The pending request to remove voters, which waits for the others to confirm a round. */
     Optional<Waiting> removal() {
         for (Waiting each : waiting) {
             boolean removes = each.change() instanceof MemberChange.Remove;
-            if (removes && each.at().equals(named)) return Optional.of(each);
+            if (removes && each.at().equals(changedBy)) return Optional.of(each);
         }
         return Optional.empty();
     }

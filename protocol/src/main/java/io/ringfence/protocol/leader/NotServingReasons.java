@@ -92,7 +92,7 @@ final class NotServingReasons {
     }
 
     /** Explains why a replica's pre-vote response prevents a campaign. */
-    static String disturbed(ReplicaId by, LeaderId leader) {
+    static String preVoteBlocked(ReplicaId by, LeaderId leader) {
         return leader.equals(LeaderId.SPENT)
                 ? by + " restarted, and may hold its vote for a lease"
                 : by + " hears a live leader: " + leader;
@@ -101,9 +101,9 @@ final class NotServingReasons {
     private static String why(LeaderState s, Quorum quorum) {
         List<LogSummary> all = LogSummary.ofAll(s.election().probed());
         int voters = quorum.all().size();
-        long apart = all.stream().filter(LogSummary::isApart).count();
-        if (apart > 1) return "a group is recovered from one replica only";
-        if (apart == 1 && counted(quorum, s.election().probed()) < voters) {
+        long sources = all.stream().filter(LogSummary::isRecoverySource).count();
+        if (sources > 1) return "a group is recovered from one replica only";
+        if (sources == 1 && counted(quorum, s.election().probed()) < voters) {
             return "the recovery needs all " + voters + " voters";
         }
         Optional<EntryId> lacking = lacking(all);
@@ -121,9 +121,9 @@ final class NotServingReasons {
     /** Tells the operator which replicas to wipe, and how, to unblock a disaster recovery. */
     private static String remedy(Election e) {
         List<LogSummary> all = LogSummary.ofAll(e.probed());
-        List<LogSummary> apart = all.stream().filter(LogSummary::isApart).toList();
-        if (apart.isEmpty()) return "";
-        LogSummary kept = Collections.max(apart, Comparator.comparing(LogSummary::last));
+        List<LogSummary> sources = all.stream().filter(LogSummary::isRecoverySource).toList();
+        if (sources.isEmpty()) return "";
+        LogSummary kept = Collections.max(sources, Comparator.comparing(LogSummary::last));
         List<String> others = new ArrayList<>();
         for (LogSummary each : all) {
             boolean blank = each.last().equals(EntryId.ZERO) && !each.from().isRecovering();
@@ -132,7 +132,7 @@ final class NotServingReasons {
         if (others.isEmpty()) return "";
         return ". Keep "
                 + kept.from().replica()
-                + (apart.size() > 1 ? ", chosen last" : "")
+                + (sources.size() > 1 ? ", chosen last" : "")
                 + ", and empty "
                 + String.join(" and ", others)
                 + ": stop the node, run rm -r DIR with its data directory, empty its database if"
@@ -163,11 +163,11 @@ final class NotServingReasons {
         List<String> all = new ArrayList<>();
         for (Response.ProbeAnswer a : s.election().probed().values()) {
             String of = a.founding().map(f -> " of " + f.group()).orElse("");
-            boolean apart = LogSummary.of(a).isApart();
-            String is = apart ? "the recovery source, up to " + a.last() : kind(a.from().kind());
+            boolean sources = LogSummary.of(a).isRecoverySource();
+            String is = sources ? "the recovery source, up to " + a.last() : kind(a.from().kind());
             all.add(a.from().replica() + " is " + is + of);
         }
-        String silent = silent(s.election(), s.everybody(), s.election().probed());
+        String silent = silent(s.election(), s.knownReplicas(), s.election().probed());
         return String.join(", ", all) + silent;
     }
 

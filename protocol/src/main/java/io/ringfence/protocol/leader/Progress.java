@@ -146,11 +146,11 @@ public record Progress(
     }
 
     /** The handshake was sent once more. */
-    Progress asked(long now) {
+    Progress handshakeSent(long now) {
         return ProgressBuilder.builder(this).sentAtMillis(now).askedAtMillis(now).build();
     }
 
-    Progress spoken(Index commit, long now) {
+    Progress heartbeatSent(Index commit, long now) {
         return ProgressBuilder.builder(this).sentAtMillis(now).told(commit).build();
     }
 
@@ -165,7 +165,7 @@ public record Progress(
     }
 
     /** Whether the replica has all entries up to {@code last}, and knows them as committed. */
-    boolean isLevelWith(Index last) {
+    boolean isCaughtUpTo(Index last) {
         return open && inFlight.isEmpty() && match.equals(last) && told.equals(last);
     }
 
@@ -185,7 +185,7 @@ public record Progress(
     }
 
     /** Records a response that does not acknowledge an append. */
-    Progress heard(Standing by, long now) {
+    Progress responded(Standing by, long now) {
         return ProgressBuilder.builder(this)
                 .standing(Optional.of(by))
                 .askedAtMillis(now)

@@ -14,14 +14,14 @@ import java.util.TreeMap;
  *
  * @param round the newest renewal round; {@link Round#ZERO} before the first
  * @param sent when the newest rounds were sent
- * @param over true once the leader has released the lease, which it then never renews
+ * @param released true once the leader has released the lease, which it then never renews
  * @param answered the number of reads served under the lease
  */
 record ReadLease(
         Round round,
         SortedMap<Round, Moment> sent,
         SortedMap<ReplicaId, Held> held,
-        boolean over,
+        boolean released,
         long answered) {
     /** A vote that is held for at least one lease duration, starting at {@code from}. */
     record Held(Standing by, Moment from) {}
@@ -34,7 +34,7 @@ record ReadLease(
                     false,
                     0);
 
-    boolean isAsked() {
+    boolean wasRequested() {
         return !round.equals(Round.ZERO);
     }
 
@@ -43,12 +43,12 @@ record ReadLease(
     }
 
     /** Starts a renewal round. Only responses to the last {@code kept} rounds count. */
-    ReadLease asking(Moment now, int kept) {
+    ReadLease renewing(Moment now, int kept) {
         SortedMap<Round, Moment> more = new TreeMap<>(sent);
         more.put(round.next(), now);
         if (more.size() > kept) more.remove(more.firstKey());
         return new ReadLease(
-                round.next(), Collections.unmodifiableSortedMap(more), held, over, answered);
+                round.next(), Collections.unmodifiableSortedMap(more), held, released, answered);
     }
 
     /** Records a held vote. A delayed response never shortens the lease. */
@@ -59,11 +59,12 @@ record ReadLease(
         if (same && before.from().compareTo(vote.from()) >= 0) return this;
         SortedMap<ReplicaId, Held> more = new TreeMap<>(held);
         more.put(by, vote);
-        return new ReadLease(round, sent, Collections.unmodifiableSortedMap(more), over, answered);
+        return new ReadLease(
+                round, sent, Collections.unmodifiableSortedMap(more), released, answered);
     }
 
     ReadLease answering() {
-        return new ReadLease(round, sent, held, over, answered + 1);
+        return new ReadLease(round, sent, held, released, answered + 1);
     }
 
     ReadLease ended() {

@@ -10,12 +10,12 @@ import java.util.List;
  * that arrived meanwhile.
  *
  * @param round the round that started last
- * @param asked the reads that wait for that round; null once it is confirmed
+ * @param confirming the reads that wait for that round; null once it is confirmed
  * @param at the commit index when that round started
  * @param waiting the reads that arrived after it started; null if none
  * @param lease allows reads without a round
  */
-public record Reads(Round round, Chain asked, Index at, Chain waiting, ReadLease lease) {
+public record Reads(Round round, Chain confirming, Index at, Chain waiting, ReadLease lease) {
     /** A list that grows at its head. */
     record Chain(long request, Chain earlier) {
         static List<Long> toList(Chain chain) {
@@ -28,11 +28,11 @@ public record Reads(Round round, Chain asked, Index at, Chain waiting, ReadLease
     static final Reads NONE = new Reads(Round.ZERO, null, Index.ZERO, null, ReadLease.NONE);
 
     boolean inFlight() {
-        return asked != null;
+        return confirming != null;
     }
 
     Reads plus(long request) {
-        return new Reads(round, asked, at, new Chain(request, waiting), lease);
+        return new Reads(round, confirming, at, new Chain(request, waiting), lease);
     }
 
     Reads started(Index commit) {
@@ -44,11 +44,11 @@ public record Reads(Round round, Chain asked, Index at, Chain waiting, ReadLease
     }
 
     Reads with(ReadLease lease) {
-        return new Reads(round, asked, at, waiting, lease);
+        return new Reads(round, confirming, at, waiting, lease);
     }
 
     public List<Long> all() {
-        List<Long> requests = Chain.toList(asked);
+        List<Long> requests = Chain.toList(confirming);
         requests.addAll(Chain.toList(waiting));
         return requests;
     }

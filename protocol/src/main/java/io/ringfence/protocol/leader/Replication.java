@@ -7,7 +7,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
@@ -46,7 +46,7 @@ public record Replication(
         History history,
         long stampedAtMillis,
         Membership membership,
-        Optional<StateAhead> ahead,
+        Optional<SpeculativeState> ahead,
         DeferredRequests deferred) {
     /** Keeps the replica's next index above the compacted part of the log. */
     Replication with(Progress one) {
@@ -62,11 +62,11 @@ public record Replication(
         return append(entry, ahead.map(state -> state.after(entry)), nowMillis);
     }
 
-    Replication append(StateAhead.Decided decided, long nowMillis) {
+    Replication append(SpeculativeState.Decided decided, long nowMillis) {
         return append(decided.entry(), Optional.of(decided.after()), nowMillis);
     }
 
-    private Replication append(Entry entry, Optional<StateAhead> after, long nowMillis) {
+    private Replication append(Entry entry, Optional<SpeculativeState> after, long nowMillis) {
         return ReplicationBuilder.builder(this)
                 .log(log.append(List.of(entry)))
                 .pendingBytes(pendingBytes + entry.sizeBytes())
@@ -76,8 +76,8 @@ public record Replication(
     }
 
     /** Builds the speculative state from the local state machine's state after entry {@code at}. */
-    Replication ahead(EntryId at, StateAhead state) {
-        StateAhead now = state;
+    Replication ahead(EntryId at, SpeculativeState state) {
+        SpeculativeState now = state;
         for (Entry entry : log.range(at.index().next(), log.lastId().index())) {
             now = now.after(entry);
         }
@@ -107,7 +107,7 @@ public record Replication(
 
     /** Compacts the entries up to {@code last}, all of which are in a snapshot. */
     Replication cutBefore(Index last) {
-        return with(log.cutBefore(last), history);
+        return with(log.compactUpTo(last), history);
     }
 
     Replication with(DeferredRequests deferred) {

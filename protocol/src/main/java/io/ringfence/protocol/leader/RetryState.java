@@ -37,11 +37,11 @@ public record RetryState(int failures, Optional<Retry> retry, long retries) {
     }
 
     /** Resets the failures, because the leader is serving or waits for another leader. */
-    RetryState over() {
+    RetryState reset() {
         return new RetryState(0, Optional.empty(), retries);
     }
 
-    RetryState well() {
+    RetryState recovered() {
         return new RetryState(failures, Optional.empty(), retries);
     }
 

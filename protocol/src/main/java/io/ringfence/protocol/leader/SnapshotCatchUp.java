@@ -15,29 +15,29 @@ import java.util.TreeSet;
  * @param sinceMillis when the replica was found to need a snapshot
  * @param triedAtMillis when the leader last found no snapshot to offer
  * @param offer the current offer; empty while there is nothing to offer
- * @param unfit the replicas that failed as a source
- * @param begun the snapshot that is partly transferred; another source of it is preferred
+ * @param failedSources the replicas that failed as a source
+ * @param partial the snapshot that is partly transferred; another source of it is preferred
  */
 public record SnapshotCatchUp(
         long sinceMillis,
         long triedAtMillis,
         Optional<Offer> offer,
-        SortedSet<ReplicaId> unfit,
-        Optional<SnapshotId> begun) {
+        SortedSet<ReplicaId> failedSources,
+        Optional<SnapshotId> partial) {
     /**
      * An offered snapshot.
      *
      * @param source the replica that has the chunks
      * @param stored how many chunks the receiver reported
-     * @param movedAtMillis when that number last grew
-     * @param saidAtMillis when the offer was last sent
+     * @param progressAtMillis when that number last grew
+     * @param sentAtMillis when the offer was last sent
      */
     public record Offer(
             Snapshot snapshot,
             ReplicaId source,
             int stored,
-            long movedAtMillis,
-            long saidAtMillis) {}
+            long progressAtMillis,
+            long sentAtMillis) {}
 
     static SnapshotCatchUp since(long now) {
         return new SnapshotCatchUp(now, now, Optional.empty(), new TreeSet<>(), Optional.empty());
@@ -45,39 +45,40 @@ public record SnapshotCatchUp(
 
     SnapshotCatchUp offered(Snapshot snapshot, ReplicaId source, long now) {
         Offer offered = new Offer(snapshot, source, 0, now, now);
-        return with(Optional.of(offered), unfit);
+        return with(Optional.of(offered), failedSources);
     }
 
-    SnapshotCatchUp said(long now) {
+    SnapshotCatchUp resent(long now) {
         Offer o = offer.orElseThrow();
-        Offer again = new Offer(o.snapshot(), o.source(), o.stored(), o.movedAtMillis(), now);
-        return with(Optional.of(again), unfit);
+        Offer again = new Offer(o.snapshot(), o.source(), o.stored(), o.progressAtMillis(), now);
+        return with(Optional.of(again), failedSources);
     }
 
-    SnapshotCatchUp moved(int stored, long now) {
+    SnapshotCatchUp progressed(int stored, long now) {
         Offer o = offer.orElseThrow();
         // A replica that has all chunks is checking them, which may take any time.
         boolean moved = stored > o.stored() || stored == o.snapshot().chunks();
-        long movedAt = moved ? now : o.movedAtMillis();
-        Offer more = new Offer(o.snapshot(), o.source(), stored, movedAt, o.saidAtMillis());
-        return with(Optional.of(more), unfit);
+        long movedAt = moved ? now : o.progressAtMillis();
+        Offer more = new Offer(o.snapshot(), o.source(), stored, movedAt, o.sentAtMillis());
+        return with(Optional.of(more), failedSources);
     }
 
     /** Withdraws the offer, and excludes its failed source. */
     SnapshotCatchUp without(ReplicaId source) {
-        SortedSet<ReplicaId> more = new TreeSet<>(unfit);
+        SortedSet<ReplicaId> more = new TreeSet<>(failedSources);
         more.add(source);
         return with(Optional.empty(), Collections.unmodifiableSortedSet(more));
     }
 
     /** Withdraws the offer, and allows all sources again at the next attempt. */
-    SnapshotCatchUp anew(long now) {
+    SnapshotCatchUp reset(long now) {
         return new SnapshotCatchUp(
                 sinceMillis, now, Optional.empty(), new TreeSet<>(), Optional.empty());
     }
 
-    private SnapshotCatchUp with(Optional<Offer> now, SortedSet<ReplicaId> unfit) {
+    private SnapshotCatchUp with(Optional<Offer> now, SortedSet<ReplicaId> sources) {
         Optional<SnapshotId> last = now.or(() -> offer).map(o -> o.snapshot().id());
-        return new SnapshotCatchUp(sinceMillis, triedAtMillis, now, unfit, last.or(() -> begun));
+        return new SnapshotCatchUp(
+                sinceMillis, triedAtMillis, now, sources, last.or(() -> partial));
     }
 }

@@ -20,7 +20,7 @@ public final class Successors {
         ReplicaId here = state.seat().localReplica();
         return state.replication().orElseThrow().progress().values().stream()
                 .filter(p -> among.contains(p.replica()) && !p.replica().equals(here))
-                .filter(p -> hindrance(state, p.replica()).isEmpty())
+                .filter(p -> obstacle(state, p.replica()).isEmpty())
                 .max(
                         Comparator.comparing(Progress::match)
                                 .thenComparing(Progress::replica, Comparator.reverseOrder()))
@@ -28,12 +28,12 @@ public final class Successors {
     }
 
     /** The human-readable reason why that replica's node cannot lead now; empty if it can. */
-    public static Optional<String> hindrance(LeaderState state, ReplicaId replica) {
+    public static Optional<String> obstacle(LeaderState state, ReplicaId replica) {
         if (!state.phase().replicates()) return Optional.of("the leader does not serve yet");
         LeaderStep step = new LeaderStep(state);
         Replication r = step.replication();
         Progress p = r.progress().get(replica);
-        if (p == null || !p.open() || !LeaderQuorum.isRecent(step, p)) {
+        if (p == null || !p.open() || !LeaderQuorum.isResponsive(step, p)) {
             return Optional.of(replica + ": it does not answer");
         }
         Standing standing = p.standing().orElseThrow();
@@ -46,11 +46,11 @@ public final class Successors {
         if (p.match().value() + LAG_MAX < r.commitIndex().value()) {
             return Optional.of(replica + ": it is behind");
         }
-        return LeaderVersions.hindrance(step, p);
+        return LeaderVersions.obstacle(step, p);
     }
 
     /** Whether that replica has every entry of the leader's log. */
-    public static boolean hasWholeLog(LeaderState state, ReplicaId replica) {
+    public static boolean isCaughtUp(LeaderState state, ReplicaId replica) {
         Optional<Replication> r = state.replication();
         return r.isPresent()
                 && r.get().progress().containsKey(replica)

@@ -30,10 +30,10 @@ public sealed interface Content {
     /**
      * Opens a session, whose id is the id of this entry.
      *
-     * @param takesRoom whether an idle session may be evicted at the session limit, see {@link
+     * @param evictsIdle whether an idle session may be evicted at the session limit, see {@link
      *     SessionLimits#silentMillis}. False in entries from releases without eviction
      */
-    record OpenSession(SessionLimits limits, boolean takesRoom) implements Content {
+    record OpenSession(SessionLimits limits, boolean evictsIdle) implements Content {
         public OpenSession(SessionLimits limits) {
             this(limits, false);
         }

@@ -26,7 +26,7 @@ public final class Entry {
     Segment.Packed packed;
 
     // Written by the leader's thread before it publishes the entry.
-    private Object read;
+    private Object decodedContent;
 
     private Entry(EntryId id, long stampMillis, Content content) {
         if (id.index().value() == 0 || stampMillis < 0) {
@@ -68,15 +68,15 @@ public final class Entry {
     }
 
     /** Attaches the leader's decoded content, so the local replica need not decode it again. */
-    public Entry readAs(Object value) {
-        read = value;
+    public Entry attachDecoded(Object value) {
+        decodedContent = value;
         return this;
     }
 
-    /** Returns and clears the value from {@link #readAs}; null on other nodes. */
-    public Object takeRead() {
-        Object value = read;
-        read = null;
+    /** Returns and clears the value from {@link #attachDecoded}; null on other nodes. */
+    public Object takeDecoded() {
+        Object value = decodedContent;
+        decodedContent = null;
         return value;
     }
 

@@ -176,11 +176,11 @@ public final class Log {
 
     /** Whether the log has that entry, and it is a snapshot marker. */
     public boolean isSnapshotMarker(EntryId id) {
-        return holds(id) && newestMark(id.index()).equals(id.index());
+        return holds(id) && newestMarker(id.index()).equals(id.index());
     }
 
     /** The newest snapshot marker up to {@code last}; zero without one. */
-    Index newestMark(Index last) {
+    Index newestMarker(Index last) {
         NotedEntry n = NotedEntry.upTo(noted, last);
         while (n != null && !(n.content() instanceof Content.SnapshotMarker)) n = n.earlier();
         return n == null ? Index.ZERO : n.at().index();
@@ -277,7 +277,7 @@ public final class Log {
         NotedEntry newest = noted;
         EntryId last = lastId;
         long stamp = stampMillis;
-        int counts = version;
+        int activeVersion = version;
         int activeFormat = format;
         for (Entry entry : more) {
             checkFollows(last, stamp, entry);
@@ -285,8 +285,8 @@ public final class Log {
                 newest = new NotedEntry(newest, entry.id(), entry.content());
             }
             if (entry.content() instanceof Content.VersionRaised raised) {
-                checkRises(counts, activeFormat, raised);
-                counts = raised.version();
+                checkRises(activeVersion, activeFormat, raised);
+                activeVersion = raised.version();
                 activeFormat = raised.format();
             }
             last = entry.id();
@@ -297,7 +297,7 @@ public final class Log {
                 entries.append(more, totalBytes(size)),
                 newest,
                 stamp,
-                counts,
+                activeVersion,
                 activeFormat);
     }
 
@@ -328,7 +328,7 @@ public final class Log {
     }
 
     /** Truncates the entries after {@code last}, which must be in the log or be its base. */
-    public Log cutAfter(Index last) {
+    public Log truncateAfter(Index last) {
         int kept = (int) last.minus(base.index());
         Invariants.check(kept >= 0 && kept <= size, "a cut lies in the log", last, this);
         if (kept == size) return this;
@@ -338,7 +338,7 @@ public final class Log {
     }
 
     /** Compacts the entries up to {@code last}, which must be in the log or be its base. */
-    public Log cutBefore(Index last) {
+    public Log compactUpTo(Index last) {
         int cut = (int) last.minus(base.index());
         Invariants.check(cut >= 0 && cut <= size, "a cut lies in the log", last, this);
         if (cut == 0) return this;

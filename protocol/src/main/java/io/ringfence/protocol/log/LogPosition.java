@@ -37,14 +37,14 @@ public record LogPosition(
     public LogPosition {
         readmissions = List.copyOf(readmissions);
         gaps = List.copyOf(gaps);
-        boolean said =
+        boolean hasMetadata =
                 stampMillis != 0
                         || totalBytes != 0
                         || !readmissions.isEmpty()
                         || members.isPresent()
                         || version != 0;
         boolean counted = totalBytes >= 0 && totalBytes < Long.MAX_VALUE && version >= 0;
-        if (stampMillis < 0 || !counted || (said && id.equals(EntryId.ZERO))) {
+        if (stampMillis < 0 || !counted || (hasMetadata && id.equals(EntryId.ZERO))) {
             throw new IllegalArgumentException("invalid log position: " + id);
         }
         if (format < 0 || (format > 0 && version == 0)) {

@@ -70,7 +70,9 @@ public final class MemberHistory {
             }
             if (n.content() instanceof Content.MembersChanged c) {
                 EntryId at = n.at();
-                return c.members().voter(replica).map(life -> new Readmission(replica, life, at));
+                return c.members()
+                        .voter(replica)
+                        .map(incarnation -> new Readmission(replica, incarnation, at));
             }
         }
         return Optional.empty();

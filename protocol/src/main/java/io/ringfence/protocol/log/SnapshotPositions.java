@@ -20,7 +20,7 @@ public final class SnapshotPositions {
     }
 
     static Index newestMarker(Log log, Index from, Index to) {
-        Index marked = log.newestMark(to);
+        Index marked = log.newestMarker(to);
         return marked.isAfter(from) ? marked : Index.ZERO;
     }
 
@@ -39,7 +39,7 @@ public final class SnapshotPositions {
     }
 
     /** The last index to compact, once there is a snapshot at {@code at}. */
-    public static Index cut(SnapshotSettings settings, Log log, Index at) {
+    public static Index compactionIndex(SnapshotSettings settings, Log log, Index at) {
         Index base = log.base().index();
         if (!at.isAfter(base)) return at;
         long totalMin = log.totalBytes(at) - settings.tailBytesMax();
@@ -49,13 +49,13 @@ public final class SnapshotPositions {
     }
 
     /**
-     * Like {@link #cut(SnapshotSettings, Log, Index)}, but keeps the entries since the snapshot
-     * {@code before} if they fit into {@code tail-size}, so that this snapshot stays usable. That
-     * size limits what a restart reads, and what Akka stores of a replica.
+     * Like {@link #compactionIndex(SnapshotSettings, Log, Index)}, but keeps the entries since the
+     * snapshot {@code before} if they fit into {@code tail-size}, so that this snapshot stays
+     * usable. That size limits what a restart reads, and what Akka stores of a replica.
      */
-    public static Index cut(
+    public static Index compactionIndex(
             SnapshotSettings settings, Log log, Index at, Optional<Snapshot> before) {
-        Index cut = cut(settings, log, at);
+        Index cut = compactionIndex(settings, log, at);
         if (before.isEmpty() || !log.holds(before.get().at())) return cut;
         Index from = before.get().index();
         boolean fits = log.totalBytes(at) - log.totalBytes(from) <= settings.tailBytesMax();

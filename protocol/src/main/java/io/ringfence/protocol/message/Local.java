@@ -47,9 +47,9 @@ public sealed interface Local extends Message {
     /**
      * To a leader: append the opening of a session with those limits.
      *
-     * @param takesRoom see {@link Content.OpenSession}. Set only if every replica supports it
+     * @param evictsIdle see {@link Content.OpenSession}. Set only if every replica supports it
      */
-    record OpenSession(long request, SessionLimits limits, boolean takesRoom) implements Local {
+    record OpenSession(long request, SessionLimits limits, boolean evictsIdle) implements Local {
         public OpenSession(long request, SessionLimits limits) {
             this(request, limits, false);
         }

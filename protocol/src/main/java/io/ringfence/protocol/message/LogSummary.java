@@ -50,7 +50,7 @@ public record LogSummary(
     }
 
     /** Whether this replica is the recovery source, and has not joined the new group yet. */
-    public boolean isApart() {
+    public boolean isRecoverySource() {
         return isOrigin() && founding.isEmpty();
     }
 
@@ -60,15 +60,15 @@ public record LogSummary(
      */
     public static Optional<EntryId> origin(Collection<LogSummary> all) {
         List<LogSummary> origins = new ArrayList<>();
-        boolean anew = false;
+        boolean recovered = false;
         for (LogSummary h : all) {
             if (h.from().isRecovering() || (!h.isBlank() && !h.isOrigin())) return Optional.empty();
             if (h.isBlank() && h.hasJoined()) return Optional.empty();
             if (!h.isBlank()) origins.add(h);
-            anew |= h.founding().isPresent() && h.founding().get().isAnew();
+            recovered |= h.founding().isPresent() && h.founding().get().isAnew();
         }
         // Replicas that were to receive the recovery source's log must not start without it.
-        if (origins.isEmpty()) return anew ? Optional.empty() : Optional.of(EntryId.ZERO);
+        if (origins.isEmpty()) return recovered ? Optional.empty() : Optional.of(EntryId.ZERO);
         LogSummary origin = origins.get(0);
         boolean one = origins.size() == 1 && origin.isIntact(all);
         return one ? Optional.of(origin.last()) : Optional.empty();

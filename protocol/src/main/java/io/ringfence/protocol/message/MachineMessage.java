@@ -3,13 +3,13 @@ package io.ringfence.protocol.message;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import java.util.Optional;
 
 /** A message from a replica's state machine to the rules on the same node. */
 public sealed interface MachineMessage extends Message {
     /** To a leader: the state of the local replica's machine, right after that entry. */
-    record StateTaken(EntryId at, StateAhead state) implements MachineMessage {}
+    record StateTaken(EntryId at, SpeculativeState state) implements MachineMessage {}
 
     /**
      * To a replica: its state machine has halted at that entry, because this release does not

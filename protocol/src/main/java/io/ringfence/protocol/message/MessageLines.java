@@ -17,9 +17,9 @@ public final class MessageLines {
 
     public static String message(Message message) {
         if (message instanceof Message.FromLeader m) return fromLeader(m);
-        if (message instanceof Response m) return answer(m);
+        if (message instanceof Response m) return response(m);
         if (message instanceof Message.Probe m) return "Probe nonce=" + m.nonce();
-        if (message instanceof SnapshotChunkMessage m) return piece(m);
+        if (message instanceof SnapshotChunkMessage m) return chunk(m);
         if (message instanceof Local.Start m) return "Start nonce=" + m.nonce();
         if (message instanceof Local.Tick m) return "Tick now=" + m.nowMillis();
         if (message instanceof Local.Promote) return "Promote";
@@ -99,7 +99,7 @@ public final class MessageLines {
         throw new AssertionError("no line for " + message);
     }
 
-    private static String piece(SnapshotChunkMessage m) {
+    private static String chunk(SnapshotChunkMessage m) {
         String of = " term=" + m.term() + " snapshot=" + m.snapshot() + " chunk=" + m.chunk();
         if (m instanceof SnapshotChunkMessage.FetchChunk) return "FetchChunk" + of;
         if (m instanceof SnapshotChunkMessage.ChunkFetched p) {
@@ -136,7 +136,7 @@ public final class MessageLines {
                     + m.stream()
                     + " group="
                     + Describe.founding(m.founding())
-                    + m.rebuilds().map(life -> " rebuilds=" + life).orElse("")
+                    + m.rebuilds().map(incarnation -> " rebuilds=" + incarnation).orElse("")
                     + m.joins().map(at -> " joins=" + at).orElse("");
         }
         if (message instanceof Message.Append m) {
@@ -184,7 +184,7 @@ public final class MessageLines {
         throw new AssertionError("no line for " + message);
     }
 
-    private static String answer(Response message) {
+    private static String response(Response message) {
         if (message instanceof Response.ProbeAnswer m) {
             String hears = m.hears().map(LeaderId::toString).orElse("none");
             return "ProbeAnswer term="
@@ -236,10 +236,10 @@ public final class MessageLines {
                     + ": "
                     + m.reason();
         }
-        return logAnswer(message);
+        return logResponse(message);
     }
 
-    private static String logAnswer(Response message) {
+    private static String logResponse(Response message) {
         if (message instanceof Response.FoundAccepted m) {
             return "FoundAccepted term=" + m.term() + " group=" + m.group();
         }
@@ -261,10 +261,10 @@ public final class MessageLines {
                     + m.hint()
                     + (cut ? " base=" + m.base().id() : "");
         }
-        return streamAnswer(message);
+        return streamResponse(message);
     }
 
-    private static String streamAnswer(Response message) {
+    private static String streamResponse(Response message) {
         if (message instanceof Response.StreamOpened m) {
             return "StreamOpened term="
                     + m.term()

@@ -15,7 +15,7 @@ import java.util.List;
 /** An instruction to the replica's actor, to be carried out after the events are persisted. */
 public sealed interface Action {
     /** Send the response to the leader that it names, on the node of {@link LeaderId#replica}. */
-    record Reply(Response answer) implements Action {}
+    record Reply(Response response) implements Action {}
 
     /** Replace the replica's volatile state. */
     record Keep(VolatileState volatileState) implements Action {}
@@ -58,10 +58,10 @@ public sealed interface Action {
     record FindChunks(Snapshot snapshot) implements Action {}
 
     /** Send to another replica; may be lost. */
-    record SendPiece(ReplicaId to, SnapshotChunkMessage message) implements Action {}
+    record SendChunkMessage(ReplicaId to, SnapshotChunkMessage message) implements Action {}
 
     /** Read the requested chunk, and send it or the reason for a failure to the requester. */
-    record SendChunk(SnapshotChunkMessage.FetchChunk asked) implements Action {}
+    record SendChunk(SnapshotChunkMessage.FetchChunk request) implements Action {}
 
     /** Write the chunk to the store, over an existing one, and report that. */
     record StoreChunk(SnapshotId snapshot, int chunk, Payload bytes) implements Action {}

@@ -35,12 +35,12 @@ final class ReplicaAppend {
         }
         Optional<String> malformed = malformed(m);
         if (malformed.isPresent()) {
-            return ReplicaRules.refuse(s, m.leader(), Boundary.APPLY, malformed.get());
+            return ReplicaRules.reject(s, m.leader(), Boundary.APPLY, malformed.get());
         }
         Append beyond = skipBase(s.log(), m);
         Index commit = s.commitIndex().max(volatileState.commitIndex());
-        if (rules.isSucceeded(s, commit)) {
-            return ReplicaRules.quarantine(volatileState, succeeded(s));
+        if (rules.isSuperseded(s, commit)) {
+            return ReplicaRules.quarantine(volatileState, supersededReason(s));
         }
         EntryId base = s.log().base();
         boolean atBase = beyond.previous().index().equals(base.index());
@@ -61,16 +61,17 @@ final class ReplicaAppend {
      *
      * @param ahead the state after all events that are being written or are queued
      */
-    Optional<Committed> meanwhile(ReplicaState ahead, VolatileState volatileState, Append m) {
+    Optional<Committed> committedEarly(ReplicaState ahead, VolatileState volatileState, Append m) {
         Log log = ahead.log();
         Index known = volatileState.commitIndex();
         boolean heard = rules.streamIsOpen(volatileState, m.leader(), m.term(), m.stream());
-        boolean whole = !volatileState.untold().restoring() && !log.base().index().isAfter(known);
-        if (!heard || !whole) return Optional.empty();
+        boolean restored =
+                !volatileState.untold().restoring() && !log.base().index().isAfter(known);
+        if (!heard || !restored) return Optional.empty();
         if (!rules.isLogOf(log, m.term())) return Optional.empty();
         Index commit = m.commitIndex().min(log.lastId().index());
-        boolean news = commit.isAfter(known) && !snapshots.takes(ahead, known, commit);
-        return news ? Optional.of(new Committed(log, commit)) : Optional.empty();
+        boolean advances = commit.isAfter(known) && !snapshots.mayBeDue(ahead, known, commit);
+        return advances ? Optional.of(new Committed(log, commit)) : Optional.empty();
     }
 
     /**
@@ -86,7 +87,7 @@ final class ReplicaAppend {
         return entries > AHEAD_ENTRIES_MAX;
     }
 
-    private static String succeeded(ReplicaState s) {
+    private static String supersededReason(ReplicaState s) {
         return "the log names another incarnation of "
                 + s.replica()
                 + " as the voter: this data directory is stale, because the replica has since been"
@@ -133,7 +134,7 @@ final class ReplicaAppend {
             ReplicaState s, VolatileState volatileState, Append m, EntryId previous, Index commit) {
         Index hint = hint(s.log(), previous, commit);
         return Decision.act(
-                new Action.Keep(volatileState.heard(Index.ZERO)),
+                new Action.Keep(volatileState.leaderContact(Index.ZERO)),
                 new Action.Reply(
                         new Response.Mismatch(
                                 s.standing(), s.term(), m.leader(), m.stream(), hint, m.round())));
@@ -158,13 +159,13 @@ final class ReplicaAppend {
         int held = s.log().countHeld(beyond.entries());
         List<Entry> fresh = beyond.entries().subList(held, beyond.entries().size());
         EntryId previous = held == 0 ? beyond.previous() : beyond.entries().get(held - 1).id();
-        boolean cuts = !fresh.isEmpty() && previous.index().isBefore(s.log().lastId().index());
+        boolean truncates = !fresh.isEmpty() && previous.index().isBefore(s.log().lastId().index());
         if (!fresh.isEmpty() && fresh.get(0).stampMillis() < s.log().stampAt(previous.index())) {
             String reason =
                     "the stamp of entry " + fresh.get(0).id() + " is older than what it follows";
-            return ReplicaRules.refuse(s, m.leader(), Boundary.APPLY, reason);
+            return ReplicaRules.reject(s, m.leader(), Boundary.APPLY, reason);
         }
-        if (cuts && previous.index().isBefore(commit)) {
+        if (truncates && previous.index().isBefore(commit)) {
             return ReplicaRules.contradicted(s, volatileState, fresh.get(0).id(), commit);
         }
         ReplicaState after = s;
@@ -193,12 +194,12 @@ final class ReplicaAppend {
             ReplicaState after, VolatileState earlier, Append m, Index before, Index commit) {
         VolatileState volatileState = ReplicaDiskCheck.next(after, earlier);
         List<Action> actions = new ArrayList<>();
-        VolatileState heard = volatileState.heard(commit);
-        actions.add(new Action.Keep(m.quiet() ? heard : heard.told()));
+        VolatileState heard = volatileState.leaderContact(commit);
+        actions.add(new Action.Keep(m.quiet() ? heard : heard.reported()));
         if (commit.isAfter(volatileState.commitIndex())) {
             actions.addAll(snapshots.advancing(after, volatileState, before, commit));
         }
-        actions.addAll(ReplicaDiskCheck.begun(after, earlier, volatileState));
+        actions.addAll(ReplicaDiskCheck.startIfDue(after, earlier, volatileState));
         if (m.quiet()) return actions;
         actions.add(
                 new Action.Reply(

@@ -23,11 +23,11 @@ final class ReplicaDiskCheck {
 
     /** While the check is pending, the replica reports to the leader that it is still restoring. */
     static boolean isAwaited(ReplicaState s, VolatileState volatileState) {
-        return !volatileState.isDiskChecked() && isToVote(s);
+        return !volatileState.isDiskChecked() && isAboutToVote(s);
     }
 
     /** A learner that is to be promoted, or a recovering replica that is to be readmitted. */
-    private static boolean isToVote(ReplicaState s) {
+    private static boolean isAboutToVote(ReplicaState s) {
         if (s.standing().isRecovering()) return s.recovery().started();
         return s.founding()
                 .flatMap(f -> s.log().memberHistory().namedMembers(f))
@@ -38,7 +38,7 @@ final class ReplicaDiskCheck {
 
     /** Called for each append, which may have changed whether a check is due. */
     static VolatileState next(ReplicaState s, VolatileState volatileState) {
-        if (!isToVote(s)) return volatileState.with(DiskCheck.DUE);
+        if (!isAboutToVote(s)) return volatileState.with(DiskCheck.DUE);
         boolean due = volatileState.untold().check() == DiskCheck.DUE;
         // An incoming snapshot is checked anyway before it is installed.
         if (!due || volatileState.transfer().isPresent()) return volatileState;
@@ -46,11 +46,11 @@ final class ReplicaDiskCheck {
                 s.snapshot().isPresent() ? DiskCheck.UNDER_WAY : DiskCheck.PASSED);
     }
 
-    static List<Action> begun(ReplicaState s, VolatileState before, VolatileState now) {
-        boolean begins =
+    static List<Action> startIfDue(ReplicaState s, VolatileState before, VolatileState now) {
+        boolean starts =
                 now.untold().check() == DiskCheck.UNDER_WAY
                         && before.untold().check() != DiskCheck.UNDER_WAY;
-        return begins ? List.of(new Action.CheckSnapshot(s.snapshot().orElseThrow())) : List.of();
+        return starts ? List.of(new Action.CheckSnapshot(s.snapshot().orElseThrow())) : List.of();
     }
 
     /** A damaged snapshot is handled as it would be at startup. */

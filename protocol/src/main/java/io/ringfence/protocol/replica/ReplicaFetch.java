@@ -17,7 +17,7 @@ final class ReplicaFetch {
     static Decision on(ReplicaState s, FetchLog m) {
         if (!isAsGranted(s, m)) {
             String reason = "the log here is no longer the one that was granted";
-            return ReplicaRules.refuse(s, m.leader(), Boundary.FETCH, reason);
+            return ReplicaRules.reject(s, m.leader(), Boundary.FETCH, reason);
         }
         Log log = s.log();
         if (!log.holds(m.after())) {

@@ -27,18 +27,18 @@ final class ReplicaHandshake {
         boolean sameTerm = volatileState.term().equals(m.term());
         if (sameTerm && volatileState.leader().isPresent()) {
             if (!volatileState.leader().get().equals(m.leader())) {
-                return second(s, volatileState, m);
+                return rejectSecondLeader(s, volatileState, m);
             }
             // A late copy of an older handshake must not close the stream that followed it.
             if (m.stream().compareTo(volatileState.stream()) < 0) return Decision.NOTHING;
         }
-        if (isOfAnother(s, m.founding())) {
-            return ReplicaRules.refuse(
+        if (belongsToAnotherGroup(s, m.founding())) {
+            return ReplicaRules.reject(
                     s, m.leader(), Boundary.HANDSHAKE, otherGroup(s, m.founding()));
         }
         if (s.recovery().keeps()) {
             String reason = s.recovery().quarantine().orElseThrow();
-            return ReplicaRules.refuse(s, m.leader(), Boundary.HANDSHAKE, reason);
+            return ReplicaRules.reject(s, m.leader(), Boundary.HANDSHAKE, reason);
         }
         List<Event> events = admission(s, m);
         boolean rebuilds = !events.isEmpty() && !(events.get(0) instanceof Event.Joined);
@@ -46,7 +46,7 @@ final class ReplicaHandshake {
             String kept =
                     "a recovering replica keeps its log until a quorum of others is known to be"
                             + " sound";
-            return ReplicaRules.refuse(s, m.leader(), Boundary.HANDSHAKE, kept);
+            return ReplicaRules.reject(s, m.leader(), Boundary.HANDSHAKE, kept);
         }
         ReplicaState after = ReplicaRules.fold(s, events);
         Index known =
@@ -72,7 +72,8 @@ final class ReplicaHandshake {
     }
 
     /** One vote per term and overlapping quorums should make a second leader impossible. */
-    private static Decision second(ReplicaState s, VolatileState volatileState, OpenStream m) {
+    private static Decision rejectSecondLeader(
+            ReplicaState s, VolatileState volatileState, OpenStream m) {
         String sentence =
                 "two leaders send messages in epoch "
                         + m.term()
@@ -80,7 +81,7 @@ final class ReplicaHandshake {
                         + volatileState.leader().get()
                         + " and "
                         + m.leader();
-        Decision refused = ReplicaRules.refuse(s, m.leader(), Boundary.HANDSHAKE, sentence);
+        Decision refused = ReplicaRules.reject(s, m.leader(), Boundary.HANDSHAKE, sentence);
         List<Action> actions = new ArrayList<>(refused.actions());
         actions.add(new Action.ReportCritical(sentence));
         return new Decision(List.of(), actions);
@@ -90,14 +91,14 @@ final class ReplicaHandshake {
      * A log with entries belongs to its group for ever, so only an empty replica can change groups.
      * The log of a recovery source is never dropped either.
      */
-    private static boolean isOfAnother(ReplicaState s, Founding theirs) {
-        if (s.isApart()) return true;
+    private static boolean belongsToAnotherGroup(ReplicaState s, Founding theirs) {
+        if (s.isRecoverySource()) return true;
         return s.standing().isVoter() && !s.log().isEmpty() && !s.founding().get().equals(theirs);
     }
 
     private static String otherGroup(ReplicaState s, Founding theirs) {
         String names = "two groups of one name: " + s.replica();
-        if (s.isApart()) {
+        if (s.isRecoverySource()) {
             return names + " is a recovery source, and the leader belongs to " + theirs.group();
         }
         return names

@@ -53,7 +53,7 @@ final class ReplicaInstall {
         Snapshot offered = m.snapshot();
         if (offered.at().epoch().isAfter(m.term())) {
             String reason = "snapshot " + offered.at() + " is newer than its term " + m.term();
-            return ReplicaRules.refuse(s, m.leader(), Boundary.SNAPSHOT, reason);
+            return ReplicaRules.reject(s, m.leader(), Boundary.SNAPSHOT, reason);
         }
         Index commit = commit(s, volatileState);
         boolean replaced =
@@ -64,12 +64,13 @@ final class ReplicaInstall {
         if (replaced && s.standing().isVoter() && !offered.index().isAfter(commit)) {
             return ReplicaRules.contradicted(s, volatileState, offered.at(), commit);
         }
-        VolatileState heard = volatileState.heard(Index.ZERO);
-        if (rules.covers(s, commit(s, volatileState), offered.at())) return held(s, heard, offered);
+        VolatileState heard = volatileState.leaderContact(Index.ZERO);
+        if (rules.covers(s, commit(s, volatileState), offered.at()))
+            { return acknowledgeCovered(s, heard, offered); }
         Optional<Transfer> running = volatileState.transfer();
         if (running.isPresent() && running.get().isOf(offered.id())) {
             Transfer same = running.get().from(m.source());
-            List<Action> actions = going(s, heard, same);
+            List<Action> actions = requestNextChunks(s, heard, same);
             actions.add(progress(s, heard, same));
             return new Decision(List.of(), actions);
         }
@@ -77,7 +78,7 @@ final class ReplicaInstall {
         if (running.isPresent() && offered.index().isBefore(running.get().snapshot().index())) {
             return Decision.act(new Action.Keep(heard));
         }
-        return begin(s, heard, Transfer.begin(offered, m.source(), heard.nowMillis()));
+        return startTransfer(s, heard, Transfer.start(offered, m.source(), heard.nowMillis()));
     }
 
     private static Index commit(ReplicaState s, VolatileState volatileState) {
@@ -85,10 +86,13 @@ final class ReplicaInstall {
     }
 
     /** The log already has the snapshot's entry, so the replica just acknowledges it. */
-    private Decision held(ReplicaState s, VolatileState volatileState, Snapshot offered) {
+    private Decision acknowledgeCovered(
+            ReplicaState s, VolatileState volatileState, Snapshot offered) {
         Index known = commit(s, volatileState);
         List<Action> actions = new ArrayList<>();
-        actions.add(new Action.Keep(volatileState.withoutTransfer().heard(offered.index()).told()));
+        actions.add(
+                new Action.Keep(
+                        volatileState.withoutTransfer().leaderContact(offered.index()).reported()));
         if (offered.index().isAfter(known)) {
             actions.addAll(snapshots.advancing(s, volatileState, known, offered.index()));
         }
@@ -108,7 +112,7 @@ final class ReplicaInstall {
                         ReplicaSnapshots.report(s, volatileState, true)));
     }
 
-    private Decision begin(ReplicaState s, VolatileState volatileState, Transfer fresh) {
+    private Decision startTransfer(ReplicaState s, VolatileState volatileState, Transfer fresh) {
         List<Action> actions = new ArrayList<>();
         VolatileState now = volatileState.with(fresh);
         actions.add(new Action.Keep(now));
@@ -137,31 +141,32 @@ final class ReplicaInstall {
     }
 
     /** Saves the progress, and requests the next chunks. */
-    private List<Action> going(ReplicaState s, VolatileState volatileState, Transfer t) {
+    private List<Action> requestNextChunks(
+            ReplicaState s, VolatileState volatileState, Transfer t) {
         List<Integer> wanted = t.wanted(settings.chunksInFlightMax());
         Transfer asked = t.asked(wanted, volatileState.nowMillis());
         List<Action> actions = new ArrayList<>();
         actions.add(new Action.Keep(volatileState.with(asked)));
-        actions.addAll(asks(s, volatileState, asked, wanted));
+        actions.addAll(fetchRequests(s, volatileState, asked, wanted));
         return actions;
     }
 
-    private static List<Action> asks(
+    private static List<Action> fetchRequests(
             ReplicaState s, VolatileState volatileState, Transfer t, List<Integer> chunks) {
         List<Action> actions = new ArrayList<>();
         LeaderId leader = volatileState.leader().orElseThrow();
         for (int chunk : chunks) {
-            SnapshotChunkMessage.FetchChunk ask =
+            SnapshotChunkMessage.FetchChunk request =
                     new SnapshotChunkMessage.FetchChunk(
                             s.replica(), volatileState.term(), leader, t.snapshot().id(), chunk);
-            actions.add(new Action.SendPiece(t.source(), ask));
+            actions.add(new Action.SendChunkMessage(t.source(), request));
         }
         return actions;
     }
 
-    /** Like {@link #going}, or starts the check when all chunks are stored. */
+    /** Like {@link #requestNextChunks}, or starts the check when all chunks are stored. */
     private Decision advanced(ReplicaState s, VolatileState volatileState, Transfer t) {
-        List<Action> actions = going(s, volatileState, t);
+        List<Action> actions = requestNextChunks(s, volatileState, t);
         if (t.stage() == Transfer.Stage.CHECKING) {
             actions.add(new Action.CheckSnapshot(t.snapshot()));
         }
@@ -182,10 +187,11 @@ final class ReplicaInstall {
 
     /** Ignores a chunk of an older term's offer, or of another snapshot. */
     Decision onFetched(ReplicaState s, VolatileState volatileState, ChunkFetched m) {
-        Transfer t = asked(s, volatileState, m);
+        Transfer t = awaitingTransfer(s, volatileState, m);
         if (t == null) return Decision.NOTHING;
         // This replica may have started or finished writing the same snapshot itself.
-        if (isCovered(s, volatileState, t)) return held(s, volatileState, t.snapshot());
+        if (isCovered(s, volatileState, t))
+            { return acknowledgeCovered(s, volatileState, t.snapshot()); }
         return Decision.act(
                 new Action.Keep(
                         volatileState.with(t.fetched(m.chunk(), volatileState.nowMillis()))),
@@ -194,15 +200,16 @@ final class ReplicaInstall {
 
     /** The replica retries this source until the leader names another. */
     Decision onRefused(ReplicaState s, VolatileState volatileState, ChunkRefused m) {
-        Transfer t = asked(s, volatileState, m);
+        Transfer t = awaitingTransfer(s, volatileState, m);
         if (t == null || !t.source().equals(m.from())) return Decision.NOTHING;
-        Transfer troubled = t.troubled(m.reason());
+        Transfer troubled = t.withTrouble(m.reason());
         return Decision.act(
                 new Action.Keep(volatileState.with(troubled)),
                 progress(s, volatileState, troubled));
     }
 
-    private Transfer asked(ReplicaState s, VolatileState volatileState, SnapshotChunkMessage m) {
+    private Transfer awaitingTransfer(
+            ReplicaState s, VolatileState volatileState, SnapshotChunkMessage m) {
         TermFence.Verdict verdict = rules.classify(s, Boundary.SNAPSHOT, m.term());
         if (verdict instanceof TermFence.Fenced || !volatileState.isOf(m.leader(), m.term())) {
             return null;
@@ -222,7 +229,8 @@ final class ReplicaInstall {
         Transfer t = running(volatileState, m.snapshot(), Transfer.Stage.CHECKING);
         if (t == null) return diskCheck.onChecked(s, volatileState, m);
         // The entries may have arrived meanwhile, so the stored snapshot may be this replica's own.
-        if (isCovered(s, volatileState, t)) return held(s, volatileState, t.snapshot());
+        if (isCovered(s, volatileState, t))
+            { return acknowledgeCovered(s, volatileState, t.snapshot()); }
         if (!rules.isSound(m)) {
             return restartTransfer(s, volatileState, t, m.flaw().orElse("it is not sound"));
         }
@@ -235,20 +243,20 @@ final class ReplicaInstall {
 
     private Decision restartTransfer(
             ReplicaState s, VolatileState volatileState, Transfer t, String flaw) {
-        Transfer fresh = begun(volatileState, t).troubled(flaw);
+        Transfer fresh = restarted(volatileState, t).withTrouble(flaw);
         List<Action> actions = new ArrayList<>();
         VolatileState without = volatileState.withoutTransfer();
         actions.add(
                 new Action.Report("the snapshot " + t.snapshot().id() + " is refused: " + flaw));
         actions.add(new Action.DropSnapshot(t.snapshot().id()));
-        Decision begun = begin(s, without, fresh);
+        Decision begun = startTransfer(s, without, fresh);
         actions.addAll(begun.actions());
         return new Decision(List.of(), actions);
     }
 
     /** Restarts the transfer, which will find the chunks that are already stored. */
-    private static Transfer begun(VolatileState volatileState, Transfer t) {
-        return Transfer.begin(t.snapshot(), t.source(), volatileState.nowMillis());
+    private static Transfer restarted(VolatileState volatileState, Transfer t) {
+        return Transfer.start(t.snapshot(), t.source(), volatileState.nowMillis());
     }
 
     private Decision install(ReplicaState s, VolatileState volatileState, Snapshot snapshot) {
@@ -264,8 +272,8 @@ final class ReplicaInstall {
         VolatileState now =
                 volatileState
                         .withoutTransfer()
-                        .heard(snapshot.index())
-                        .holding()
+                        .leaderContact(snapshot.index())
+                        .withNewSnapshot()
                         .with(VolatileState.DiskCheck.PASSED);
         actions.add(new Action.Keep(now));
         actions.add(new Action.Restore(snapshot));
@@ -281,15 +289,15 @@ final class ReplicaInstall {
         long limitMillis = STUCK_RETRANSMISSIONS * settings.retransmitMillis();
         if (t.isStuck(volatileState.nowMillis(), limitMillis)) {
             // The store works sequentially, so the scan sees the result of all earlier writes.
-            VolatileState anew = volatileState.with(begun(volatileState, t));
-            return List.of(new Action.Keep(anew), new Action.FindChunks(t.snapshot()));
+            VolatileState reset = volatileState.with(restarted(volatileState, t));
+            return List.of(new Action.Keep(reset), new Action.FindChunks(t.snapshot()));
         }
         List<Integer> overdue = t.overdue(volatileState.nowMillis(), settings.retransmitMillis());
         if (overdue.isEmpty()) return List.of();
         Transfer asked = t.asked(overdue, volatileState.nowMillis());
         List<Action> actions = new ArrayList<>();
         actions.add(new Action.Keep(volatileState.with(asked)));
-        actions.addAll(asks(s, volatileState, asked, overdue));
+        actions.addAll(fetchRequests(s, volatileState, asked, overdue));
         return actions;
     }
 }

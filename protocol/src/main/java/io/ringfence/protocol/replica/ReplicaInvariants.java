@@ -58,8 +58,8 @@ public final class ReplicaInvariants {
     /** Checks the transition that one event causes. */
     public static void checkStep(ReplicaState before, Event event, ReplicaState after) {
         // Use the event's term: the state's is raised to the log's epoch, which would hide a drop.
-        Term said = Event.termOf(event).orElse(after.term());
-        check(!said.isBefore(before.term()), "the term never falls", before.term(), said);
+        Term eventTerm = Event.termOf(event).orElse(after.term());
+        check(!eventTerm.isBefore(before.term()), "the term never falls", before.term(), eventTerm);
         boolean sameTerm = after.term().equals(before.term());
         check(
                 !sameTerm || before.vote().isEmpty() || keepsVote(before, after),
@@ -85,7 +85,7 @@ public final class ReplicaInvariants {
                 event instanceof Event.EntriesAppended || event instanceof Event.SnapshotInstalled;
         boolean begins =
                 event instanceof Event.SnapshotInstalled e
-                        && before.beginsAs().equals(Optional.of(e.snapshot().at()));
+                        && before.pendingFirstEntry().equals(Optional.of(e.snapshot().at()));
         check(
                 !grows || begins || after.founding().isPresent(),
                 "a log grows only in a group that was founded",

@@ -36,10 +36,10 @@ final class ReplicaLease {
                             + " ms need the same setting on every node; here it is "
                             + leaseMillis
                             + " ms";
-            return ReplicaRules.refuse(s, m.leader(), Boundary.LEASE, reason);
+            return ReplicaRules.reject(s, m.leader(), Boundary.LEASE, reason);
         }
         return Decision.act(
-                new Action.Keep(volatileState.promising(VoteHold.to(m.leader()))),
+                new Action.Keep(volatileState.withVoteHold(VoteHold.to(m.leader()))),
                 new Action.Reply(
                         new Response.VoteHeld(
                                 s.standing(), s.term(), m.leader(), m.stream(), m.round())));
@@ -49,10 +49,10 @@ final class ReplicaLease {
     private static Decision release(VolatileState volatileState, LeaderId leader) {
         boolean ours = volatileState.voteHold().to().equals(Optional.of(leader));
         if (!ours) return Decision.NOTHING;
-        return Decision.act(new Action.Keep(volatileState.promising(VoteHold.NONE)));
+        return Decision.act(new Action.Keep(volatileState.withVoteHold(VoteHold.NONE)));
     }
 
-    boolean isOffered() {
+    boolean isEnabled() {
         return leaseMillis > 0;
     }
 
@@ -62,20 +62,20 @@ final class ReplicaLease {
         VoteHold counted =
                 volatileState
                         .voteHold()
-                        .counted(volatileState.nowMillis(), Follower.Times.heldMillis(leaseMillis));
+                        .started(volatileState.nowMillis(), Follower.Times.heldMillis(leaseMillis));
         return counted == volatileState.voteHold()
                 ? volatileState
-                : volatileState.promising(counted);
+                : volatileState.withVoteHold(counted);
     }
 
     /**
      * The leader for which the vote is withheld from the candidate, or {@link LeaderId#SPENT} if a
      * restart lost its identity. A replica that has never seen a leader holds no vote.
      */
-    Optional<LeaderId> holder(ReplicaState s, VolatileState volatileState, LeaderId asker) {
+    Optional<LeaderId> holder(ReplicaState s, VolatileState volatileState, LeaderId candidate) {
         boolean possible = leaseMillis > 0 && !s.term().equals(Term.ZERO);
         if (!possible
-                || !rules.isHeld(volatileState.voteHold(), asker, volatileState.nowMillis())) {
+                || !rules.isHeld(volatileState.voteHold(), candidate, volatileState.nowMillis())) {
             return Optional.empty();
         }
         return Optional.of(volatileState.voteHold().to().orElse(LeaderId.SPENT));

@@ -31,12 +31,12 @@ public final class ReplicaLines {
                 + s.log().lastId()
                 + " commit="
                 + s.commitIndex().max(volatileState.commitIndex())
-                + s.snapshot().map(taken -> cut(s.log(), taken)).orElse("")
+                + s.snapshot().map(taken -> compaction(s.log(), taken)).orElse("")
                 + spare(s.snapshots())
                 + standing;
     }
 
-    private static String cut(Log log, Snapshot snapshot) {
+    private static String compaction(Log log, Snapshot snapshot) {
         return " base=" + log.base() + " snapshot=" + snapshot.at();
     }
 
@@ -93,7 +93,7 @@ public final class ReplicaLines {
 
     public static String action(Action action) {
         if (action instanceof Action.Reply a) {
-            return "send " + a.answer().leader() + ": " + MessageLines.message(a.answer());
+            return "send " + a.response().leader() + ": " + MessageLines.message(a.response());
         }
         if (action instanceof Action.Keep) return "keep";
         if (action instanceof Action.Apply a) return "apply up to " + a.commitIndex();
@@ -122,11 +122,11 @@ public final class ReplicaLines {
         }
         if (action instanceof Action.DropSnapshot a) return "drop chunks of " + a.snapshot();
         if (action instanceof Action.FindChunks a) return "find chunks of " + a.snapshot().id();
-        if (action instanceof Action.SendPiece a) {
+        if (action instanceof Action.SendChunkMessage a) {
             return "send " + a.to() + ": " + MessageLines.message(a.message());
         }
         if (action instanceof Action.SendChunk a) {
-            return "send chunk " + a.asked().chunk() + " to " + a.asked().from();
+            return "send chunk " + a.request().chunk() + " to " + a.request().from();
         }
         if (action instanceof Action.StoreChunk a) {
             return "store chunk " + a.chunk() + " of " + a.snapshot();

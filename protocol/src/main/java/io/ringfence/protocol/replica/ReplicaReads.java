@@ -42,13 +42,13 @@ public final class ReplicaReads {
      */
     public static Verdict judge(ReplicaState s, EntryId applied, Wanted wanted) {
         if (!s.standing().isVoter()) {
-            return notHere("the replica " + s.replica() + " has no state to read from now");
+            return notServing("the replica " + s.replica() + " has no state to read from now");
         }
         Index index = wanted.index();
         for (Gap gap : s.log().origin().gaps()) {
             if (!gap.has(index)) continue;
             String why = "it was recovered from entry " + gap.after();
-            return ofAnotherHistory(index.toString(), why);
+            return fromAnotherHistory(index.toString(), why);
         }
         if (index.isAfter(applied.index())) {
             if (wanted.committed().isEmpty()) return WAIT;
@@ -56,15 +56,15 @@ public final class ReplicaReads {
             if (!index.isAfter(committed)) {
                 return isOfThisHistory(s, wanted) ? new Verdict.Run(index) : WAIT;
             }
-            return ofAnotherHistory(index.toString(), "only " + committed + " are committed");
+            return fromAnotherHistory(index.toString(), "only " + committed + " are committed");
         }
         if (applied.equals(EntryId.ZERO)) {
-            return notHere("the replica " + s.replica() + " applied nothing yet");
+            return notServing("the replica " + s.replica() + " applied nothing yet");
         }
         Optional<EntryId> here = contradiction(s.log(), wanted);
         if (here.isPresent()) {
             String entry = wanted.epoch() + "/" + index;
-            return ofAnotherHistory(entry, "the one here is " + here.get());
+            return fromAnotherHistory(entry, "the one here is " + here.get());
         }
         return new Verdict.Run(applied.index());
     }
@@ -75,7 +75,7 @@ public final class ReplicaReads {
      * where an earlier epoch ended.
      */
     private static boolean isOfThisHistory(ReplicaState s, Wanted wanted) {
-        return FoundingAnew.lacking(s).isEmpty()
+        return GroupRecovery.missingOrigin(s).isEmpty()
                 && (wanted.epoch().equals(Term.ZERO) || wanted.epoch().equals(s.term()));
     }
 
@@ -89,11 +89,11 @@ public final class ReplicaReads {
         return log.idAt(wanted.index()).filter(id -> !id.epoch().equals(wanted.epoch()));
     }
 
-    private static Verdict notHere(String reason) {
+    private static Verdict notServing(String reason) {
         return new Verdict.Refuse(new Rejection.NotServing(reason));
     }
 
-    private static Verdict ofAnotherHistory(String entry, String why) {
+    private static Verdict fromAnotherHistory(String entry, String why) {
         String sentence = "entry " + entry + " is from another history than this group's: " + why;
         return new Verdict.Refuse(new Rejection.BadRequest(sentence));
     }

@@ -28,12 +28,13 @@ final class ReplicaRestore {
     Decision onRecovered(ReplicaState s, VolatileState volatileState) {
         if (s.snapshot().isPresent()) {
             List<Action> actions = new ArrayList<>();
-            actions.add(new Action.Keep(reading(s, volatileState)));
+            actions.add(new Action.Keep(markRestoring(s, volatileState)));
             actions.addAll(restoring(s, volatileState, s.commitIndex()));
             return new Decision(List.of(), actions);
         }
-        if (s.beginsAs().isPresent()) {
-            return new Decision(List.of(), FoundingAnew.writing(s, s.beginsAs().get()));
+        if (s.pendingFirstEntry().isPresent()) {
+            return new Decision(
+                    List.of(), GroupRecovery.writeInitialState(s, s.pendingFirstEntry().get()));
         }
         boolean idle = s.commitIndex().equals(Index.ZERO);
         return new Decision(
@@ -41,7 +42,7 @@ final class ReplicaRestore {
     }
 
     /** Only a voter reports to the leader that it is restoring its state. */
-    private static VolatileState reading(ReplicaState s, VolatileState volatileState) {
+    private static VolatileState markRestoring(ReplicaState s, VolatileState volatileState) {
         return s.standing().isVoter() ? volatileState.restoring() : volatileState;
     }
 
@@ -51,12 +52,12 @@ final class ReplicaRestore {
         List<Action> actions = new ArrayList<>();
         actions.add(snapshots.drop(s, volatileState, newest.index()));
         actions.add(new Action.Restore(newest));
-        if (s.beginsAs().isPresent()) {
-            actions.addAll(FoundingAnew.writing(s, s.beginsAs().get()));
+        if (s.pendingFirstEntry().isPresent()) {
+            actions.addAll(GroupRecovery.writeInitialState(s, s.pendingFirstEntry().get()));
             return actions;
         }
         if (s.standing().isVoter()) actions.add(new Action.TakeFingerprint(newest.at()));
-        if (ReplicaSnapshots.waits(s, reading(s, volatileState))) return actions;
+        if (ReplicaSnapshots.isApplySuspended(s, markRestoring(s, volatileState))) return actions;
         if (commit.isAfter(newest.index())) {
             actions.addAll(snapshots.applying(s, newest.index(), commit));
         }
@@ -67,12 +68,12 @@ final class ReplicaRestore {
      * The refused snapshot is removed before it is taken again, because existing chunks with its id
      * would be kept. It is retaken at the same entry, so that the digests can be compared.
      */
-    private List<Action> remaking(ReplicaState s, Index commit) {
+    private List<Action> retakeSnapshot(ReplicaState s, Index commit) {
         Index from = s.snapshot().orElseThrow().index();
         Snapshot refused = s.snapshots().refused().orElseThrow();
         List<Action> actions = new ArrayList<>();
         actions.add(new Action.DropSnapshot(refused.id()));
-        actions.addAll(snapshots.remaking(s, from, refused.index()));
+        actions.addAll(snapshots.retaking(s, from, refused.index()));
         if (commit.isAfter(refused.index())) {
             actions.addAll(snapshots.applying(s, refused.index(), commit));
         }
@@ -95,8 +96,9 @@ final class ReplicaRestore {
     private Decision fallBack(ReplicaState s, VolatileState volatileState, SnapshotLost m) {
         List<Event> events = List.of(new Event.SnapshotRefused(m.snapshot(), m.reason()));
         ReplicaState after = ReplicaRules.fold(s, events);
-        VolatileState unlent = volatileState.returned(loan -> loan.snapshot().equals(m.snapshot()));
-        VolatileState now = reading(after, unlent.holding());
+        VolatileState unpinned =
+                volatileState.unpinning(loan -> loan.snapshot().equals(m.snapshot()));
+        VolatileState now = markRestoring(after, unpinned.withNewSnapshot());
         SnapshotId before = after.snapshot().orElseThrow().id();
         List<Action> actions = new ArrayList<>();
         actions.add(new Action.Keep(now));
@@ -119,7 +121,7 @@ final class ReplicaRestore {
     }
 
     /** Whether this is the only voter, so that no other replica can lead and rebuild it. */
-    private static boolean isAlone(ReplicaState s) {
+    private static boolean isSoleVoter(ReplicaState s) {
         Set<ReplicaId> alone = Collections.singleton(s.replica());
         return s.founding()
                 .filter(f -> s.log().memberHistory().members(f).quorum().all().equals(alone))
@@ -133,7 +135,7 @@ final class ReplicaRestore {
                 + " is lost: "
                 + m.reason()
                 + kept.refused().map(r -> "; the one after, " + r.id() + ", was too").orElse("")
-                + (isAlone(s)
+                + (isSoleVoter(s)
                         ? "; no other replica can rebuild this one: restore its database from a"
                                 + " backup"
                         : "");
@@ -146,9 +148,9 @@ final class ReplicaRestore {
         Optional<String> difference = snapshots.difference(s, m.fingerprint());
         if (difference.isPresent()) return ReplicaRules.quarantine(volatileState, difference.get());
         List<Action> actions = new ArrayList<>();
-        actions.add(new Action.Keep(volatileState.applied(m.fingerprint())));
-        if (ReplicaSnapshots.waits(s, volatileState)) {
-            actions.addAll(remaking(s, commit(s, volatileState)));
+        actions.add(new Action.Keep(volatileState.withFingerprint(m.fingerprint())));
+        if (ReplicaSnapshots.isApplySuspended(s, volatileState)) {
+            actions.addAll(retakeSnapshot(s, commit(s, volatileState)));
         }
         return new Decision(List.of(), actions);
     }

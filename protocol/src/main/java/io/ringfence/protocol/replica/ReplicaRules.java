@@ -101,10 +101,10 @@ public final class ReplicaRules {
     }
 
     /** Whether no timeout is pending, so that the time matters only when a message arrives. */
-    public boolean isCalm(VolatileState volatileState) {
+    public boolean isIdle(VolatileState volatileState) {
         return volatileState.transfer().isEmpty()
                 && volatileState.snapshotPins().isEmpty()
-                && !lease.isOffered();
+                && !lease.isEnabled();
     }
 
     /** Decides on one message: the events to write, and the actions after that. */
@@ -149,7 +149,7 @@ public final class ReplicaRules {
      * @param volatileState from when that write began
      * @param waiting the appends, in order
      */
-    public Optional<Committed> meanwhile(
+    public Optional<Committed> committedEarly(
             ReplicaState written, VolatileState volatileState, List<Append> waiting) {
         if (waiting.isEmpty()) return Optional.empty();
         Append newest = waiting.get(waiting.size() - 1);
@@ -159,7 +159,7 @@ public final class ReplicaRules {
         if (behind && !ReplicaAppend.isBacklog(waiting)) {
             ahead = fold(written, on(written, volatileState, List.copyOf(waiting)).events());
         }
-        return append.meanwhile(ahead, volatileState, newest);
+        return append.committedEarly(ahead, volatileState, newest);
     }
 
     private Decision decide(ReplicaState state, VolatileState volatileState, Message message) {
@@ -194,8 +194,8 @@ public final class ReplicaRules {
 
     private Decision onLocal(ReplicaState s, VolatileState volatileState, Local message) {
         if (message instanceof Local.Recovered) return restore.onRecovered(s, volatileState);
-        if (message instanceof Local.FoundAnew m) return FoundingAnew.on(s, m);
-        if (message instanceof Local.RestoreBackup m) return FoundingAnew.on(s, m);
+        if (message instanceof Local.FoundAnew m) return GroupRecovery.on(s, m);
+        if (message instanceof Local.RestoreBackup m) return GroupRecovery.on(s, m);
         if (message instanceof Local.FingerprintTaken m) {
             return restore.onFingerprint(s, volatileState, m);
         }
@@ -261,9 +261,9 @@ public final class ReplicaRules {
 
     /** A pre-vote never writes and never changes a term. */
     private Decision onProbe(ReplicaState s, VolatileState volatileState, Probe m) {
-        Optional<String> misfit = misfit(s, m.roster(), m.changes());
-        Optional<String> hindrance = misfit.or(() -> FoundingAnew.unready(s));
-        if (hindrance.isPresent()) return refuse(s, m.asker(), Boundary.VOTE, hindrance.get());
+        Optional<String> incompatible = incompatibility(s, m.roster(), m.changes());
+        Optional<String> obstacle = incompatible.or(() -> GroupRecovery.whyNotReady(s));
+        if (obstacle.isPresent()) return reject(s, m.asker(), Boundary.VOTE, obstacle.get());
         return reply(
                 new Response.ProbeAnswer(
                         s.standing(),
@@ -271,7 +271,8 @@ public final class ReplicaRules {
                         m.asker(),
                         m.nonce(),
                         s.log().lastId(),
-                        hears(s, volatileState).or(() -> lease.holder(s, volatileState, m.asker())),
+                        liveLeader(s, volatileState)
+                                .or(() -> lease.holder(s, volatileState, m.asker())),
                         s.founding(),
                         members(s, volatileState)));
     }
@@ -288,11 +289,11 @@ public final class ReplicaRules {
                         .filter(l -> l.replica().equals(m.localReplica()))
                         .isPresent();
         if (!ours) return Decision.NOTHING;
-        return Decision.act(new Action.Keep(volatileState.unheardFor(electionTimeoutMillis)));
+        return Decision.act(new Action.Keep(volatileState.backdated(electionTimeoutMillis)));
     }
 
     /** The leader of the current term, if a message from it arrived within the election timeout. */
-    public Optional<LeaderId> hears(ReplicaState s, VolatileState volatileState) {
+    public Optional<LeaderId> liveLeader(ReplicaState s, VolatileState volatileState) {
         boolean recent =
                 volatileState.nowMillis() - volatileState.heardAtMillis() < electionTimeoutMillis;
         return recent && volatileState.term().equals(s.term())
@@ -309,18 +310,18 @@ public final class ReplicaRules {
         // Not even the term changes, so the leader with the lease is not disturbed.
         if (holder.isPresent()) {
             String held = "the vote is held until the lease of another leader is over";
-            return refuse(s, m.leader(), Boundary.VOTE, held);
+            return reject(s, m.leader(), Boundary.VOTE, held);
         }
         List<Event> advance = newer ? List.of(new Event.TermAdvanced(m.term())) : List.<Event>of();
         ReplicaState advanced = fold(s, advance);
-        Optional<String> misfit = misfit(s, m.roster(), m.changes());
-        Optional<String> hindrance = misfit.or(() -> FoundingAnew.unready(s));
-        if (hindrance.isPresent()) {
-            return refuse(advanced, m.leader(), Boundary.VOTE, hindrance.get()).after(advance);
+        Optional<String> incompatible = incompatibility(s, m.roster(), m.changes());
+        Optional<String> obstacle = incompatible.or(() -> GroupRecovery.whyNotReady(s));
+        if (obstacle.isPresent()) {
+            return reject(advanced, m.leader(), Boundary.VOTE, obstacle.get()).after(advance);
         }
         if (!rules.mayGrant(s)) {
             String recovering = "a recovering replica grants nothing until it is readmitted";
-            return refuse(advanced, m.leader(), Boundary.VOTE, recovering).after(advance);
+            return reject(advanced, m.leader(), Boundary.VOTE, recovering).after(advance);
         }
         if (!newer && !rules.voteIsFree(s, m.leader())) {
             LeaderId taken = s.vote().orElseThrow();
@@ -359,7 +360,8 @@ public final class ReplicaRules {
      *
      * @param changes whether the candidate supports membership changes
      */
-    private Optional<String> misfit(ReplicaState s, Roster asked, boolean changes) {
+    private Optional<String> incompatibility(
+            ReplicaState s, Roster candidateRoster, boolean changes) {
         boolean changed =
                 s.founding()
                         .filter(f -> s.log().memberHistory().namedMembers(f).isPresent())
@@ -369,16 +371,18 @@ public final class ReplicaRules {
                     "the members of this group have changed, and the candidate runs a release that"
                             + " does not support membership changes: upgrade it");
         }
-        boolean founds = s.founding().isEmpty() && !roster.isJoining() && !asked.isJoining();
-        boolean sameName = asked.group().equals(roster.group());
-        if (asked.equals(roster) || (changes && sameName && !founds)) return Optional.empty();
+        boolean founds =
+                s.founding().isEmpty() && !roster.isJoining() && !candidateRoster.isJoining();
+        boolean sameName = candidateRoster.group().equals(roster.group());
+        if (candidateRoster.equals(roster) || (changes && sameName && !founds))
+            { return Optional.empty(); }
         return Optional.of(
                 "the configured groups differ: "
                         + s.replica()
                         + " has "
                         + roster
                         + ", the candidate "
-                        + asked);
+                        + candidateRoster);
     }
 
     /** A bootstrap is provisional while the log is empty; a newer one supersedes it. */
@@ -387,7 +391,7 @@ public final class ReplicaRules {
             String reason =
                     "a bootstrap is accepted only in the term of its vote, by the incarnation it"
                             + " names, on an empty log or its origin";
-            return refuse(s, m.leader(), Boundary.FOUNDING, reason);
+            return reject(s, m.leader(), Boundary.FOUNDING, reason);
         }
         boolean known = s.founding().equals(Optional.of(m.founding()));
         List<Event> events =
@@ -450,7 +454,7 @@ public final class ReplicaRules {
         return new Decision(
                 List.of(event),
                 List.of(
-                        new Action.Keep(volatileState.forgotten()),
+                        new Action.Keep(volatileState.withoutLeader()),
                         new Action.ReportCritical(reason)));
     }
 
@@ -460,11 +464,11 @@ public final class ReplicaRules {
         return folded;
     }
 
-    static Decision reply(Response answer) {
-        return Decision.act(new Action.Reply(answer));
+    static Decision reply(Response response) {
+        return Decision.act(new Action.Reply(response));
     }
 
-    static Decision refuse(ReplicaState s, LeaderId leader, Boundary boundary, String reason) {
+    static Decision reject(ReplicaState s, LeaderId leader, Boundary boundary, String reason) {
         return reply(new Response.Refused(s.standing(), s.term(), leader, boundary, reason));
     }
 }

@@ -27,7 +27,7 @@ final class ReplicaSnapshots {
     private static final int FINGERPRINTS_MAX = 8;
 
     /** A snapshot stays pinned for this many retransmission intervals after the last request. */
-    private static final int LENT_RETRANSMISSIONS = 10;
+    private static final int PIN_RETRANSMISSIONS = 10;
 
     private final SafetyRules rules;
     private final SnapshotSettings settings;
@@ -47,7 +47,7 @@ final class ReplicaSnapshots {
 
     /** Like {@link #applying}, after the commit index moved. The snapshot may be skipped. */
     List<Action> advancing(ReplicaState s, VolatileState volatileState, Index from, Index to) {
-        if (waits(s, volatileState)) return List.of();
+        if (isApplySuspended(s, volatileState)) return List.of();
         Index snapshot = rules.newestPosition(settings, s.log(), from, to);
         if (snapshot.isAfter(from) && maySkip(s, volatileState.skipping())) {
             long stateBytes = s.snapshot().map(Snapshot::bytes).orElse(0L);
@@ -68,12 +68,12 @@ final class ReplicaSnapshots {
      * Whether applying is suspended while the previous snapshot is restored. The refused snapshot
      * stays until the previous one proves intact.
      */
-    static boolean waits(ReplicaState s, VolatileState volatileState) {
+    static boolean isApplySuspended(ReplicaState s, VolatileState volatileState) {
         return volatileState.untold().restoring() && s.snapshots().refused().isPresent();
     }
 
     /** Like {@link #applying}, and retakes the refused snapshot at {@code to}. */
-    List<Action> remaking(ReplicaState s, Index from, Index to) {
+    List<Action> retaking(ReplicaState s, Index from, Index to) {
         return applying(s, from, to, to);
     }
 
@@ -97,7 +97,7 @@ final class ReplicaSnapshots {
     }
 
     /** Whether a snapshot position lies in {@code (from, to]}, even one that will be skipped. */
-    boolean takes(ReplicaState s, Index from, Index to) {
+    boolean mayBeDue(ReplicaState s, Index from, Index to) {
         return rules.newestPosition(settings, s.log(), from, to).value() > 0;
     }
 
@@ -116,8 +116,8 @@ final class ReplicaSnapshots {
     /** Records a written snapshot with an event, which may also compact the log. */
     Decision onWritten(ReplicaState s, VolatileState volatileState, SnapshotWritten m) {
         Snapshot taken = m.snapshot();
-        if (s.beginsAs().equals(Optional.of(taken.at()))) {
-            Decision begun = FoundingAnew.written(taken);
+        if (s.pendingFirstEntry().equals(Optional.of(taken.at()))) {
+            Decision begun = GroupRecovery.onInitialStateWritten(taken);
             ReplicaState after = ReplicaRules.fold(s, begun.events());
             List<Action> actions = new ArrayList<>(begun.actions());
             actions.add(drop(after, volatileState, taken.index()));
@@ -133,17 +133,18 @@ final class ReplicaSnapshots {
         if (difference.isPresent()) {
             Decision damaged = ReplicaRules.quarantine(volatileState, difference.get());
             List<Action> actions = new ArrayList<>(damaged.actions());
-            actions.add(drop(s, volatileState.forgotten(), taken.index()));
+            actions.add(drop(s, volatileState.withoutLeader(), taken.index()));
             return new Decision(damaged.events(), actions);
         }
-        Index cut = SnapshotPositions.cut(settings, s.log(), taken.index(), s.snapshot());
+        Index cut =
+                SnapshotPositions.compactionIndex(settings, s.log(), taken.index(), s.snapshot());
         EntryId base = s.log().idAt(cut).orElseThrow();
         List<Event> events = List.of(new Event.SnapshotTaken(taken, base));
         ReplicaState after = ReplicaRules.fold(s, events);
         return new Decision(
                 events,
                 List.of(
-                        new Action.Keep(volatileState.holding()),
+                        new Action.Keep(volatileState.withNewSnapshot()),
                         drop(after, volatileState, taken.index())));
     }
 
@@ -168,16 +169,16 @@ final class ReplicaSnapshots {
     Action drop(ReplicaState s, VolatileState volatileState, Index upTo) {
         List<SnapshotId> except = new ArrayList<>(rules.named(s.snapshots()));
         volatileState.transfer().ifPresent(t -> except.add(t.snapshot().id()));
-        List<SnapshotId> lent =
+        List<SnapshotId> pinned =
                 volatileState.snapshotPins().map(SnapshotPins::snapshots).orElse(List.of());
-        for (SnapshotId each : lent) if (!except.contains(each)) except.add(each);
+        for (SnapshotId each : pinned) if (!except.contains(each)) except.add(each);
         return new Action.DropChunks(upTo, except);
     }
 
     /** Releases expired pins, and removes the snapshots that only they kept. */
     List<Action> onTick(ReplicaState s, VolatileState volatileState) {
-        long since = volatileState.nowMillis() - LENT_RETRANSMISSIONS * settings.retransmitMillis();
-        VolatileState returned = volatileState.returned(loan -> loan.atMillis() <= since);
+        long since = volatileState.nowMillis() - PIN_RETRANSMISSIONS * settings.retransmitMillis();
+        VolatileState returned = volatileState.unpinning(pin -> pin.atMillis() <= since);
         if (returned.snapshotPins().equals(volatileState.snapshotPins())) {
             return List.of(new Action.Keep(volatileState));
         }
@@ -198,12 +199,12 @@ final class ReplicaSnapshots {
                                 .isPresent();
         if (held && s.standing().isVoter()) {
             return Decision.act(
-                    new Action.Keep(volatileState.lending(m.from(), m.snapshot())),
+                    new Action.Keep(volatileState.pinning(m.from(), m.snapshot())),
                     new Action.SendChunk(m));
         }
         String reason = s.replica() + " does not hold the snapshot " + m.snapshot();
         return Decision.act(
-                new Action.SendPiece(
+                new Action.SendChunkMessage(
                         m.from(),
                         new SnapshotChunkMessage.ChunkRefused(
                                 s.replica(),
@@ -215,17 +216,17 @@ final class ReplicaSnapshots {
     }
 
     /** A recovering replica reports only whether it can be readmitted. */
-    static Report report(ReplicaState s, VolatileState volatileState, boolean beat) {
+    static Report report(ReplicaState s, VolatileState volatileState, boolean heartbeat) {
         boolean unread = ReplicaDiskCheck.isAwaited(s, volatileState);
         if (!s.standing().isVoter()) {
             return unread ? new Report(List.of(), Optional.empty(), true) : Report.NONE;
         }
-        VolatileState.Untold untold = volatileState.untold();
-        boolean telling = beat || untold.snapshot();
+        VolatileState.PendingReport pending = volatileState.untold();
+        boolean withSnapshot = heartbeat || pending.snapshot();
         return new Report(
-                untold.fingerprints(),
-                telling ? s.snapshot() : Optional.empty(),
-                untold.restoring() || untold.halted().isPresent() || unread,
-                untold.halted());
+                pending.fingerprints(),
+                withSnapshot ? s.snapshot() : Optional.empty(),
+                pending.restoring() || pending.halted().isPresent() || unread,
+                pending.halted());
     }
 }

@@ -152,13 +152,13 @@ public record ReplicaState(
     }
 
     /** Whether this is a recovery source: it has a log, but is in no group. */
-    public boolean isApart() {
+    public boolean isRecoverySource() {
         return standing().kind() == Standing.Kind.UNFOUNDED && !log.isEmpty();
     }
 
     /** The entry id at which a recovery source starts the next group, until its log ends there. */
-    public Optional<EntryId> beginsAs() {
-        return isApart() && log.lastId().compareTo(since) < 0
+    public Optional<EntryId> pendingFirstEntry() {
+        return isRecoverySource() && log.lastId().compareTo(since) < 0
                 ? Optional.of(since)
                 : Optional.empty();
     }
@@ -192,7 +192,7 @@ public record ReplicaState(
             return withTerm(e.term(), Optional.of(e.leader()));
         }
         if (event instanceof Event.GroupFounded e) {
-            boolean origin = log.lastId().equals(e.founding().origin()) && holding().isOrigin();
+            boolean origin = log.lastId().equals(e.founding().origin()) && logSummary().isOrigin();
             Invariants.check(
                     log.isEmpty() || origin,
                     "a group is founded on an empty log or its origin",
@@ -268,7 +268,7 @@ public record ReplicaState(
 
     private ReplicaState append(Event.EntriesAppended e) {
         Invariants.check(log.holds(e.previous()), "an append follows an entry", e.previous(), log);
-        Log longer = log.cutAfter(e.previous().index()).append(e.entries());
+        Log longer = log.truncateAfter(e.previous().index()).append(e.entries());
         return withLog(longer, e.commitIndex());
     }
 
@@ -286,14 +286,14 @@ public record ReplicaState(
                 "a log is cut at or below its snapshot",
                 e.base(),
                 s.at());
-        Log cut = log.cutBefore(e.base().index());
+        Log cut = log.compactUpTo(e.base().index());
         return withLog(cut, commitIndex.max(s.index()), snapshots.followedBy(s, cut));
     }
 
     /** Keeps the entries after the snapshot only if the log has the snapshot's entry. */
     private ReplicaState installed(Snapshot s) {
         boolean held = log.holds(s.at());
-        Log rest = held ? log.cutBefore(s.index()) : Log.after(s.position());
+        Log rest = held ? log.compactUpTo(s.index()) : Log.after(s.position());
         Invariants.check(
                 s.position().agreesWith(rest.origin()),
                 "a snapshot says what the log says",
@@ -330,7 +330,7 @@ public record ReplicaState(
     }
 
     /** The summary of its log, for candidates. */
-    LogSummary holding() {
+    LogSummary logSummary() {
         return new LogSummary(standing(), log.lastId(), founding);
     }
 

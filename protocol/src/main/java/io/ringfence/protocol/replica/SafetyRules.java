@@ -156,7 +156,7 @@ public class SafetyRules {
     }
 
     private static boolean isOrigin(ReplicaState s, EntryId origin) {
-        return s.log().lastId().equals(origin) && s.holding().isOrigin();
+        return s.log().lastId().equals(origin) && s.logSummary().isOrigin();
     }
 
     /** A recovering replica is rebuilt by its own readmission, and only once that is committed. */
@@ -196,7 +196,7 @@ public class SafetyRules {
      * Whether a committed entry names another incarnation of this replica, so its disk was
      * replaced. Entries from before the replica joined do not count.
      */
-    boolean isSucceeded(ReplicaState s, Index commit) {
+    boolean isSuperseded(ReplicaState s, Index commit) {
         Incarnation now = s.standing().incarnation();
         return s.standing().isVoter()
                 && s.log()
@@ -270,7 +270,7 @@ public class SafetyRules {
      * A membership change starts only after the previous one is finished and committed. Otherwise
      * the quorums of successive leaders might not overlap.
      */
-    public boolean mayBegin(Members members, Index named, Index commit) {
+    public boolean mayStartChange(Members members, Index named, Index commit) {
         return !members.areChanging() && !named.isAfter(commit);
     }
 
@@ -278,7 +278,7 @@ public class SafetyRules {
      * Joint consensus ends only after both majorities have the joint entry. The new voters alone
      * commit the final entry.
      */
-    public boolean mayFinish(Members members, Index named, Index commit) {
+    public boolean mayFinishChange(Members members, Index named, Index commit) {
         return members.areChanging() && !named.isAfter(commit);
     }
 
@@ -316,12 +316,12 @@ public class SafetyRules {
     }
 
     /** A vote stays held until the leader's read lease has certainly expired. */
-    boolean isHeld(VoteHold voteHold, LeaderId asker, long nowMillis) {
-        return voteHold.forbids(asker, nowMillis);
+    boolean isHeld(VoteHold voteHold, LeaderId candidate, long nowMillis) {
+        return voteHold.forbids(candidate, nowMillis);
     }
 
     /** A lease starts when its round is sent, not when the response arrives. */
-    public Moment leaseBegins(Moment sent, Moment answered) {
+    public Moment leaseStart(Moment sent, Moment answered) {
         return sent;
     }
 
@@ -348,17 +348,18 @@ public class SafetyRules {
     public List<ReplicaId> diverged(SortedMap<ReplicaId, Fingerprint> here, Quorum quorum) {
         List<ReplicaId> diverged = new ArrayList<>();
         here.forEach(
-                (replica, said) -> {
-                    if (isOutvoted(said, here, quorum)) diverged.add(replica);
+                (replica, reported) -> {
+                    if (isOutvoted(reported, here, quorum)) diverged.add(replica);
                 });
         return diverged;
     }
 
     private static boolean isOutvoted(
-            Fingerprint said, SortedMap<ReplicaId, Fingerprint> here, Quorum quorum) {
+            Fingerprint reported, SortedMap<ReplicaId, Fingerprint> here, Quorum quorum) {
         for (Fingerprint other : here.values()) {
-            if (!said.contradicts(other)) continue;
-            boolean byState = said.at().equals(other.at()) && said.chain().equals(other.chain());
+            if (!reported.contradicts(other)) continue;
+            boolean byState =
+                    reported.at().equals(other.at()) && reported.chain().equals(other.chain());
             Set<ReplicaId> agreeing = new TreeSet<>();
             here.forEach(
                     (replica, f) -> {

@@ -13,27 +13,27 @@ import java.util.function.Predicate;
 /**
  * Snapshots that other replicas are reading from this one, and that are kept even when obsolete.
  *
- * @param loans by reader, at least one
+ * @param pins by reader, at least one
  */
-record SnapshotPins(SortedMap<ReplicaId, Loan> loans) {
+record SnapshotPins(SortedMap<ReplicaId, Pin> pins) {
     /** A pinned snapshot, and when one of its chunks was last requested. */
-    record Loan(SnapshotId snapshot, long atMillis) {}
+    record Pin(SnapshotId snapshot, long atMillis) {}
 
     SnapshotPins {
-        loans = Collections.unmodifiableSortedMap(new TreeMap<>(loans));
+        pins = Collections.unmodifiableSortedMap(new TreeMap<>(pins));
     }
 
     /** Pins a snapshot for {@code reader}, and releases that reader's previous pin. */
-    static SnapshotPins with(Optional<SnapshotPins> before, ReplicaId reader, Loan loan) {
-        SortedMap<ReplicaId, Loan> more = new TreeMap<>();
-        before.ifPresent(b -> more.putAll(b.loans));
-        more.put(reader, loan);
+    static SnapshotPins with(Optional<SnapshotPins> before, ReplicaId reader, Pin pin) {
+        SortedMap<ReplicaId, Pin> more = new TreeMap<>();
+        before.ifPresent(b -> more.putAll(b.pins));
+        more.put(reader, pin);
         return new SnapshotPins(more);
     }
 
     /** Empty when none is left. */
-    Optional<SnapshotPins> without(Predicate<Loan> over) {
-        SortedMap<ReplicaId, Loan> fewer = new TreeMap<>(loans);
+    Optional<SnapshotPins> without(Predicate<Pin> over) {
+        SortedMap<ReplicaId, Pin> fewer = new TreeMap<>(pins);
         fewer.values().removeIf(over);
         return fewer.isEmpty() ? Optional.empty() : Optional.of(new SnapshotPins(fewer));
     }
@@ -41,8 +41,8 @@ record SnapshotPins(SortedMap<ReplicaId, Loan> loans) {
     /** Without duplicates. */
     List<SnapshotId> snapshots() {
         List<SnapshotId> all = new ArrayList<>();
-        for (Loan loan : loans.values()) {
-            if (!all.contains(loan.snapshot())) all.add(loan.snapshot());
+        for (Pin pin : pins.values()) {
+            if (!all.contains(pin.snapshot())) all.add(pin.snapshot());
         }
         return all;
     }

@@ -48,7 +48,7 @@ record Transfer(
         CHECKING
     }
 
-    static Transfer begin(Snapshot snapshot, ReplicaId source, long now) {
+    static Transfer start(Snapshot snapshot, ReplicaId source, long now) {
         return new Transfer(
                 snapshot,
                 source,
@@ -81,17 +81,17 @@ record Transfer(
                 .build();
     }
 
-    Transfer troubled(String why) {
+    Transfer withTrouble(String why) {
         return TransferBuilder.builder(this).trouble(Optional.of(why)).build();
     }
 
     /** Records how many chunks, from the first on, are already stored. */
-    Transfer found(int pieces) {
+    Transfer found(int chunks) {
         return new Transfer(
                 snapshot,
                 source,
-                pieces >= snapshot.chunks() ? Stage.CHECKING : Stage.FETCHING,
-                Math.min(pieces, snapshot.chunks()),
+                chunks >= snapshot.chunks() ? Stage.CHECKING : Stage.FETCHING,
+                Math.min(chunks, snapshot.chunks()),
                 ahead,
                 asked,
                 storing,
@@ -145,10 +145,10 @@ record Transfer(
         fewer.remove(chunk);
         SortedSet<Integer> more = new TreeSet<>(ahead);
         more.add(chunk);
-        int whole = stored;
-        while (more.remove(whole)) whole++;
-        Stage next = whole == snapshot.chunks() ? Stage.CHECKING : stage;
-        return with(next, whole, more, asked, fewer, now);
+        int contiguous = stored;
+        while (more.remove(contiguous)) contiguous++;
+        Stage next = contiguous == snapshot.chunks() ? Stage.CHECKING : stage;
+        return with(next, contiguous, more, asked, fewer, now);
     }
 
     private Transfer with(

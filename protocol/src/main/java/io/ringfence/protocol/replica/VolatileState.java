@@ -38,7 +38,7 @@ public record VolatileState(
         long heardAtMillis,
         long nowMillis,
         Optional<Transfer> transfer,
-        Untold untold,
+        PendingReport untold,
         Optional<SnapshotPins> snapshotPins,
         VoteHold voteHold,
         SnapshotSkipping skipping) {
@@ -46,7 +46,7 @@ public record VolatileState(
     public static final VolatileState NONE =
             new VolatileState(Optional.empty(), Term.ZERO, StreamId.NONE, Index.ZERO, 0, 0);
 
-    private static final int UNTOLD_MAX = 8;
+    private static final int FINGERPRINTS_MAX = 8;
 
     /** The progress of verifying the newest snapshot on disk, since the stream was opened. */
     enum DiskCheck {
@@ -60,26 +60,26 @@ public record VolatileState(
      *
      * @param halted why the state machine stopped applying entries
      */
-    record Untold(
+    record PendingReport(
             List<Fingerprint> fingerprints,
             boolean snapshot,
             boolean restoring,
             Optional<String> halted,
             DiskCheck check) {
-        static final Untold NONE =
-                new Untold(List.of(), true, false, Optional.empty(), DiskCheck.DUE);
+        static final PendingReport NONE =
+                new PendingReport(List.of(), true, false, Optional.empty(), DiskCheck.DUE);
 
         /** The restoring flag stays, so every response carries it until the restore is done. */
-        Untold told() {
+        PendingReport reported() {
             return now(List.of(), false, restoring);
         }
 
-        Untold now(List<Fingerprint> fingerprints, boolean snapshot, boolean restoring) {
-            return new Untold(fingerprints, snapshot, restoring, halted, check);
+        PendingReport now(List<Fingerprint> fingerprints, boolean snapshot, boolean restoring) {
+            return new PendingReport(fingerprints, snapshot, restoring, halted, check);
         }
 
-        Untold with(DiskCheck now) {
-            return new Untold(fingerprints, snapshot, restoring, halted, now);
+        PendingReport with(DiskCheck now) {
+            return new PendingReport(fingerprints, snapshot, restoring, halted, now);
         }
     }
 
@@ -98,7 +98,7 @@ public record VolatileState(
                 heardAtMillis,
                 nowMillis,
                 Optional.empty(),
-                Untold.NONE,
+                PendingReport.NONE,
                 Optional.empty(),
                 VoteHold.FORGOTTEN,
                 SnapshotSkipping.NONE);
@@ -126,7 +126,7 @@ public record VolatileState(
                 .build();
     }
 
-    public VolatileState heard(Index commit) {
+    public VolatileState leaderContact(Index commit) {
         return VolatileStateBuilder.builder(this)
                 .commitIndex(commitIndex.max(commit))
                 .heardAtMillis(nowMillis)
@@ -134,13 +134,13 @@ public record VolatileState(
     }
 
     /** Backdates the leader's last message by at least that long. The stream stays open. */
-    VolatileState unheardFor(long millis) {
+    VolatileState backdated(long millis) {
         long heard = Math.min(heardAtMillis, nowMillis - millis);
         return VolatileStateBuilder.builder(this).heardAtMillis(heard).build();
     }
 
     /** A quarantine closes the stream, and invalidates the commit index. */
-    VolatileState forgotten() {
+    VolatileState withoutLeader() {
         return with(untold.now(List.of(), true, false).with(DiskCheck.DUE))
                 .leader(Optional.empty())
                 .stream(StreamId.NONE)
@@ -150,7 +150,7 @@ public record VolatileState(
                 .build();
     }
 
-    VolatileState promising(VoteHold now) {
+    VolatileState withVoteHold(VoteHold now) {
         return VolatileStateBuilder.builder(this).voteHold(now).build();
     }
 
@@ -168,13 +168,13 @@ public record VolatileState(
     }
 
     /** Queues a fingerprint for the leader, and drops the oldest if the queue is full. */
-    VolatileState applied(Fingerprint fingerprint) {
+    VolatileState withFingerprint(Fingerprint fingerprint) {
         List<Fingerprint> more = new ArrayList<>(untold.fingerprints());
-        if (more.size() == UNTOLD_MAX) more.remove(0);
+        if (more.size() == FINGERPRINTS_MAX) more.remove(0);
         more.add(fingerprint);
         // A fingerprint also ends a halt: a snapshot took the state machine past that entry.
-        Untold now =
-                new Untold(
+        PendingReport now =
+                new PendingReport(
                         List.copyOf(more),
                         untold.snapshot(),
                         false,
@@ -184,12 +184,12 @@ public record VolatileState(
     }
 
     /** Marks that the newest snapshot changed, and has to be reported. */
-    VolatileState holding() {
+    VolatileState withNewSnapshot() {
         return with(untold.now(untold.fingerprints(), true, false)).build();
     }
 
-    VolatileState told() {
-        return with(untold.told()).build();
+    VolatileState reported() {
+        return with(untold.reported()).build();
     }
 
     /** Marks the state as being restored. The next fingerprint clears the mark. */
@@ -207,8 +207,8 @@ public record VolatileState(
     }
 
     VolatileState halted(String reason) {
-        Untold now =
-                new Untold(
+        PendingReport now =
+                new PendingReport(
                         untold.fingerprints(),
                         untold.snapshot(),
                         untold.restoring(),
@@ -222,21 +222,21 @@ public record VolatileState(
         return untold.halted();
     }
 
-    VolatileState lending(ReplicaId reader, SnapshotId snapshot) {
-        SnapshotPins.Loan loan = new SnapshotPins.Loan(snapshot, nowMillis);
+    VolatileState pinning(ReplicaId reader, SnapshotId snapshot) {
+        SnapshotPins.Pin pin = new SnapshotPins.Pin(snapshot, nowMillis);
         return VolatileStateBuilder.builder(this)
-                .snapshotPins(Optional.of(SnapshotPins.with(snapshotPins, reader, loan)))
+                .snapshotPins(Optional.of(SnapshotPins.with(snapshotPins, reader, pin)))
                 .build();
     }
 
     /** Releases the pins that match. */
-    VolatileState returned(Predicate<SnapshotPins.Loan> over) {
+    VolatileState unpinning(Predicate<SnapshotPins.Pin> over) {
         return VolatileStateBuilder.builder(this)
                 .snapshotPins(snapshotPins.flatMap(l -> l.without(over)))
                 .build();
     }
 
-    private VolatileStateBuilder with(Untold now) {
+    private VolatileStateBuilder with(PendingReport now) {
         return VolatileStateBuilder.builder(this).untold(now);
     }
 

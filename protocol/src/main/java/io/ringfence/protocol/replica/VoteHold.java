@@ -23,7 +23,7 @@ record VoteHold(Optional<LeaderId> to, long untilMillis) {
         return new VoteHold(Optional.of(leader), FROM_NEXT_TICK);
     }
 
-    VoteHold counted(long nowMillis, long lengthMillis) {
+    VoteHold started(long nowMillis, long lengthMillis) {
         return untilMillis == FROM_NEXT_TICK ? new VoteHold(to, nowMillis + lengthMillis) : this;
     }
 
@@ -31,8 +31,8 @@ record VoteHold(Optional<LeaderId> to, long untilMillis) {
      * Whether the hold forbids a vote for the candidate. One from the lease holder's node is
      * exempt: a node runs one leader at a time, and a new one does not use its predecessor's lease.
      */
-    boolean forbids(LeaderId asker, long nowMillis) {
-        boolean same = to.isPresent() && to.get().replica().equals(asker.replica());
+    boolean forbids(LeaderId candidate, long nowMillis) {
+        boolean same = to.isPresent() && to.get().replica().equals(candidate.replica());
         return nowMillis < untilMillis && !same;
     }
 }

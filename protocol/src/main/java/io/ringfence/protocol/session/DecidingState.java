@@ -10,7 +10,7 @@ import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  */
 public record DecidingState<S>(
         Decider<S> machine, S state, Sessions sessions, int format, PendingEffects effects)
-        implements StateAhead {
+        implements SpeculativeState {
     /** Without timers, and with empty outboxes. */
     public DecidingState(Decider<S> machine, S state, Sessions sessions, int format) {
         this(machine, state, sessions, format, PendingEffects.NONE);
@@ -72,7 +72,7 @@ public record DecidingState<S>(
      * The result of a command.
      *
      * @param after the state after all its events
-     * @param decoded the events, for {@link Entry#readAs}
+     * @param decoded the events, for {@link Entry#attachDecoded}
      */
     public record Decision<S>(
             List<Payload> events,
@@ -149,7 +149,7 @@ public record DecidingState<S>(
             Content.Decided content,
             Decision<S> decision,
             Sessions after) {
-        Entry entry = Entry.of(id, stampMillis, content).readAs(decision.decoded());
+        Entry entry = Entry.of(id, stampMillis, content).attachDecoded(decision.decoded());
         PendingEffects pending =
                 effects.after(id, stampMillis, content.events(), content.effects());
         return new Decided(
@@ -232,11 +232,11 @@ public record DecidingState<S>(
     }
 
     @Override
-    public StateAhead after(Entry entry) {
+    public SpeculativeState after(Entry entry) {
         if (entry.content() instanceof Content.OpenSession c) {
             return with(
                     state,
-                    sessions.open(entry.id(), entry.stampMillis(), c.limits(), c.takesRoom())
+                    sessions.open(entry.id(), entry.stampMillis(), c.limits(), c.evictsIdle())
                             .after());
         }
         if (entry.content() instanceof Content.CloseSession c) {

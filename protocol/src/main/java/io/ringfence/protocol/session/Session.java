@@ -43,7 +43,7 @@ public record Session(
     }
 
     /** Renews the session, and forgets the results that the command acknowledges. */
-    Session heard(InSession command, long stampMillis) {
+    Session renewed(InSession command, long stampMillis) {
         long below = Math.max(acknowledgedBelow, command.acknowledgedBelow());
         int forgotten = below == acknowledgedBelow ? 0 : firstFrom(below);
         List<Answer> kept = answers;
@@ -52,7 +52,7 @@ public record Session(
     }
 
     /** The earlier outcome of the command with that number. */
-    Optional<Remembered> answerTo(long sequence) {
+    Optional<Remembered> resultOf(long sequence) {
         if (sequence < acknowledgedBelow) {
             return Optional.of(
                     new Remembered.Lost(
@@ -68,7 +68,7 @@ public record Session(
     }
 
     /** Why the session cannot store another result; empty if it can. */
-    Optional<String> fullness() {
+    Optional<String> whyFull() {
         boolean full = answers.size() >= limits.repliesMax() || bytes() >= limits.replyBytesMax();
         if (!full) return Optional.empty();
         return Optional.of(

@@ -76,21 +76,21 @@ public final class Sessions {
     /**
      * Opens a session, and removes the expired ones.
      *
-     * @param takesRoom whether, at the session limit, the longest idle session is evicted if it has
-     *     been idle for {@link SessionLimits#silentMillis}
+     * @param evictsIdle whether, at the session limit, the longest idle session is evicted if it
+     *     has been idle for {@link SessionLimits#silentMillis}
      */
-    public Verdict open(EntryId id, long stampMillis, SessionLimits limits, boolean takesRoom) {
+    public Verdict open(EntryId id, long stampMillis, SessionLimits limits, boolean evictsIdle) {
         List<Session> alive = new ArrayList<>(all.size() + 1);
         for (Session each : all) if (!each.isExpired(stampMillis)) alive.add(each);
-        long most = takesRoom ? limits.silentMillis() : Long.MAX_VALUE;
-        if (alive.size() >= limits.sessionsMax()) dropSilent(alive, stampMillis - most);
+        long most = evictsIdle ? limits.silentMillis() : Long.MAX_VALUE;
+        if (alive.size() >= limits.sessionsMax()) evictIdle(alive, stampMillis - most);
         if (alive.size() >= limits.sessionsMax()) {
             String why =
                     alive.size()
                             + " sessions are open, and no more may be: let all threads and actors"
                             + " of a process share one, and close it at the end";
-            long expires = roomAfter(alive, stampMillis);
-            long silent = takesRoom ? silentAfter(alive, stampMillis, most) : expires;
+            long expires = millisUntilExpiry(alive, stampMillis);
+            long silent = evictsIdle ? millisUntilEviction(alive, stampMillis, most) : expires;
             Rejection full = new Rejection.SessionsFull(why, Math.min(expires, silent));
             return new Verdict.Refuse(new Sessions(alive), full);
         }
@@ -99,12 +99,13 @@ public final class Sessions {
     }
 
     /** Evicts the longest idle session, unless it had a command after {@code latestMillis}. */
-    private static void dropSilent(List<Session> alive, long latestMillis) {
+    private static void evictIdle(List<Session> alive, long latestMillis) {
         Session silent = Collections.min(alive, Comparator.comparingLong(Session::aliveAtMillis));
         if (silent.aliveAtMillis() <= latestMillis) alive.remove(silent);
     }
 
-    private static long silentAfter(List<Session> alive, long stampMillis, long silentMillis) {
+    private static long millisUntilEviction(
+            List<Session> alive, long stampMillis, long silentMillis) {
         long soonest = Long.MAX_VALUE;
         for (Session each : alive) {
             soonest = Math.min(soonest, each.aliveAtMillis() + silentMillis - stampMillis);
@@ -119,7 +120,7 @@ public final class Sessions {
     }
 
     /** How long until the first session expires, if it stays idle. */
-    private static long roomAfter(List<Session> alive, long stampMillis) {
+    private static long millisUntilExpiry(List<Session> alive, long stampMillis) {
         long soonest = Long.MAX_VALUE;
         for (Session each : alive) soonest = Math.min(soonest, each.leftMillis(stampMillis));
         return Math.max(RETRY_MILLIS, soonest);
@@ -133,11 +134,11 @@ public final class Sessions {
             Rejection expired = new Rejection.SessionExpired(command.session());
             return new Verdict.Refuse(at < 0 ? this : without(at), expired);
         }
-        Session session = all.get(at).heard(command, stampMillis);
+        Session session = all.get(at).renewed(command, stampMillis);
         Sessions after = with(at, session);
-        Optional<Remembered> known = session.answerTo(command.sequence());
+        Optional<Remembered> known = session.resultOf(command.sequence());
         if (known.isPresent()) return new Verdict.Repeat(after, known.get());
-        Optional<String> full = session.fullness();
+        Optional<String> full = session.whyFull();
         if (full.isPresent()) {
             Rejection refusal = new Rejection.SessionsFull(full.get(), RETRY_MILLIS);
             return new Verdict.Refuse(after, refusal);
@@ -151,7 +152,7 @@ public final class Sessions {
         Invariants.check(at >= 0, "a command is executed in a session that lives", command);
         Session session = all.get(at);
         Invariants.check(
-                session.answerTo(command.sequence()).isEmpty(),
+                session.resultOf(command.sequence()).isEmpty(),
                 "a command of a session is executed once",
                 command);
         return with(at, session.with(command.sequence(), what));

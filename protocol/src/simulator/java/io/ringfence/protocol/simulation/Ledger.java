@@ -40,13 +40,13 @@ import java.util.function.Consumer;
  */
 final class Ledger {
     /** One incarnation of a replica's disk. */
-    private record Life(ReplicaId replica, String nonce) {}
+    private record Disk(ReplicaId replica, String nonce) {}
 
-    private record Ballot(Life life, Term term) {}
+    private record Ballot(Disk disk, Term term) {}
 
     private record Placed(EntryId previous, Entry entry) {}
 
-    private final Map<Life, Term> fences = new HashMap<>();
+    private final Map<Disk, Term> fences = new HashMap<>();
     private final Map<Ballot, LeaderId> ballots = new HashMap<>();
     private final Map<Term, LeaderId> epochs = new TreeMap<>();
     private final Map<EntryId, Placed> placed = new HashMap<>();
@@ -58,9 +58,9 @@ final class Ledger {
 
     private final Map<Long, Long> floors = new HashMap<>();
     private final Map<Long, String> outcomes = new HashMap<>();
-    private final Map<EntryId, Log> apart = new HashMap<>();
+    private final Map<EntryId, Log> recoverySources = new HashMap<>();
     private EntryId origin = EntryId.ZERO;
-    private long anew;
+    private long recoveries;
     private long observed;
     private long requests;
     private long done;
@@ -80,21 +80,21 @@ final class Ledger {
         }
     }
 
-    private static Life life(ReplicaState s) {
-        return new Life(s.replica(), s.standing().incarnation().nonce());
+    private static Disk diskOf(ReplicaState s) {
+        return new Disk(s.replica(), s.standing().incarnation().nonce());
     }
 
     /** Called after a replica has written an event. */
     void onEvent(ReplicaState before, Event event, ReplicaState after) {
-        Life life = life(after);
-        Term fence = fences.getOrDefault(life, Term.ZERO);
+        Disk disk = diskOf(after);
+        Term fence = fences.getOrDefault(disk, Term.ZERO);
         check(
                 !after.term().isBefore(fence),
                 "term never falls",
                 after.replica() + " was at " + fence + " and is at " + after.term());
-        fences.put(life, after.term());
+        fences.put(disk, after.term());
         if (event instanceof Event.VoteGranted e) {
-            LeaderId first = ballots.putIfAbsent(new Ballot(life, e.term()), e.leader());
+            LeaderId first = ballots.putIfAbsent(new Ballot(disk, e.term()), e.leader());
             check(
                     first == null || first.equals(e.leader()),
                     "one vote a term",
@@ -117,21 +117,21 @@ final class Ledger {
     /** Called before a replica's decision is carried out. */
     void onDecision(ReplicaState before, Decision decision) {
         if (decision.events().stream().noneMatch(e -> mayDrop(before.log(), e))) return;
-        List<EntryId> told = new ArrayList<>();
+        List<EntryId> reported = new ArrayList<>();
         for (Action action : decision.actions()) {
             if (action instanceof Action.ReportDiscarded a) {
-                told.addAll(a.entries().replaced());
-                told.addAll(a.entries().doubtful());
+                reported.addAll(a.entries().replaced());
+                reported.addAll(a.entries().doubtful());
             }
         }
         Log after = ReplicaRules.fold(before, decision.events()).log();
         for (EntryId id : before.log().idsAfter(before.log().base().index())) {
             boolean stays = after.holds(id) || isCommitted(id);
             check(
-                    stays || told.contains(id),
+                    stays || reported.contains(id),
                     "nothing is discarded in silence",
                     before.replica() + " drops " + id,
-                    told);
+                    reported);
         }
     }
 
@@ -147,7 +147,7 @@ final class Ledger {
 
     /** Each recovery counts separately, even if an earlier one started from the same log. */
     private void onSetApart(Log log) {
-        apart.put(log.lastId(), log);
+        recoverySources.put(log.lastId(), log);
         origin = EntryId.ZERO;
     }
 
@@ -155,9 +155,9 @@ final class Ledger {
         founded = true;
         if (!founding.isAnew() || founding.origin().equals(origin)) return;
         origin = founding.origin();
-        anew++;
-        timestamps.onFoundedAnew();
-        Log log = apart.get(origin);
+        recoveries++;
+        timestamps.onDisasterRecovery();
+        Log log = recoverySources.get(origin);
         int kept = (int) log.base().index().value();
         while (kept < committed.size() && holds(log, kept + 1, committed.get(kept))) kept++;
         committed.subList(kept, committed.size()).clear();
@@ -201,8 +201,8 @@ final class Ledger {
     }
 
     /** Called after a replica has responded to a leader. */
-    void onAnswer(ReplicaState before, Message.FromLeader asked, Response answer) {
-        Term fence = fences.getOrDefault(life(before), Term.ZERO);
+    void onResponse(ReplicaState before, Message.FromLeader asked, Response answer) {
+        Term fence = fences.getOrDefault(diskOf(before), Term.ZERO);
         boolean stale = asked.term().isBefore(fence);
         check(
                 !stale || answer instanceof Response.Fenced,
@@ -299,7 +299,7 @@ final class Ledger {
     }
 
     /** Reports every later step of the replicas' state machines to {@code steps}. */
-    void tellMachines(Consumer<SimulatedGroup.Step> steps) {
+    void observeMachines(Consumer<SimulatedGroup.Step> steps) {
         machines = steps;
     }
 
@@ -382,13 +382,13 @@ final class Ledger {
                 return false;
             }
             Optional<Incarnation> voter = named.get().members().voter(s.replica());
-            if (voter.isPresent() && !voter.get().nonce().equals(life(s).nonce())) return true;
+            if (voter.isPresent() && !voter.get().nonce().equals(diskOf(s).nonce())) return true;
         }
         return false;
     }
 
     /** Called when a client learns that its membership change is done. */
-    void onMembers(LeaderAction.AnswerMembers answer) {
+    void onMembers(LeaderAction.RespondMembers answer) {
         onOutcome(answer.request(), "done");
         check(
                 answer.at().equals(EntryId.ZERO) || isCommitted(answer.at()),
@@ -419,8 +419,8 @@ final class Ledger {
     }
 
     /** The number of disaster recoveries. */
-    long anew() {
-        return anew;
+    long recoveries() {
+        return recoveries;
     }
 
     boolean isFounded() {

@@ -27,23 +27,23 @@ final class SimBlackout {
     void run() {
         for (SimNode n : nodes) {
             simulation.crash(n);
-            if (n.leading) simulation.unlead(n);
+            if (n.leading) simulation.stopLeader(n);
         }
-        int spoilt = 1 + chance.nextInt(nodes.size());
-        for (SimNode n : nodes.subList(0, spoilt)) spoil(n);
+        int corrupted = 1 + chance.nextInt(nodes.size());
+        for (SimNode n : nodes.subList(0, corrupted)) corrupt(n);
         List<SimNode> holders = nodes.stream().filter(n -> !n.recovered().log().isEmpty()).toList();
-        SimHeirs successors = simulation.world().successors();
-        long sound = nodes.stream().filter(successors::isSound).count();
+        SimQuorumCheck quorumCheck = simulation.world().quorumCheck();
+        long sound = nodes.stream().filter(quorumCheck::isSound).count();
         for (SimNode n : nodes) simulation.start(n);
         simulation.lead(nodes.get(chance.nextInt(nodes.size())));
         // Reading a snapshot takes time, so a leader may be elected first.
         int rounds = chance.nextInt(200);
-        for (int i = 0; i < rounds; i++) simulation.talkingRound();
+        for (int i = 0; i < rounds; i++) simulation.messageRound();
         if (sound >= simulation.world().roster().quorum()) recover();
         else keep(holders);
     }
 
-    private void spoil(SimNode n) {
+    private void corrupt(SimNode n) {
         KeptSnapshots kept = n.recovered().snapshots();
         if (kept.newest().isPresent()) simulation.flip(n, chance.nextInt(3), "newest");
         if (kept.before().isPresent()) simulation.flip(n, chance.nextInt(3), "before");
@@ -51,15 +51,15 @@ final class SimBlackout {
 
     private void recover() {
         for (int round = 0; round < ROUNDS; round++) {
-            simulation.calmRound(round);
-            if (simulation.isWhole()) return;
+            simulation.writeRound(round);
+            if (simulation.isHealthy()) return;
         }
         throw new PropertyViolation(
                 "a quorum that can read its state rebuilds the others", simulation.summary());
     }
 
     private void keep(List<SimNode> holders) {
-        for (int round = 0; round < HOPELESS_ROUNDS; round++) simulation.calmRound(round);
+        for (int round = 0; round < HOPELESS_ROUNDS; round++) simulation.writeRound(round);
         for (SimNode n : holders) {
             Ledger.check(
                     !n.state.log().isEmpty(),

@@ -10,26 +10,26 @@ import java.util.function.Consumer;
 /** Completes the pending requests of a simulated node, each with exactly one outcome. */
 final class SimClients {
     private final Ledger ledger;
-    private final Consumer<String> say;
-    private boolean hasty;
+    private final Consumer<String> trace;
+    private boolean premature;
 
-    SimClients(Ledger ledger, Consumer<String> say) {
+    SimClients(Ledger ledger, Consumer<String> trace) {
         this.ledger = ledger;
-        this.say = say;
+        this.trace = trace;
     }
 
     /** Injects a bug: from now on, clients get their response before the commit. */
-    void hearAtOnce() {
-        hasty = true;
+    void respondBeforeCommit() {
+        premature = true;
     }
 
     void onAccepted(SimNode n, LeaderAction.Accept accepted) {
-        if (hasty) ledger.onWritten(accepted.request(), accepted.entry());
+        if (premature) ledger.onWritten(accepted.request(), accepted.entry());
         else n.pending.put(accepted.entry().index().value(), accepted);
     }
 
     private void outcome(long request, String outcome) {
-        say.accept("  #" + request + " " + outcome);
+        trace.accept("  #" + request + " " + outcome);
         ledger.onOutcome(request, outcome);
     }
 
@@ -37,7 +37,7 @@ final class SimClients {
         LeaderAction.Accept accepted = n.pending.remove(entry.index().value());
         if (accepted == null) return;
         if (accepted.entry().equals(entry.id())) {
-            say.accept("  #" + accepted.request() + " done at " + entry.id());
+            trace.accept("  #" + accepted.request() + " done at " + entry.id());
             ledger.timestamps().onWritten(n, accepted.request(), entry);
             ledger.onWritten(accepted.request(), entry.id());
             ledger.sessions().onWritten(entry);
@@ -60,7 +60,7 @@ final class SimClients {
         for (SimNode.WaitingRead r : List.copyOf(n.reads)) {
             if (r.at().value() > n.applied) continue;
             n.reads.remove(r);
-            say.accept("  #" + r.request() + " reads the state at " + n.applied);
+            trace.accept("  #" + r.request() + " reads the state at " + n.applied);
             ledger.timestamps().onRead(n, r.request());
             ledger.onRead(r.request(), n.applied);
         }

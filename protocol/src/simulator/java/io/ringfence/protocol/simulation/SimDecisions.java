@@ -6,7 +6,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.replica.SafetyRules;
@@ -27,7 +27,7 @@ final class SimDecisions {
     private static final String MADE = "a decision is made on what is committed before it";
 
     /** The speculative state that a leader offers to its local state machine, as of an entry. */
-    private record Offered(EntryId at, StateAhead state) {}
+    private record Offered(EntryId at, SpeculativeState state) {}
 
     /** The state after each entry of the log. */
     private final List<EntryId> states = new ArrayList<>();
@@ -106,7 +106,7 @@ final class SimDecisions {
         return c.refusal().isPresent() ? before : entry.id();
     }
 
-    private StateAhead at(long applied) {
+    private SpeculativeState at(long applied) {
         EntryId state = applied == 0 ? EntryId.ZERO : states.get((int) applied - 1);
         Sessions open = sessions.after(applied);
         return new DecidingState<>(decider, state, open, format(applied), effects.after(applied));

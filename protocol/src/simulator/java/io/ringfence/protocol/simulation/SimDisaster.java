@@ -12,7 +12,7 @@ final class SimDisaster {
     private final Simulation simulation;
     private final SplittableRandom chance;
     private final SimDisks disks;
-    private final World world;
+    private final SimCluster world;
     private final List<SimNode> nodes;
 
     SimDisaster(Simulation simulation, SplittableRandom chance, SimDisks disks) {
@@ -38,7 +38,7 @@ final class SimDisaster {
         for (SimNode n : nodes) n.shelved = null;
         for (SimNode n : nodes) if (n.joins && founders.contains(n.id)) simulation.found(n);
         simulation.recorded("found-anew", chosen);
-        world.foundAnew(chosen);
+        world.makeRecoverySource(chosen);
         for (SimNode n : nodes) simulation.start(n);
         return true;
     }
@@ -46,14 +46,14 @@ final class SimDisaster {
     /** Crashes the leader when only some of the voters have accepted the bootstrap. */
     void interrupt() {
         for (int i = 0; i < FOUNDING_STEPS_MAX && !isHalfFounded(); i++) {
-            if (world.network().isEmpty()) simulation.talkingRound();
+            if (world.network().isEmpty()) simulation.messageRound();
             else simulation.deliver(0);
         }
         while (!world.network().isEmpty()) simulation.lose(0);
         for (SimNode n : nodes) {
             if (!n.leading) continue;
             simulation.crash(n);
-            simulation.unlead(n);
+            simulation.stopLeader(n);
         }
     }
 

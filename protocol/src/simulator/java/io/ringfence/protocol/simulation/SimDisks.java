@@ -21,10 +21,10 @@ import java.util.TreeSet;
 
 /** Decides which simulated disks may be lost, and which can be a recovery source. */
 final class SimDisks {
-    private final World world;
+    private final SimCluster world;
     private final List<SimNode> nodes;
 
-    SimDisks(World world, List<SimNode> nodes) {
+    SimDisks(SimCluster world, List<SimNode> nodes) {
         this.world = world;
         this.nodes = nodes;
     }
@@ -44,9 +44,10 @@ final class SimDisks {
      *
      * @param wipedBefore whether a disk was already lost before bootstrap
      */
-    boolean maySpare(SimNode n, boolean wipedBefore) {
-        if (isAnew() && !originIsSpread()) return false;
-        if (world.nodes().size() > world.roster().voters().size()) return mayChangingSpare(n);
+    boolean mayLose(SimNode n, boolean wipedBefore) {
+        if (hasDisasterRecovery() && !originIsSpread()) return false;
+        if (world.nodes().size() > world.roster().voters().size())
+            { return mayLoseWithMemberChanges(n); }
         Term newest = newestFounding();
         int voters = 0;
         int empty = 0;
@@ -62,7 +63,7 @@ final class SimDisks {
     }
 
     /** With membership changes, a quorum must remain in every membership that may take effect. */
-    private boolean mayChangingSpare(SimNode n) {
+    private boolean mayLoseWithMemberChanges(SimNode n) {
         if (!world.ledger().isFounded()) return false;
         List<Members> all = new ArrayList<>();
         for (SimNode each : nodes) {
@@ -76,9 +77,9 @@ final class SimDisks {
             if (m.asked().isPresent()) return false;
             all.add(m.members());
         }
-        List<World.Packet> sent = new ArrayList<>(world.network());
+        List<SimCluster.Packet> sent = new ArrayList<>(world.network());
         sent.addAll(world.kept());
-        for (World.Packet p : sent) {
+        for (SimCluster.Packet p : sent) {
             if (!(p.message() instanceof Message.Append m)) continue;
             for (Entry entry : m.entries()) {
                 if (entry.content() instanceof Content.MembersChanged c) all.add(c.members());
@@ -130,7 +131,7 @@ final class SimDisks {
      * not, may list its successor.
      */
     private static boolean isVoter(SimNode n) {
-        return n.recovered().standing().isVoter() && !n.rotten && !n.returned;
+        return n.recovered().standing().isVoter() && !n.corrupt && !n.returned;
     }
 
     private Term newestFounding() {
@@ -149,12 +150,12 @@ final class SimDisks {
 
     /** Whether no disaster recovery is in progress, so that the group tolerates a failure. */
     boolean isSettled() {
-        return !isAnew() || originIsSpread();
+        return !hasDisasterRecovery() || originIsSpread();
     }
 
-    private boolean isAnew() {
-        if (world.ledger().anew() > 0) return true;
-        return nodes.stream().anyMatch(n -> n.recovered().isApart());
+    private boolean hasDisasterRecovery() {
+        if (world.ledger().recoveries() > 0) return true;
+        return nodes.stream().anyMatch(n -> n.recovered().isRecoverySource());
     }
 
     /** Whether a quorum has the recovery source's log. Until then no disk may be lost. */

@@ -97,7 +97,7 @@ final class SimEffects {
 
     private final List<Step> steps = new ArrayList<>();
     private final Set<EventId> delivered = new HashSet<>();
-    private boolean hasty;
+    private boolean premature;
     private long fired;
     private long postponed;
     private long acknowledged;
@@ -105,7 +105,7 @@ final class SimEffects {
 
     /** From now on the consumer reads the leader's speculative state. */
     void deliverAtOnce() {
-        hasty = true;
+        premature = true;
     }
 
     void cutAfter(int index) {
@@ -193,7 +193,7 @@ final class SimEffects {
                 || n.applied > steps.size()
                 || Math.floorMod(tick.chance(), 4) != 0) return List.of(tick);
         PendingEffects read =
-                hasty
+                premature
                         ? ((DecidingState<?>)
                                         n.leader.replication().orElseThrow().ahead().orElseThrow())
                                 .effects()

@@ -12,34 +12,34 @@ import java.util.function.Consumer;
 /** Injects faults into simulated disks and state machines, without the rules' knowledge. */
 final class SimFaults {
     /** The contents of a disk that was removed from its node. */
-    record Shelved(List<Event> journal, SimStore.Content store, boolean rotten) {}
+    record Shelved(List<Event> journal, SimStore.Content store, boolean corrupt) {}
 
-    private final Consumer<String> say;
+    private final Consumer<String> trace;
 
-    SimFaults(Consumer<String> say) {
-        this.say = say;
+    SimFaults(Consumer<String> trace) {
+        this.trace = trace;
     }
 
     /** Keeps the old contents, so that the disk can be put back later. */
     void wipe(SimNode n) {
-        say.accept("! the disk of " + n + " is wiped");
+        trace.accept("! the disk of " + n + " is wiped");
         if (!n.journal.isEmpty()) {
-            n.shelved = new Shelved(List.copyOf(n.journal), n.store.copy(), n.rotten);
+            n.shelved = new Shelved(List.copyOf(n.journal), n.store.copy(), n.corrupt);
         }
         n.journal.clear();
         n.store.wipe();
-        n.rotten = false;
+        n.corrupt = false;
         n.returned = false;
         n.altered = false;
     }
 
     /** Puts back the disk that was wiped last, in place of the current one. */
-    void giveBack(SimNode n) {
-        say.accept("! the old disk of " + n + " is back");
+    void restoreOldDisk(SimNode n) {
+        trace.accept("! the old disk of " + n + " is back");
         n.journal.clear();
         n.journal.addAll(n.shelved.journal());
         n.store.become(n.shelved.store());
-        n.rotten = n.shelved.rotten();
+        n.corrupt = n.shelved.corrupt();
         n.shelved = null;
         n.returned = true;
         // The log may list another incarnation by now, and then the replica is quarantined.
@@ -48,7 +48,7 @@ final class SimFaults {
 
     /** Makes the state machine's state diverge from its entries. */
     void alter(SimNode n) {
-        say.accept("! the state of " + n + " is altered");
+        trace.accept("! the state of " + n + " is altered");
         n.altered = true;
         n.damaged = true;
         n.digest++;
@@ -67,21 +67,21 @@ final class SimFaults {
     void flip(SimNode n, int chunk, String which) {
         KeptSnapshots kept = n.recovered().snapshots();
         SnapshotId id = (which.equals("before") ? kept.before() : kept.newest()).orElseThrow().id();
-        say.accept("! a byte of chunk " + chunk + " of " + id + " at " + n + " is turned");
+        trace.accept("! a byte of chunk " + chunk + " of " + id + " at " + n + " is turned");
         n.damaged = true;
-        n.rotten = true;
+        n.corrupt = true;
         n.store.flip(id, chunk);
     }
 
     /** Makes the process's next background job fail silently and permanently. */
     void fail(SimNode n) {
         SimStore.Job job = n.store.jobs.poll();
-        say.accept("! " + n + " fails at " + (job == null ? "nothing" : job.line()));
+        trace.accept("! " + n + " fails at " + (job == null ? "nothing" : job.line()));
     }
 
     /** Corrupts a byte in the snapshot chunk that is in flight at that position. */
-    void garble(List<World.Packet> network, int position) {
-        World.Packet p = network.get(position);
+    void garble(List<SimCluster.Packet> network, int position) {
+        SimCluster.Packet p = network.get(position);
         SnapshotChunkMessage.ChunkFetched m = (SnapshotChunkMessage.ChunkFetched) p.message();
         byte[] bytes = m.bytes().toByteArray();
         bytes[bytes.length - 1] ^= 1;
@@ -93,6 +93,6 @@ final class SimFaults {
                         m.snapshot(),
                         m.chunk(),
                         Payload.wrap(bytes));
-        network.set(position, new World.Packet(p.from(), p.to(), p.toLeader(), wrong));
+        network.set(position, new SimCluster.Packet(p.from(), p.to(), p.toLeader(), wrong));
     }
 }

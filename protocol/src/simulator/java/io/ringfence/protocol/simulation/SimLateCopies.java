@@ -18,7 +18,7 @@ final class SimLateCopies {
 
     /** Randomly keeps a copy of a message that is about to be delivered; rare kinds more often. */
     void keepAny(int position) {
-        World world = simulation.world();
+        SimCluster world = simulation.world();
         Message m = world.network().get(position).message();
         boolean usual = m instanceof Message.Append || m instanceof Response.Appended;
         if (chance.nextInt(usual ? 40 : 6) != 0) return;
@@ -32,10 +32,10 @@ final class SimLateCopies {
 
     /** Randomly delivers a copy, which stays available for another delivery. */
     void deliverAny() {
-        World world = simulation.world();
+        SimCluster world = simulation.world();
         if (world.kept().isEmpty() || chance.nextInt(40) != 0) return;
         int position = chance.nextInt(world.kept().size());
-        World.Packet old = world.kept().get(position);
+        SimCluster.Packet old = world.kept().get(position);
         if (simulation.isPaused(world.node(old.to()))) return;
         simulation.recorded("recall #" + position);
         world.deliver(old);

@@ -24,7 +24,7 @@ final class SimLoss {
 
     private final Simulation simulation;
     private final SplittableRandom chance;
-    private final World world;
+    private final SimCluster world;
     private final List<SimNode> others;
     private final SimNode lost;
     private final Kind kind;
@@ -41,17 +41,17 @@ final class SimLoss {
 
     void run() {
         simulation.repair(others);
-        if (lost.leading) simulation.unlead(lost);
+        if (lost.leading) simulation.stopLeader(lost);
         simulation.arm(lost, SimNode.Crash.NONE);
         if (kind == Kind.DEAD && lost.up) simulation.crash(lost);
         if (kind != Kind.DEAD) separate();
         simulation.lead(any());
         long before = world.ledger().done();
         for (int round = 0; world.ledger().done() <= before + 3; round++) {
-            if (round == simulation.patienceRounds()) {
+            if (round == simulation.timeoutRounds()) {
                 throw violated("a majority that is left goes on");
             }
-            simulation.calmRound(round);
+            simulation.writeRound(round);
             placeOne();
         }
         if (kind == Kind.DEAD) replace();
@@ -75,7 +75,7 @@ final class SimLoss {
     private void placeOne() {
         List<SimNode> placed = others.stream().filter(n -> n.leading).toList();
         if (placed.isEmpty()) simulation.lead(any());
-        for (int i = 1; i < placed.size(); i++) simulation.unlead(placed.get(i));
+        for (int i = 1; i < placed.size(); i++) simulation.stopLeader(placed.get(i));
     }
 
     /** Replaces the lost voter, if the run has a spare replica. */
@@ -86,13 +86,14 @@ final class SimLoss {
             Optional<Members> now = leader.map(SimLoss::members);
             if (now.filter(this::isWithout).isPresent()) return;
             if (change.isEmpty() && now.isPresent()) {
-                change = heir(now.get()).map(with -> new MemberChange.Replace(lost.id, with));
+                change =
+                        replacement(now.get()).map(with -> new MemberChange.Replace(lost.id, with));
                 if (change.isEmpty()) return;
             }
             if (leader.isPresent() && round % 100 == 0) {
                 simulation.change(leader.get(), change.orElseThrow());
             }
-            simulation.calmRound(round);
+            simulation.writeRound(round);
             placeOne();
         }
         throw violated("a voter that is lost can be replaced");
@@ -106,7 +107,7 @@ final class SimLoss {
         return !now.areChanging() && !now.voters().containsKey(lost.id);
     }
 
-    private Optional<ReplicaId> heir(Members now) {
+    private Optional<ReplicaId> replacement(Members now) {
         return others.stream().map(n -> n.id).filter(id -> now.voter(id).isEmpty()).findFirst();
     }
 

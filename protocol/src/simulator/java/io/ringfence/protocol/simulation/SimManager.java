@@ -21,9 +21,9 @@ import java.util.TreeSet;
  */
 final class SimManager {
     /** The leader that the replica followed last. {@code run} numbers the leaders of its node. */
-    private record Heard(LeaderId id, int run) {}
+    private record KnownLeader(LeaderId id, int run) {}
 
-    private static final int LOOKS = 4;
+    private static final int CHECKS = 4;
 
     private final SimTurns turns;
     private final SimNode node;
@@ -31,10 +31,10 @@ final class SimManager {
     private final Set<ReplicaId> gone = new TreeSet<>();
     private Optional<Candidacy> candidacy = Optional.empty();
     private Candidates candidates = Candidates.NONE;
-    private Optional<Heard> heard = Optional.empty();
+    private Optional<KnownLeader> heard = Optional.empty();
     private boolean heardIsGone;
     private long heardAtMillis;
-    private int looks;
+    private int checks;
 
     private int run;
     private LeaderState replicating;
@@ -51,7 +51,7 @@ final class SimManager {
     }
 
     /** The process starts, without any knowledge of the cluster. */
-    void begin() {
+    void onBoot() {
         gone.addAll(turns.world().roster().voters());
         gone.remove(node.id);
         candidacy = Optional.empty();
@@ -59,7 +59,7 @@ final class SimManager {
         heard = Optional.empty();
         heardIsGone = false;
         heardAtMillis = 0;
-        look();
+        check();
     }
 
     int run() {
@@ -72,22 +72,23 @@ final class SimManager {
 
     // When to start a leader.
 
-    private void look() {
+    private void check() {
         if (heardIsGone) tellReplica(heard.orElseThrow().id().replica());
         if (!node.leading) {
-            Candidacy.Sight sight = sight();
-            Candidacy now = candidacy.orElseGet(() -> Candidacy.begin(times, sight)).on(sight);
+            Candidacy.Observation observed = observe();
+            Candidacy now =
+                    candidacy.orElseGet(() -> Candidacy.initial(times, observed)).on(observed);
             if (now.unfit() && hasWritten()) now = now.wrote();
             candidacy = Optional.of(now);
-            if (now.isDue(sight) && mayLead()) start(Optional.empty());
+            if (now.isDue(observed) && mayLead()) start(Optional.empty());
         }
         boolean calm =
                 node.leading
                         ? !heardIsGone
                         : candidacy.filter(c -> c.missingSinceMillis().isEmpty()).isPresent();
-        int number = ++looks;
-        long pause = calm || !mayLead() ? times.silence() / LOOKS : turns.tickMillis();
-        turns.at(node, pause, () -> lookAgain(number));
+        int number = ++checks;
+        long pause = calm || !mayLead() ? times.silence() / CHECKS : turns.tickMillis();
+        turns.at(node, pause, () -> checkAgain(number));
     }
 
     private boolean hasWritten() {
@@ -95,16 +96,16 @@ final class SimManager {
         return log.size() > 0 && !log.lastId().equals(unfitSince);
     }
 
-    private void lookAgain(int number) {
-        if (number == looks) look();
+    private void checkAgain(int number) {
+        if (number == checks) check();
     }
 
-    private Candidacy.Sight sight() {
+    private Candidacy.Observation observe() {
         boolean founded = node.state.founding().isPresent();
         boolean heardAny =
                 (heard.isPresent() || node.volatileState.leader().isPresent()) && !heardIsGone;
         heardAtMillis = Math.max(heardAtMillis, node.volatileState.heardAtMillis());
-        return new Candidacy.Sight(
+        return new Candidacy.Observation(
                 turns.time().millis(),
                 turns.chance().nextLong(),
                 heardAny ? OptionalLong.of(heardAtMillis) : OptionalLong.empty(),
@@ -132,7 +133,7 @@ final class SimManager {
         drains = false;
         ends = false;
         successor = Optional.empty();
-        turns.begin(node, present(), resigned);
+        turns.startLeader(node, present(), resigned);
         replicating = node.leader;
     }
 
@@ -143,7 +144,7 @@ final class SimManager {
     }
 
     /** As {@code ReplicaActor} reports it: before the write that precedes the answer, and after. */
-    void onAnswer(Response answer, boolean sent) {
+    void onResponse(Response answer, boolean sent) {
         candidates = candidates.after(answer, sent, turns.time().millis(), times.election());
     }
 
@@ -162,7 +163,7 @@ final class SimManager {
         if (!led || node.leading) return;
         heardIsGone = true;
         candidacy = candidacy.map(c -> c.lost(turns.time().millis()));
-        look();
+        check();
     }
 
     void onJoined(ReplicaId back) {
@@ -178,12 +179,12 @@ final class SimManager {
 
     private void onHeard(LeaderId id) {
         int theirs = turns.runOf(id);
-        heard = Optional.of(new Heard(id, theirs));
+        heard = Optional.of(new KnownLeader(id, theirs));
         heardIsGone = false;
         heardAtMillis = turns.time().millis();
         if (id.replica().equals(node.id) && theirs == run) return;
         if (!turns.isAlive(id.replica(), theirs)) {
-            turns.say(id.replica(), node, () -> onTerminated(id.replica(), theirs));
+            turns.signal(id.replica(), node, () -> onTerminated(id.replica(), theirs));
         }
         boolean older = node.volatileState.term().isBefore(node.leader.term());
         if (node.leading && !older) stop();
@@ -197,18 +198,19 @@ final class SimManager {
         heardIsGone = true;
         tellReplica(replica);
         candidacy = candidacy.map(c -> c.stopped(turns.time().millis()));
-        look();
+        check();
     }
 
     private void onLeaderEnded() {
         boolean own =
                 heard.filter(h -> h.id().replica().equals(node.id) && h.run() == run).isPresent();
         heardIsGone = own || (heardIsGone && unfit);
-        Candidacy.Sight sight = sight();
-        Candidacy before = candidacy.orElseGet(() -> Candidacy.begin(times, sight));
-        candidacy = Optional.of(unfit ? before.endedUnfit(sight) : before.endedInVain(sight));
-        if (own && !unfit) candidacy = candidacy.map(c -> c.resigned(sight));
-        look();
+        Candidacy.Observation observed = observe();
+        Candidacy before = candidacy.orElseGet(() -> Candidacy.initial(times, observed));
+        candidacy =
+                Optional.of(unfit ? before.endedUnfit(observed) : before.attemptFailed(observed));
+        if (own && !unfit) candidacy = candidacy.map(c -> c.resigned(observed));
+        check();
     }
 
     private void onTakeOver(LeaderId from) {
@@ -242,7 +244,7 @@ final class SimManager {
         Optional<ReplicaId> next =
                 to.isEmpty()
                         ? Successors.best(node.leader, successors())
-                        : to.filter(id -> Successors.hindrance(node.leader, id).isEmpty());
+                        : to.filter(id -> Successors.obstacle(node.leader, id).isEmpty());
         if (next.isEmpty()) return;
         successor = next;
         drain();
@@ -267,7 +269,8 @@ final class SimManager {
     /** Called after each message to the replica or the leader. */
     void onStep() {
         Optional<LeaderId> follows = node.volatileState.leader();
-        if (follows.isPresent() && !follows.equals(heard.map(Heard::id))) onHeard(follows.get());
+        if (follows.isPresent() && !follows.equals(heard.map(KnownLeader::id)))
+            { onHeard(follows.get()); }
         if (!node.leading) return;
         if (ends || isDrained()) {
             ended();
@@ -279,13 +282,13 @@ final class SimManager {
     private boolean isDrained() {
         boolean waits = !node.pending.isEmpty() || !node.reads.isEmpty();
         if (!drains || waits || !node.leader.reads().all().isEmpty()) return false;
-        return successor.filter(to -> !Successors.hasWholeLog(node.leader, to)).isEmpty();
+        return successor.filter(to -> !Successors.isCaughtUp(node.leader, to)).isEmpty();
     }
 
     private void ended() {
         LeaderId id = node.leader.id();
         int which = run;
-        turns.unlead(node);
+        turns.stopLeader(node);
         turns.tellAll(node, other -> other.onTerminated(node.id, which));
         successor.ifPresent(to -> turns.tell(node, to, next -> next.onTakeOver(id)));
         onLeaderEnded();

@@ -74,7 +74,7 @@ final class SimNode {
     boolean altered;
 
     /** The snapshot on disk was corrupted, and there is no newer one yet. */
-    boolean rotten;
+    boolean corrupt;
 
     /** An old disk was put back, and the replica has not been rebuilt since. */
     boolean returned;

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 abstract class SimOperations {
     private Consumer<String> recorder;
 
-    abstract World world();
+    abstract SimCluster world();
 
     /** The script arguments that create this cluster. */
     abstract String setting();
@@ -47,9 +47,9 @@ abstract class SimOperations {
         world().crash(n);
     }
 
-    final void stumble(SimNode n) {
+    final void failJournal(SimNode n) {
         recorded("stumble", n);
-        world().stumble(n);
+        world().failJournal(n);
     }
 
     final void hang(SimNode n) {
@@ -77,9 +77,9 @@ abstract class SimOperations {
         world().lead(n);
     }
 
-    final void unlead(SimNode n) {
+    final void stopLeader(SimNode n) {
         recorded("unlead", n);
-        world().unlead(n);
+        world().stopLeader(n);
     }
 
     final void lost(SimNode n) {
@@ -178,7 +178,7 @@ abstract class SimOperations {
     }
 
     /** A lease read that arrives {@code sinceMillis} after the node's last tick. */
-    static void readByLease(World world, SimNode n, long sinceMillis, long wallJumpMillis) {
+    static void readByLease(SimCluster world, SimNode n, long sinceMillis, long wallJumpMillis) {
         long now = n.nowMillis + sinceMillis;
         long wall = n.wallMillis + sinceMillis + wallJumpMillis;
         world.atLeader(n, new Local.LeaseRead(world.ledger().onInvoked(), now, wall));
@@ -206,9 +206,9 @@ abstract class SimOperations {
         world().faults().wipe(n);
     }
 
-    final void giveBack(SimNode n) {
+    final void restoreOldDisk(SimNode n) {
         recorded("give-back", n);
-        world().faults().giveBack(n);
+        world().faults().restoreOldDisk(n);
     }
 
     final void fail(SimNode n) {

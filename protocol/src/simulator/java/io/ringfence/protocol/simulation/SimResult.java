@@ -6,21 +6,21 @@ record SimResult(
         long committed,
         long done,
         long[] snapshots,
-        long anew,
+        long recoveries,
         long byLease,
         long timestamps,
         long[] sessions,
         long changes,
         long[] decisions,
         long[] effects) {
-    static SimResult of(World world, long byLease) {
+    static SimResult of(SimCluster world, long byLease) {
         Ledger ledger = world.ledger();
         return new SimResult(
                 world.ruleSteps(),
                 ledger.committedEntries(),
                 ledger.done(),
                 ledger.snapshots().counts(),
-                ledger.anew(),
+                ledger.recoveries(),
                 byLease,
                 ledger.timestamps().byLeaders(),
                 ledger.sessions().counts(),

@@ -59,7 +59,7 @@ final class SimSessions {
     private Step step(Sessions before, Entry entry) {
         if (entry.content() instanceof Content.OpenSession c) {
             Sessions.Verdict opened =
-                    before.open(entry.id(), entry.stampMillis(), c.limits(), c.takesRoom());
+                    before.open(entry.id(), entry.stampMillis(), c.limits(), c.evictsIdle());
             return new Step(opened.after(), Optional.of(opened));
         }
         if (entry.content() instanceof Content.CloseSession c) {

@@ -7,7 +7,7 @@ import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.log.SnapshotSkipping;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Arrays;
 import java.util.Locale;
@@ -147,8 +147,8 @@ record SimSettings(
     }
 
     /** The speculative state that every leader starts with. */
-    Optional<StateAhead> ahead() {
-        return decides ? Optional.empty() : Optional.of(StateAhead.COMMANDS);
+    Optional<SpeculativeState> ahead() {
+        return decides ? Optional.empty() : Optional.of(SpeculativeState.COMMANDS);
     }
 
     LeaderRules leaderRules(SafetyRules safety) {

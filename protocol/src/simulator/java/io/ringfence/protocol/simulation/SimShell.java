@@ -20,7 +20,7 @@ final class SimShell {
     private final Ledger ledger;
     private final boolean sized;
     private final BiConsumer<SimNode, Message> rules;
-    private final Consumer<World.Packet> network;
+    private final Consumer<SimCluster.Packet> network;
     private final Consumer<SimNode> crash;
 
     /**
@@ -32,7 +32,7 @@ final class SimShell {
             Ledger ledger,
             boolean sized,
             BiConsumer<SimNode, Message> rules,
-            Consumer<World.Packet> network,
+            Consumer<SimCluster.Packet> network,
             Consumer<SimNode> crash) {
         this.ledger = ledger;
         this.sized = sized;
@@ -58,7 +58,7 @@ final class SimShell {
         if (action instanceof Action.TakeFingerprint a) {
             Digest chain = SimStore.chain(n.chains.getOrDefault(a.at().index().value(), n.chain));
             Fingerprint taken = new Fingerprint(a.at(), chain, Digest.NONE);
-            n.store.jobs.add(new SimStore.Say(new Local.FingerprintTaken(taken)));
+            n.store.jobs.add(new SimStore.Notify(new Local.FingerprintTaken(taken)));
         } else if (action instanceof Action.TakeSnapshot a) {
             ledger.snapshots().onPosition(n, a.at());
             // The state is immutable, so entries applied meanwhile do not affect it.
@@ -73,10 +73,10 @@ final class SimShell {
             n.store.jobs.add(new SimStore.Remove(a.snapshot()));
         } else if (action instanceof Action.FindChunks a) {
             n.store.jobs.add(new SimStore.Find(a.snapshot().id()));
-        } else if (action instanceof Action.SendPiece a) {
-            network.accept(new World.Packet(n.id, a.to(), false, a.message()));
+        } else if (action instanceof Action.SendChunkMessage a) {
+            network.accept(new SimCluster.Packet(n.id, a.to(), false, a.message()));
         } else if (action instanceof Action.SendChunk a) {
-            n.store.jobs.add(new SimStore.Read(a.asked()));
+            n.store.jobs.add(new SimStore.Read(a.request()));
         } else if (action instanceof Action.StoreChunk a) {
             n.store.jobs.add(new SimStore.Put(a.snapshot(), a.chunk(), a.bytes()));
         } else if (action instanceof Action.CheckSnapshot a) {
@@ -92,7 +92,7 @@ final class SimShell {
             ledger.snapshots().onUnrestored(n, snapshot, flaw.get());
             n.lost = true;
             Local lost = new Local.SnapshotLost(snapshot.id(), flaw.get());
-            n.store.jobs.add(new SimStore.Say(lost));
+            n.store.jobs.add(new SimStore.Notify(lost));
             return;
         }
         long[] state = n.store.restore(snapshot.id());
@@ -122,12 +122,13 @@ final class SimShell {
             Optional<String> flaw = n.store.flaw(j.snapshot());
             rules.accept(n, new Local.SnapshotChecked(j.snapshot().id(), flaw));
         } else if (job instanceof SimStore.Read j) {
-            network.accept(new World.Packet(n.id, j.asked().from(), false, read(n, j.asked())));
+            network.accept(
+                    new SimCluster.Packet(n.id, j.asked().from(), false, read(n, j.asked())));
         } else if (job instanceof SimStore.Drop j) {
             n.store.drop(j.upTo(), j.except());
         } else if (job instanceof SimStore.Remove j) {
             n.store.remove(j.snapshot());
-        } else if (job instanceof SimStore.Say j) {
+        } else if (job instanceof SimStore.Notify j) {
             rules.accept(n, j.message());
         }
         return true;

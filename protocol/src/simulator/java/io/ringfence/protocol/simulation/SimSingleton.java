@@ -5,9 +5,9 @@ import java.util.List;
 
 /** Keeps one leader running: it moves to another node on a transfer, and is never stopped. */
 final class SimSingleton implements SimPlacement {
-    private final World world;
+    private final SimCluster world;
 
-    SimSingleton(World world) {
+    SimSingleton(SimCluster world) {
         this.world = world;
     }
 

@@ -62,7 +62,7 @@ final class SimStore {
 
     record Remove(SnapshotId snapshot) implements Job {}
 
-    record Say(Local message) implements Job {}
+    record Notify(Local message) implements Job {}
 
     /** The disk: by snapshot, then by chunk. */
     private final SortedMap<String, SortedMap<Integer, Payload>> chunks = new TreeMap<>();
@@ -201,7 +201,7 @@ final class SimStore {
     /** Cancels the pending snapshots and digests of a state that was discarded. */
     void abandon() {
         jobs.removeIf(j -> j instanceof Write);
-        jobs.removeIf(j -> j instanceof Say s && s.message() instanceof Local.FingerprintTaken);
+        jobs.removeIf(j -> j instanceof Notify s && s.message() instanceof Local.FingerprintTaken);
     }
 
     Content copy() {

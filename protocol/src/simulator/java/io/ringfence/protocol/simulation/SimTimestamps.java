@@ -53,7 +53,7 @@ final class SimTimestamps {
     }
 
     /** After a disaster recovery, timestamps known only to the lost disks may be issued again. */
-    void onFoundedAnew() {
+    void onDisasterRecovery() {
         given.clear();
         floors.clear();
         greatest = 0;

@@ -28,7 +28,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
 
     private static final int WRITE_MILLIS = 100;
 
-    private final World world;
+    private final SimCluster world;
     private final SimSettings settings;
     private final SplittableRandom chance;
     private final SimTime time = new SimTime();
@@ -38,17 +38,17 @@ final class SimTurns extends SimOperations implements SimPlacement {
     private final Map<ReplicaId, SimManager> managers = new LinkedHashMap<>();
     private final Map<LeaderId, Integer> runs = new HashMap<>();
     private final Map<ReplicaId, Long> pausedUntil = new HashMap<>();
-    private final Map<ReplicaId, Long> strangerUntil = new HashMap<>();
+    private final Map<ReplicaId, Long> joinsAt = new HashMap<>();
     private final Map<ReplicaId, SimSlowness> slowness = new HashMap<>();
     private final Map<ReplicaId, Long> writingUntil = new HashMap<>();
     private final Map<String, Long> arrivals = new HashMap<>();
-    private int underWay;
+    private int inFlight;
     private int lossPercent;
     private int latencyMillis = 3;
     private int step;
 
     SimTurns(SafetyRules rules, int replicas, SimSettings settings, SplittableRandom chance) {
-        this.world = new World(rules, replicas, settings);
+        this.world = new SimCluster(rules, replicas, settings);
         this.settings = settings;
         this.chance = chance;
         this.nodes = new ArrayList<>(world.nodes().values());
@@ -65,7 +65,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
     }
 
     @Override
-    World world() {
+    SimCluster world() {
         return world;
     }
 
@@ -110,7 +110,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
         start(n);
         // Its clock catches up with the other nodes' clocks.
         tick(n);
-        manager(n).begin();
+        manager(n).onBoot();
         at(n, tickMillis, () -> tickAgain(n));
         meet(n);
         at(n, chance.nextInt(WRITE_MILLIS), () -> writeAgain(n));
@@ -120,21 +120,21 @@ final class SimTurns extends SimOperations implements SimPlacement {
     /** A node can neither send nor receive until it has joined the cluster. */
     private void meet(SimNode n) {
         long later = 50L + chance.nextInt(100);
-        strangerUntil.put(n.id, time.millis() + later);
+        joinsAt.put(n.id, time.millis() + later);
         for (SimNode other : nodes) {
             if (other == n || !other.up) continue;
-            long both = Math.max(later, strangeMillis(other)) + chance.nextInt(20);
+            long both = Math.max(later, joinLeftMillis(other)) + chance.nextInt(20);
             at(other, both, () -> manager(other).onJoined(n.id));
             at(n, both, () -> manager(n).onJoined(other.id));
         }
     }
 
-    private long strangeMillis(SimNode n) {
-        return strangerUntil.getOrDefault(n.id, 0L) - time.millis();
+    private long joinLeftMillis(SimNode n) {
+        return joinsAt.getOrDefault(n.id, 0L) - time.millis();
     }
 
     private boolean reach(SimNode from, SimNode to) {
-        return from == to || Math.max(strangeMillis(from), strangeMillis(to)) <= 0;
+        return from == to || Math.max(joinLeftMillis(from), joinLeftMillis(to)) <= 0;
     }
 
     private void tickAgain(SimNode n) {
@@ -163,7 +163,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
     /** Kills the process without notifying the other nodes. */
     void kill(SimNode n) {
         if (n.up) crash(n);
-        if (n.leading) unlead(n);
+        if (n.leading) stopLeader(n);
         pausedUntil.remove(n.id);
         if (n.hangs) unhang(n);
     }
@@ -188,14 +188,14 @@ final class SimTurns extends SimOperations implements SimPlacement {
 
     /** Schedules a task in the node's process. A pause delays the task, and a crash cancels it. */
     void at(SimNode n, long delayMillis, Runnable task) {
-        int life = n.starts;
-        time.in(delayMillis, () -> arrive(n, life, task));
+        int starts = n.starts;
+        time.in(delayMillis, () -> arrive(n, starts, task));
     }
 
-    private void arrive(SimNode n, int life, Runnable task) {
-        if (!n.up || n.starts != life) return;
+    private void arrive(SimNode n, int starts, Runnable task) {
+        if (!n.up || n.starts != starts) return;
         long rest = pauseLeftMillis(n);
-        if (rest > 0) time.in(rest, () -> arrive(n, life, task));
+        if (rest > 0) time.in(rest, () -> arrive(n, starts, task));
         else task.run();
     }
 
@@ -204,7 +204,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
         step++;
         if (n.leading) runs.put(n.leader.id(), manager(n).run());
         if (n.up) manager(n).onStep();
-        else if (n.leading) unlead(n);
+        else if (n.leading) stopLeader(n);
         post();
     }
 
@@ -220,9 +220,9 @@ final class SimTurns extends SimOperations implements SimPlacement {
     }
 
     private void post() {
-        List<World.Packet> network = world.network();
-        for (; underWay < network.size(); underWay++) {
-            World.Packet p = network.get(underWay);
+        List<SimCluster.Packet> network = world.network();
+        for (; inFlight < network.size(); inFlight++) {
+            SimCluster.Packet p = network.get(inFlight);
             String link = p.from() + ">" + p.to() + p.toLeader();
             long arrival = time.millis() + latency(p.from().equals(p.to()));
             if (p.message() instanceof Response answer) {
@@ -237,10 +237,10 @@ final class SimTurns extends SimOperations implements SimPlacement {
     }
 
     private void answered(SimNode n, Response answer) {
-        manager(n).onAnswer(answer, false);
+        manager(n).onResponse(answer, false);
         long writing = writeLeftMillis(n.id);
-        if (writing == 0) manager(n).onAnswer(answer, true);
-        else at(n, writing, () -> manager(n).onAnswer(answer, true));
+        if (writing == 0) manager(n).onResponse(answer, true);
+        else at(n, writing, () -> manager(n).onResponse(answer, true));
     }
 
     /** Includes the time of a write. */
@@ -249,13 +249,13 @@ final class SimTurns extends SimOperations implements SimPlacement {
     }
 
     @SuppressWarnings("ReferenceEquality") // compares identity on purpose
-    private int position(World.Packet p) {
-        List<World.Packet> network = world.network();
+    private int position(SimCluster.Packet p) {
+        List<SimCluster.Packet> network = world.network();
         for (int i = 0; i < network.size(); i++) if (network.get(i) == p) return i;
         throw new AssertionError("it is not on its way: " + p);
     }
 
-    private void arrive(World.Packet p) {
+    private void arrive(SimCluster.Packet p) {
         SimNode to = world.node(p.to());
         SimSlowness slow = slowness.get(to.id);
         if (slow != null && waitMillis(p) == 0) pause(to, slow.loadMillis(p.message()));
@@ -265,7 +265,7 @@ final class SimTurns extends SimOperations implements SimPlacement {
         } else if (to.up && to.hangs && !p.toLeader()) {
             time.in(tickMillis, () -> arrive(p));
         } else {
-            underWay--;
+            inFlight--;
             boolean local = p.from().equals(p.to());
             boolean lost = !local && chance.nextInt(100) < lossPercent;
             lost |= to.up && p.toLeader() && manager(to).givesWay(p.message());
@@ -280,32 +280,32 @@ final class SimTurns extends SimOperations implements SimPlacement {
     }
 
     /** A replica handles no message while it writes. */
-    private long waitMillis(World.Packet p) {
+    private long waitMillis(SimCluster.Packet p) {
         long writing = p.toLeader() ? 0 : writeLeftMillis(p.to());
         return Math.max(pauseLeftMillis(world.node(p.to())), writing);
     }
 
     /** Sends a notification from one process to another, which is lost if the link is cut. */
-    void say(ReplicaId from, SimNode to, Runnable word) {
+    void signal(ReplicaId from, SimNode to, Runnable notice) {
         at(
                 to,
                 latency(false),
                 () -> {
-                    if (!world.isCut(new World.Packet(from, to.id, false, null))) word.run();
+                    if (!world.isCut(new SimCluster.Packet(from, to.id, false, null))) notice.run();
                 });
     }
 
-    void tell(SimNode from, ReplicaId to, Consumer<SimManager> word) {
-        say(from.id, world.node(to), () -> word.accept(managers.get(to)));
+    void tell(SimNode from, ReplicaId to, Consumer<SimManager> notice) {
+        signal(from.id, world.node(to), () -> notice.accept(managers.get(to)));
     }
 
-    void tellAll(SimNode from, Consumer<SimManager> word) {
-        for (SimNode other : nodes) if (other != from) tell(from, other.id, word);
+    void tellAll(SimNode from, Consumer<SimManager> notice) {
+        for (SimNode other : nodes) if (other != from) tell(from, other.id, notice);
     }
 
     // Leaders.
 
-    void begin(SimNode n, Set<ReplicaId> present, Optional<LeaderId> resigned) {
+    void startLeader(SimNode n, Set<ReplicaId> present, Optional<LeaderId> resigned) {
         lead(n);
         tellPresent(n, present);
         resigned.ifPresent(by -> resign(n, by));

@@ -52,7 +52,7 @@ public final class SimulatedGroup {
     public static List<Step> run(long seed) {
         List<Step> steps = new ArrayList<>();
         Simulation simulation = new Simulation(SafetyRules.ALL, seed);
-        simulation.world().ledger().tellMachines(steps::add);
+        simulation.world().ledger().observeMachines(steps::add);
         simulation.run();
         return steps;
     }

@@ -26,13 +26,13 @@ final class Simulation extends SimOperations {
     private static final int ROUND_MILLIS = 20;
     private static final int BURST_MAX = 10_000;
 
-    private final World world;
+    private final SimCluster world;
     private final SplittableRandom chance;
     private final List<SimNode> nodes;
     private final SimDisks disks;
     private final SimSettings settings;
     private final Set<SimNode> paused = new LinkedHashSet<>();
-    private final SimTemper temper;
+    private final SimFaultMix faultMix;
     private final int stormPerMille;
     private final int mendPerMille;
     private final boolean losesMajority;
@@ -43,7 +43,7 @@ final class Simulation extends SimOperations {
     private final int changeEvery;
 
     /** A second random source, whose use does not change the main sequence of a seed. */
-    private final SplittableRandom late;
+    private final SplittableRandom extraRandom;
 
     private final Optional<SimLateCopies> copies;
     private boolean wipedBefore;
@@ -92,8 +92,9 @@ final class Simulation extends SimOperations {
             UnaryOperator<SimSettings> kind,
             boolean tuned) {
         this.chance = new SplittableRandom(seed);
-        this.late = new SplittableRandom(31 * seed + 7);
-        this.copies = changes ? Optional.of(new SimLateCopies(this, late)) : Optional.empty();
+        this.extraRandom = new SplittableRandom(31 * seed + 7);
+        this.copies =
+                changes ? Optional.of(new SimLateCopies(this, extraRandom)) : Optional.empty();
         this.losesMajority = seed % 5 == 0;
         // A disabled rule must be detected without an operator's help.
         this.promotes = rules == SafetyRules.ALL && seed % 3 == 0;
@@ -107,12 +108,12 @@ final class Simulation extends SimOperations {
         SimSettings timed = leases ? basis.withLease(300 + chance.nextInt(1_000)) : basis;
         SimSettings joined = changes ? timed.withJoiners(2 + chance.nextInt(2)) : timed;
         this.settings = kind.apply(joined);
-        this.world = new World(rules, replicas, settings);
+        this.world = new SimCluster(rules, replicas, settings);
         this.nodes = new ArrayList<>(world.nodes().values());
         this.disks = new SimDisks(world, nodes);
-        List<SimTemper> tempers = List.of(SimTemper.values());
-        this.temper = tempers.get(chance.nextInt(tempers.size()));
-        this.stormPerMille = 2 + chance.nextInt(temper.stormMaxPerMille);
+        List<SimFaultMix> tempers = List.of(SimFaultMix.values());
+        this.faultMix = tempers.get(chance.nextInt(tempers.size()));
+        this.stormPerMille = 2 + chance.nextInt(faultMix.stormMaxPerMille);
         this.mendPerMille = 10 + chance.nextInt(40);
         this.changeEvery = seed % 4 == 1 ? 8 : 40;
         this.members = changes ? Optional.of(new SimMembers(chance, nodes)) : Optional.empty();
@@ -120,7 +121,7 @@ final class Simulation extends SimOperations {
     }
 
     @Override
-    World world() {
+    SimCluster world() {
         return world;
     }
 
@@ -152,23 +153,23 @@ final class Simulation extends SimOperations {
             paused.clear();
             copies.ifPresent(SimLateCopies::forget);
             lead(any());
-            if (members.isPresent() && late.nextBoolean()) disaster.interrupt();
+            if (members.isPresent() && extraRandom.nextBoolean()) disaster.interrupt();
             faultySteps();
         }
         loseOne();
         heal();
         if (members.isPresent()) {
-            if (voters().size() >= 3) new SimMishaps(this, chance).fillUp();
-            for (SimNode n : nodes) unlead(n);
+            if (voters().size() >= 3) new SimReplicaFaults(this, chance).fillUp();
+            for (SimNode n : nodes) stopLeader(n);
             world.ledger().onEnd();
             return result();
         }
-        if (fillsUp) new SimMishaps(this, chance).fillUp();
+        if (fillsUp) new SimReplicaFaults(this, chance).fillUp();
         if (settings.takesSnapshots() && chance.nextInt(3) == 0) {
-            new SimMishaps(this, chance).diverge();
+            new SimReplicaFaults(this, chance).diverge();
         }
         if (chance(settings.takesSnapshots(), 4)) new SimBlackout(this, chance).run();
-        for (SimNode n : nodes) unlead(n);
+        for (SimNode n : nodes) stopLeader(n);
         world.ledger().onEnd();
         return result();
     }
@@ -185,10 +186,10 @@ final class Simulation extends SimOperations {
     }
 
     private void loseOne() {
-        SimNode lost = nodes.get(late.nextInt(nodes.size()));
-        boolean spare = disks.isSettled() && disks.maySpare(lost, wipedBefore);
+        SimNode lost = nodes.get(extraRandom.nextInt(nodes.size()));
+        boolean spare = disks.isSettled() && disks.mayLose(lost, wipedBefore);
         // A group that has never served may still need all of its members to start.
-        if (spare && world.ledger().done() > 0) new SimLoss(this, late, lost).run();
+        if (spare && world.ledger().done() > 0) new SimLoss(this, extraRandom, lost).run();
     }
 
     private SimNode any() {
@@ -280,7 +281,7 @@ final class Simulation extends SimOperations {
         }
         boolean inOrder = chance.nextInt(3) != 0;
         int position = inOrder ? 0 : chance.nextInt(waiting);
-        World.Packet p = world.network().get(position);
+        SimCluster.Packet p = world.network().get(position);
         if (paused.contains(world.node(p.to()))) return;
         if (chance(p.message() instanceof SnapshotChunkMessage.ChunkFetched, 30)) garble(position);
         p = world.network().get(position);
@@ -306,21 +307,21 @@ final class Simulation extends SimOperations {
             usurp(n, any());
             return;
         }
-        int dice = chance.nextInt(temper.total());
-        if ((dice -= temper.crash) < 0) {
-            if (n.up && chance.nextInt(3) == 0) stumble(n);
+        int dice = chance.nextInt(faultMix.total());
+        if ((dice -= faultMix.crash) < 0) {
+            if (n.up && chance.nextInt(3) == 0) failJournal(n);
             else if (n.up) crash(n);
-        } else if ((dice -= temper.tear) < 0) {
+        } else if ((dice -= faultMix.tear) < 0) {
             SimNode.Crash[] kinds = SimNode.Crash.values();
             arm(n, kinds[1 + chance.nextInt(kinds.length - 1)]);
-        } else if ((dice -= temper.wipe) < 0) {
+        } else if ((dice -= faultMix.wipe) < 0) {
             wipe(n);
-        } else if ((dice -= temper.partition) < 0) {
+        } else if ((dice -= faultMix.partition) < 0) {
             if (chance.nextInt(3) == 0) paused.add(n);
             else partition(n);
         } else if (n.leading) {
             if (clocks.isPresent() && n.up && chance.nextBoolean()) endLease(n);
-            unlead(n);
+            stopLeader(n);
             // The leader's actor restarts, and keeps its mailbox.
             if (chance.nextBoolean()) lead(n);
         } else {
@@ -345,7 +346,7 @@ final class Simulation extends SimOperations {
         boolean placed =
                 nodes.stream().anyMatch(each -> each.up && each.leading && !paused.contains(each));
         // In a split brain, each side starts a leader.
-        boolean split = members.isPresent() && late.nextInt(3) == 0;
+        boolean split = members.isPresent() && extraRandom.nextInt(3) == 0;
         if ((!placed || split) && !n.leading) lead(n);
     }
 
@@ -360,24 +361,24 @@ final class Simulation extends SimOperations {
     }
 
     private void wipe(SimNode n) {
-        if (!disks.maySpare(n, wipedBefore)) return;
+        if (!disks.mayLose(n, wipedBefore)) return;
         if (chance(disks.mayReturn(n), 3)) {
             if (n.up) crash(n);
-            giveBack(n);
+            restoreOldDisk(n);
             return;
         }
         if (chance(settings.takesSnapshots(), 2) && n.recovered().snapshot().isPresent()) {
-            rot(n);
+            corruptSnapshot(n);
             return;
         }
         if (!world.ledger().isFounded()) wipedBefore = true;
         if (n.up) crash(n);
         erase(n);
-        if (members.isPresent() && world.ledger().isFounded() && late.nextBoolean()) join(n);
+        if (members.isPresent() && world.ledger().isFounded() && extraRandom.nextBoolean()) join(n);
     }
 
     /** Corrupts the newest snapshot, or both snapshots, often while the process is down. */
-    private void rot(SimNode n) {
+    private void corruptSnapshot(SimNode n) {
         boolean both = chance.nextInt(4) == 0;
         boolean down = chance.nextInt(3) != 0;
         if (down && n.up) crash(n);
@@ -404,7 +405,7 @@ final class Simulation extends SimOperations {
         for (SimNode n : broken) {
             arm(n, SimNode.Crash.NONE);
             if (!n.up) start(n);
-            if (n.leading) unlead(n);
+            if (n.leading) stopLeader(n);
         }
     }
 
@@ -413,9 +414,9 @@ final class Simulation extends SimOperations {
         lead(any());
         long before = world.ledger().done();
         for (int round = 0; round < HEAL_ROUNDS; round++) {
-            calmRound(round);
-            if (world.ledger().done() > before + 3 && isWhole()) return;
-            if (world.ledger().done() == before && round == patienceRounds()) break;
+            writeRound(round);
+            if (world.ledger().done() > before + 3 && isHealthy()) return;
+            if (world.ledger().done() == before && round == timeoutRounds()) break;
         }
         throw new PropertyViolation(
                 "progress after the heal",
@@ -423,27 +424,27 @@ final class Simulation extends SimOperations {
     }
 
     /** The rounds that a healed group may take to serve, since stale leaders linger for a while. */
-    int patienceRounds() {
+    int timeoutRounds() {
         // A snapshot is offered after two more intervals, if a voter never reports on it.
         int intervals = settings.takesSnapshots() ? 3 : 1;
         return (int) (intervals * settings.leader().checkQuorumMillis() + 8_000) / ROUND_MILLIS;
     }
 
     /** A round with ever fewer writes, because a snapshot transfer may not keep up otherwise. */
-    void calmRound(int round) {
-        stillRound();
+    void writeRound(int round) {
+        idleRound();
         if (round % (1 + round / 200) != 0) return;
         for (SimNode n : nodes) if (n.serves()) propose(n);
     }
 
     /** A round of messages, ticks and background jobs, without writes. */
-    void stillRound() {
-        talkingRound();
+    void idleRound() {
+        messageRound();
         for (SimNode n : nodes) for (int i = 0; i < 2; i++) work(n);
     }
 
     /** A round of messages and ticks only. */
-    void talkingRound() {
+    void messageRound() {
         step++;
         clocks.ifPresent(c -> c.pass(ROUND_MILLIS));
         int burst = world.network().size();
@@ -452,13 +453,13 @@ final class Simulation extends SimOperations {
         for (SimNode n : nodes) tick(n, ROUND_MILLIS, 0);
     }
 
-    boolean isWhole() {
+    boolean isHealthy() {
         long least = world.ledger().committedEntries() - 40L;
         Set<ReplicaId> voters = voters();
         return !voters.isEmpty()
                 && nodes.stream()
                         .filter(n -> voters.contains(n.id))
-                        .allMatch(n -> world.successors().isSound(n) && n.applied >= least);
+                        .allMatch(n -> world.quorumCheck().isSound(n) && n.applied >= least);
     }
 
     /** All nodes, or with membership changes the leader's voters, once no change is in progress. */

@@ -57,7 +57,7 @@ final class SnapshotLedger {
         }
         if (event instanceof Event.SnapshotRefused) {
             refused++;
-            node.rotten = kept.before().flatMap(node.store::flaw).isPresent();
+            node.corrupt = kept.before().flatMap(node.store::flaw).isPresent();
         }
         if (event instanceof Event.SnapshotTaken) taken++;
         if (event instanceof Event.SnapshotInstalled) installed++;
@@ -65,11 +65,11 @@ final class SnapshotLedger {
         if (event instanceof Event.SnapshotTaken e) named = e.snapshot();
         if (event instanceof Event.SnapshotInstalled e) named = e.snapshot();
         if (event instanceof Event.RebuildStarted || event instanceof Event.Joined) {
-            node.rotten = false;
+            node.corrupt = false;
             node.returned = false;
         }
         if (named == null) return;
-        node.rotten = false;
+        node.corrupt = false;
         node.store.mended(named.id());
         Fingerprint made = named.fingerprint();
         Ledger.check(

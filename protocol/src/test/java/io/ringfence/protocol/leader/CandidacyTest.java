@@ -24,10 +24,10 @@ class CandidacyTest {
     private long awaitedUntil;
     private int before;
     private boolean founded = true;
-    private Candidacy candidacy = Candidacy.begin(TIMES, sight());
+    private Candidacy candidacy = Candidacy.initial(TIMES, sight());
 
-    private Candidacy.Sight sight() {
-        return new Candidacy.Sight(now, chance, heardAt, awaitedUntil, before, founded);
+    private Candidacy.Observation sight() {
+        return new Candidacy.Observation(now, chance, heardAt, awaitedUntil, before, founded);
     }
 
     /** Advances to that many milliseconds after the start. */
@@ -120,9 +120,9 @@ class CandidacyTest {
     void theStoppedLeadersNodeWaitsTooUnlessNoOtherVoterIsUp() {
         looking(500);
         heardAt = OptionalLong.empty();
-        Candidacy alone = candidacy.endedInVain(sight()).resigned(sight()).on(sight());
+        Candidacy alone = candidacy.attemptFailed(sight()).resigned(sight()).on(sight());
         before = 2;
-        candidacy = candidacy.endedInVain(sight()).resigned(sight());
+        candidacy = candidacy.attemptFailed(sight()).resigned(sight());
         assertThat(looking(1_600).isDue()).isFalse();
         assertThat(looking(1_700).isDue()).isTrue();
         before = 0;
@@ -162,7 +162,7 @@ class CandidacyTest {
     }
 
     private long rest() {
-        candidacy = candidacy.endedInVain(sight()).on(sight());
+        candidacy = candidacy.attemptFailed(sight()).on(sight());
         long since = now;
         while (!isDue()) now++;
         return now - since;
@@ -182,7 +182,7 @@ class CandidacyTest {
     void itTriesAgainAsSoonAsAVoterJoins() {
         heardAt = OptionalLong.empty();
         for (int i = 0; i < 5; i++) rest();
-        candidacy = candidacy.endedInVain(sight()).on(sight());
+        candidacy = candidacy.attemptFailed(sight()).on(sight());
         assertThat(isDue()).isFalse();
         candidacy = candidacy.joined();
         assertThat(isDue()).isTrue();

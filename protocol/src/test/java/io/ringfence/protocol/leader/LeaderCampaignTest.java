@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 
 /** The campaign for a term. */
 class LeaderCampaignTest {
-    private final LeaderScene leader = LeaderScene.campaigning();
+    private final LeaderFixture leader = LeaderFixture.campaigning();
 
-    private LeaderScene taken(ReplicaId by, LeaderId winner) {
+    private LeaderFixture taken(ReplicaId by, LeaderId winner) {
         return leader.on(
                 new Response.VoteTaken(
                         asVoter(by), leader.state().term(), leader.state().id(), winner));
@@ -50,7 +50,7 @@ class LeaderCampaignTest {
 
     @Test
     void theHighestTermSeenMayComeFromALateResponse() {
-        LeaderScene other = LeaderScene.probing();
+        LeaderFixture other = LeaderFixture.probing();
         other.on(new Response.Fenced(asVoter(R3), Term.of(30), L2, Boundary.APPLY, Term.of(2)));
         other.on(other.probeAnswer(asVoter(R1), 4)).on(other.probeAnswer(asVoter(R2), 3));
         assertThat(other.state().term()).isEqualTo(Term.of(31));
@@ -176,7 +176,7 @@ class LeaderCampaignTest {
     @Test
     void aClusterOfOneElectsItself() {
         Optional<Founding> founding = Optional.of(Replicas.foundingOf("g1", 1, R1));
-        LeaderScene alone = LeaderScene.blank(Roster.of("g", "r1")).after(1);
+        LeaderFixture alone = LeaderFixture.blank(Roster.of("g", "r1")).after(1);
         Response.ProbeAnswer probed = alone.probeAnswer(asVoter(R1), 4);
         alone.on(
                 new Response.ProbeAnswer(

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 class LeaderClockTest {
     private static final long WALL_MILLIS = 1_000_001;
 
-    private static long stampOfLast(LeaderScene scene) {
+    private static long stampOfLast(LeaderFixture scene) {
         return scene.replication().log().stampMillis();
     }
 
     /** A leader that adopted one entry with that timestamp, committed or not. */
-    private static LeaderScene adopting(long stampMillis, long commit) {
-        LeaderScene scene = LeaderScene.campaigning();
+    private static LeaderFixture adopting(long stampMillis, long commit) {
+        LeaderFixture scene = LeaderFixture.campaigning();
         scene.on(scene.granted(asVoter(R1), "1/1", commit, Optional.of(Replicas.FOUNDING)));
         scene.on(scene.granted(asVoter(R2), "1/1", commit, Optional.of(Replicas.FOUNDING)));
         return scene.on(
@@ -41,12 +41,12 @@ class LeaderClockTest {
 
     @Test
     void theFirstEntryOfAllIsStampedWithTheWallClock() {
-        assertThat(stampOfLast(LeaderScene.fencing(""))).isEqualTo(WALL_MILLIS);
+        assertThat(stampOfLast(LeaderFixture.fencing(""))).isEqualTo(WALL_MILLIS);
     }
 
     @Test
     void anEntryIsStampedWithTheWallClock() {
-        LeaderScene leader = adopting(WALL_MILLIS - 500, 0);
+        LeaderFixture leader = adopting(WALL_MILLIS - 500, 0);
         assertThat(stampOfLast(leader)).isEqualTo(WALL_MILLIS);
     }
 
@@ -63,7 +63,7 @@ class LeaderClockTest {
     @DisplayName("§13.13 A jump forward is bounded for each entry")
     void aJumpForwardIsBounded() {
         assertThat(stampOfLast(adopting(1, 0))).isEqualTo(60_001);
-        LeaderScene leader = LeaderScene.serving("");
+        LeaderFixture leader = LeaderFixture.serving("");
         leader.wallJumps(200_000).propose(1);
         assertThat(stampOfLast(leader)).isEqualTo(WALL_MILLIS + 60_000);
         leader.propose(2);
@@ -73,7 +73,7 @@ class LeaderClockTest {
     @Test
     @DisplayName("§13.13 The replicated clock never falls when the wall clock does")
     void theClockNeverFalls() {
-        LeaderScene leader = LeaderScene.serving("");
+        LeaderFixture leader = LeaderFixture.serving("");
         leader.wallJumps(-900_000).propose(1);
         assertThat(stampOfLast(leader)).isEqualTo(WALL_MILLIS);
         leader.after(50).propose(2);
@@ -83,7 +83,7 @@ class LeaderClockTest {
     @Test
     @DisplayName("The replicated clock keeps its speed under a leader whose clock is behind")
     void aClockThatIsAheadKeepsItsSpeed() {
-        LeaderScene leader = adopting(WALL_MILLIS + 600_000, 1);
+        LeaderFixture leader = adopting(WALL_MILLIS + 600_000, 1);
         leader.opened(asVoter(R1), "5/2").opened(asVoter(R2), "5/2");
         leader.acknowledged(R1, 2).acknowledged(R2, 2);
         leader.after(900).acknowledged(R1, 2).acknowledged(R2, 2);
@@ -97,7 +97,7 @@ class LeaderClockTest {
 
     @Test
     void aWallClockBeforeTheUnixEpochCountsAsZero() {
-        LeaderScene leader = LeaderScene.blank().wallJumps(-5_000_000);
+        LeaderFixture leader = LeaderFixture.blank().wallJumps(-5_000_000);
         leader.on(leader.probeAnswer(asVoter(R1), 4)).on(leader.probeAnswer(asVoter(R2), 4));
         leader.on(leader.granted(asVoter(R1), "0/0")).on(leader.granted(asVoter(R2), "0/0"));
         assertThat(stampOfLast(leader)).isZero();

@@ -3,7 +3,7 @@ package io.ringfence.protocol.leader;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
-import static io.ringfence.protocol.Replicas.asPatient;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asReadmitted;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.id;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What a serving leader accepts, when it is committed, and which answers count. */
 class LeaderCommitTest {
     /** Serving epoch 5; the fence is at 2. */
-    private final LeaderScene leader = LeaderScene.serving("1/1");
+    private final LeaderFixture leader = LeaderFixture.serving("1/1");
 
     private void assertLate(long late) {
         assertThat(leader.state().lateAnswers()).isEqualTo(late);
@@ -80,20 +80,20 @@ class LeaderCommitTest {
         Message.Append next = leader.sentTo(R2, Message.Append.class).get(0);
         assertThat(next.commitIndex()).isEqualTo(Index.of(3));
         assertThat(next.quiet()).isFalse();
-        assertThat(LeaderRules.hasMoreToSay(leader.state())).isFalse();
+        assertThat(LeaderRules.needsFlush(leader.state())).isFalse();
     }
 
     @Test
     void aCommitIndexWithoutAFollowingAppendIsSentOnceAtATick() {
         leader.propose(1).acknowledged(R1, 3).acknowledged(R2, 3);
-        assertThat(LeaderRules.hasMoreToSay(leader.state())).isTrue();
+        assertThat(LeaderRules.needsFlush(leader.state())).isTrue();
         leader.after(10);
         assertThat(leader.sentTo(R2, Message.Append.class))
                 .extracting(Message.Append::commitIndex, Message.Append::quiet)
                 .containsExactly(tuple(Index.of(3), true));
         // r3 gets the commit index once it has acknowledged the append in flight.
         assertThat(leader.sentTo(R3)).isEmpty();
-        assertThat(LeaderRules.hasMoreToSay(leader.state())).isFalse();
+        assertThat(LeaderRules.needsFlush(leader.state())).isFalse();
         leader.after(10);
         assertThat(leader.sentTo(R2)).isEmpty();
     }
@@ -197,10 +197,10 @@ class LeaderCommitTest {
     @Test
     @DisplayName("V13 Acknowledgements of recovering replicas do not count towards a commit")
     void recoveringReplicasDoNotCountTowardsACommit() {
-        leader.streamUnknown(R2).opened(asPatient(R2), "0/0");
+        leader.streamUnknown(R2).opened(asRecovering(R2), "0/0");
         leader.streamUnknown(R3).opened(Replicas.asUnfounded(R3), "0/0");
         leader.propose(1).acknowledged(R1, 3);
-        leader.acknowledged(asPatient(R2), 3, Round.ZERO);
+        leader.acknowledged(asRecovering(R2), 3, Round.ZERO);
         leader.acknowledged(Replicas.asUnfounded(R3), 3, Round.ZERO);
         assertThat(leader.progress(R2).match()).isEqualTo(Index.of(3));
         assertThat(leader.commitIndex()).isEqualTo(2);

@@ -27,28 +27,28 @@ class LeaderDataFormatTest {
     private static final Program EARLIER = new Program(false, 1, 0);
     private static final Program LATER = new Program(false, 1, 1);
 
-    private static LeaderScene opened(LeaderScene scene, Program r1, Program r2, Program r3) {
+    private static LeaderFixture opened(LeaderFixture scene, Program r1, Program r2, Program r3) {
         return scene.opened(asVoter(R1), "1/1", r1)
                 .opened(asVoter(R2), "1/1", r2)
                 .opened(asVoter(R3), "1/1", r3);
     }
 
-    private static LeaderScene fencing(Program r1, Program r2, Program r3) {
-        return opened(LeaderScene.fencing("1/1"), r1, r2, r3);
+    private static LeaderFixture fencing(Program r1, Program r2, Program r3) {
+        return opened(LeaderFixture.fencing("1/1"), r1, r2, r3);
     }
 
-    private static void restart(LeaderScene scene, ReplicaId replica, Program program) {
+    private static void restart(LeaderFixture scene, ReplicaId replica, Program program) {
         scene.streamUnknown(replica).opened(asVoter(replica), "1/1", program);
     }
 
-    private static Content last(LeaderScene scene) {
+    private static Content last(LeaderFixture scene) {
         Log log = scene.replication().log();
         return log.entry(log.lastId().index()).content();
     }
 
     @Test
     void theFormatRisesWhenTheLastMemberIsUpgraded() {
-        LeaderScene scene = fencing(LATER, LATER, EARLIER);
+        LeaderFixture scene = fencing(LATER, LATER, EARLIER);
         scene.acknowledged(R1, 4).acknowledged(R2, 4).after(5);
         assertThat(scene.phase()).isEqualTo(LeaderPhase.SERVING);
         assertThat(scene.replication().log().format()).isZero();
@@ -60,10 +60,10 @@ class LeaderDataFormatTest {
     @Test
     void theStateIsReorderedOnlyIfASnapshotMayExist() {
         SnapshotSettings everyFour = new SnapshotSettings(4, 0, 2, 0, 10_000, 100_000, 2, 300);
-        LeaderScene young = opened(LeaderScene.fencing("1/1", everyFour), LATER, LATER, LATER);
+        LeaderFixture young = opened(LeaderFixture.fencing("1/1", everyFour), LATER, LATER, LATER);
         assertThat(young.replication().log().entry(Index.of(3)).content())
                 .isEqualTo(new Content.VersionRaised(1, 1, false));
-        LeaderScene old = LeaderScene.fencing("1/1 1/2 1/3", everyFour);
+        LeaderFixture old = LeaderFixture.fencing("1/1 1/2 1/3", everyFour);
         assertThat(
                         opened(old, LATER, LATER, LATER)
                                 .replication()
@@ -75,7 +75,7 @@ class LeaderDataFormatTest {
 
     @Test
     void aMemberThatIsRestartingMayComeBackOnTheEarlierBuild() {
-        LeaderScene scene = fencing(LATER, LATER, EARLIER);
+        LeaderFixture scene = fencing(LATER, LATER, EARLIER);
         scene.streamUnknown(R2);
         restart(scene, R3, LATER);
         assertThat(scene.after(5).replication().log().format()).isZero();
@@ -85,7 +85,7 @@ class LeaderDataFormatTest {
 
     @Test
     void aVersionRisesWithoutLoweringTheFormat() {
-        LeaderScene scene = fencing(LATER, new Program(false, 2, 1), new Program(false, 2, 1));
+        LeaderFixture scene = fencing(LATER, new Program(false, 2, 1), new Program(false, 2, 1));
         restart(scene, R1, new Program(false, 2, 0));
         assertThat(last(scene)).isEqualTo(new Content.VersionRaised(2, 1));
     }
@@ -93,9 +93,10 @@ class LeaderDataFormatTest {
     @Test
     void aReplicaThatDoesNotKnowTheFormatCannotServe() {
         Program newest = new Program(false, 1, 2);
-        LeaderScene scene = opened(LeaderScene.fencingWithEvents("1/1"), newest, newest, newest);
+        LeaderFixture scene =
+                opened(LeaderFixture.fencingWithEvents("1/1"), newest, newest, newest);
         scene.acknowledged(R1, 4).acknowledged(R2, 4);
-        scene.on(new MachineMessage.StateTaken(id("5/4"), EffectsScene.state(true))).after(1);
+        scene.on(new MachineMessage.StateTaken(id("5/4"), EffectsFixture.state(true))).after(1);
         scene.streamUnknown(R1).opened(asVoter(R1), "5/4", LATER);
         scene.acknowledged(R2, 5);
         assertThat(scene.actions(LeaderAction.HandOver.class))
@@ -106,12 +107,12 @@ class LeaderDataFormatTest {
 
     @Test
     void aReplicaThatReportsNoFormatServesOnlyIfItCouldStoreTheEntry() {
-        LeaderScene refuses = fencing(LATER, LATER, LATER);
+        LeaderFixture refuses = fencing(LATER, LATER, LATER);
         restart(refuses, R1, EARLIER);
         refuses.acknowledged(R2, 3).acknowledged(R1, 2);
         assertThat(refuses.actions(LeaderAction.HandOver.class)).hasSize(1);
 
-        LeaderScene builtIn = fencing(LATER, LATER, LATER);
+        LeaderFixture builtIn = fencing(LATER, LATER, LATER);
         restart(builtIn, R1, EARLIER);
         builtIn.acknowledged(R2, 3).acknowledged(R1, 3);
         assertThat(builtIn.phase()).isEqualTo(LeaderPhase.SERVING);
@@ -119,7 +120,7 @@ class LeaderDataFormatTest {
 
     @Test
     void aCommandIsDecidedInTheFormatOfItsPlaceInTheLog() {
-        LeaderScene scene = opened(LeaderScene.fencingWithEvents("1/1"), LATER, LATER, EARLIER);
+        LeaderFixture scene = opened(LeaderFixture.fencingWithEvents("1/1"), LATER, LATER, EARLIER);
         scene.acknowledged(R1, 4).acknowledged(R2, 4);
         DecidingState.Decider<String> namesFormat =
                 (state, command, version, format) ->

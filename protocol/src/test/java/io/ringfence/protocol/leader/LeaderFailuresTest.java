@@ -27,16 +27,16 @@ class LeaderFailuresTest {
             new Local.LocalReplicaFailed(new Failure.Permanent("the journal is unreadable"));
 
     /** Retries last for the check-quorum interval, if that is less than 1.4 s. */
-    private static final long BUDGET = LeaderScene.SETTINGS.checkQuorumMillis();
+    private static final long BUDGET = LeaderFixture.SETTINGS.checkQuorumMillis();
 
-    private final LeaderScene fencing = LeaderScene.fencing("1/1 2/2 2/3");
-    private final LeaderScene serving = LeaderScene.serving("1/1 2/2 2/3");
+    private final LeaderFixture fencing = LeaderFixture.fencing("1/1 2/2 2/3");
+    private final LeaderFixture serving = LeaderFixture.serving("1/1 2/2 2/3");
 
-    private static long retries(LeaderScene leader) {
+    private static long retries(LeaderFixture leader) {
         return leader.state().retryState().retries();
     }
 
-    private static boolean opensAnew(LeaderScene leader) {
+    private static boolean reopensStream(LeaderFixture leader) {
         return !leader.sentTo(R1, Message.OpenStream.class).isEmpty();
     }
 
@@ -45,8 +45,8 @@ class LeaderFailuresTest {
     void aTransientFailureDuringFencingIsRetried() {
         fencing.on(BLIP);
         assertThat(fencing.actions()).isEmpty();
-        fencing.after(LeaderScene.SETTINGS.backoffMillis());
-        assertThat(opensAnew(fencing)).isTrue();
+        fencing.after(LeaderFixture.SETTINGS.backoffMillis());
+        assertThat(reopensStream(fencing)).isTrue();
         assertThat(retries(fencing)).isEqualTo(1);
         fencing.opened(asVoter(R1), "2/3").opened(asVoter(R2), "2/3");
         fencing.acknowledged(R1, 4).acknowledged(R2, 4);
@@ -58,10 +58,10 @@ class LeaderFailuresTest {
     @Test
     @DisplayName("L2 A transient failure during log recovery is retried too")
     void aTransientFailureDuringRecoveryIsRetried() {
-        LeaderScene leader = LeaderScene.campaigning();
+        LeaderFixture leader = LeaderFixture.campaigning();
         leader.on(leader.granted(asVoter(R1), "2/3")).on(leader.granted(asVoter(R2), "2/3"));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.RECOVERING);
-        leader.on(BLIP).after(LeaderScene.SETTINGS.backoffMillis());
+        leader.on(BLIP).after(LeaderFixture.SETTINGS.backoffMillis());
         assertThat(leader.sentTo(R1, Message.FetchLog.class)).hasSize(1);
         assertThat(retries(leader)).isEqualTo(1);
         leader.fetched(R1, "0/0", "1/1 2/2 2/3");
@@ -76,7 +76,7 @@ class LeaderFailuresTest {
         long since = 0;
         for (long now = 10; fencing.after(10).phase() == LeaderPhase.FENCING; now += 10) {
             assertThat(now).isLessThan(BUDGET);
-            boolean again = opensAnew(fencing);
+            boolean again = reopensStream(fencing);
             fencing.confirmed(R2).confirmed(R3);
             if (!again) continue;
             // The replica replays its journal, and fails as soon as it writes.
@@ -88,7 +88,7 @@ class LeaderFailuresTest {
                 .isEqualTo("the local replica r1 failed for 1000 ms: the database is away");
         assertThat(pauses).hasSizeBetween(3, 6);
         for (int i = 0; i < pauses.size(); i++) {
-            long whole = LeaderScene.SETTINGS.backoffMillis() << i;
+            long whole = LeaderFixture.SETTINGS.backoffMillis() << i;
             assertThat(pauses.get(i)).isBetween(whole / 2, whole + 10);
         }
         assertThat(retries(fencing)).isEqualTo(pauses.size());
@@ -99,17 +99,17 @@ class LeaderFailuresTest {
     void anotherPreVoteStartsByItself() {
         fencing.on(BLIP).after(BUDGET);
         assertThat(fencing.phase()).isEqualTo(LeaderPhase.WAITING);
-        fencing.after(LeaderScene.SETTINGS.electionTimeoutMillis());
+        fencing.after(LeaderFixture.SETTINGS.electionTimeoutMillis());
         assertThat(fencing.phase()).isEqualTo(LeaderPhase.PROBING);
     }
 
     @Test
     @DisplayName("The backoff has jitter, so that two leaders do not retry together")
     void theBackoffHasJitter() {
-        long backoff = LeaderScene.SETTINGS.backoffMillis();
+        long backoff = LeaderFixture.SETTINGS.backoffMillis();
         List<Long> dues = new ArrayList<>();
         for (long chance = 0; chance < backoff; chance++) {
-            LeaderScene leader = LeaderScene.fencing("1/1 2/2 2/3");
+            LeaderFixture leader = LeaderFixture.fencing("1/1 2/2 2/3");
             for (long i = 0; i < chance; i++) leader.after(0);
             long now = leader.state().clock().nowMillis();
             leader.on(BLIP);
@@ -124,15 +124,15 @@ class LeaderFailuresTest {
     void severalFailuresCauseOneRetry() {
         fencing.on(BLIP).after(10).on(BLIP).after(10).on(BLIP);
         assertThat(fencing.state().retryState().retry().orElseThrow().attempts()).isEqualTo(1);
-        fencing.after(LeaderScene.SETTINGS.backoffMillis());
+        fencing.after(LeaderFixture.SETTINGS.backoffMillis());
         assertThat(retries(fencing)).isEqualTo(1);
     }
 
     @Test
     @DisplayName("L12 A serving leader retries too, but no longer than the budget")
     void aServingLeaderRetriesWithinTheBudget() {
-        serving.on(BLIP).after(LeaderScene.SETTINGS.backoffMillis());
-        assertThat(opensAnew(serving)).isTrue();
+        serving.on(BLIP).after(LeaderFixture.SETTINGS.backoffMillis());
+        assertThat(reopensStream(serving)).isTrue();
         serving.opened(asVoter(R1), "5/4").acknowledged(R1, 4);
         assertThat(serving.state().retryState().retry()).isEmpty();
         assertThat(serving.phase()).isEqualTo(LeaderPhase.SERVING);
@@ -141,14 +141,14 @@ class LeaderFailuresTest {
         assertThat(serving.actions(LeaderAction.Abandon.class)).hasSize(1);
     }
 
-    private static List<String> handOvers(LeaderScene leader) {
+    private static List<String> handOvers(LeaderFixture leader) {
         return leader.actions(LeaderAction.HandOver.class).stream()
                 .map(LeaderAction.HandOver::reason)
                 .toList();
     }
 
     /** Time passes, in which r2 and r3 answer and the local replica does not. */
-    private static LeaderScene withoutHome(LeaderScene leader, long millis) {
+    private static LeaderFixture withoutLocalReplica(LeaderFixture leader, long millis) {
         for (long passed = 100; passed < millis; passed += 100) {
             leader.after(100).confirmed(R2).confirmed(R3);
         }
@@ -159,12 +159,12 @@ class LeaderFailuresTest {
     @DisplayName("L12 Leadership is transferred if the local replica fails while a quorum writes")
     void leadershipIsTransferredIfOnlyTheLocalReplicaFails() {
         serving.propose(1).acknowledged(R2, 5).acknowledged(R3, 5).on(BLIP);
-        withoutHome(serving, BUDGET);
+        withoutLocalReplica(serving, BUDGET);
         assertThat(handOvers(serving))
                 .containsExactly("the local replica r1 failed for 1000 ms: the database is away");
         assertThat(serving.actions(LeaderAction.Abandon.class)).hasSize(1);
         // It does not disrupt its successor, and tries again if there is none.
-        serving.after(LeaderScene.SETTINGS.electionTimeoutMillis() - 1);
+        serving.after(LeaderFixture.SETTINGS.electionTimeoutMillis() - 1);
         assertThat(serving.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(serving.after(1).phase()).isEqualTo(LeaderPhase.PROBING);
     }
@@ -173,7 +173,7 @@ class LeaderFailuresTest {
     @DisplayName("L12 Leadership is also transferred if the local replica is unresponsive")
     void leadershipIsTransferredIfOnlyTheLocalReplicaIsUnresponsive() {
         serving.propose(1).acknowledged(R2, 5).acknowledged(R3, 5);
-        withoutHome(serving, LeaderScene.SETTINGS.checkQuorumMillis());
+        withoutLocalReplica(serving, LeaderFixture.SETTINGS.checkQuorumMillis());
         assertThat(handOvers(serving))
                 .containsExactly("the local replica r1 was silent for 1000 ms");
     }
@@ -182,7 +182,7 @@ class LeaderFailuresTest {
     @DisplayName("L12 The leader stays if no quorum of other replicas can write either")
     void theLeaderStaysIfTheOthersFailToo() {
         serving.propose(1).acknowledged(R2, 5).on(BLIP);
-        withoutHome(serving, BUDGET);
+        withoutLocalReplica(serving, BUDGET);
         assertThat(serving.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(handOvers(serving)).isEmpty();
     }
@@ -191,9 +191,9 @@ class LeaderFailuresTest {
     @DisplayName(
             "L12 Writes from before the local replica failed do not count, even on a new stream")
     void writesFromBeforeTheFailureDoNotCount() {
-        serving.on(BLIP).after(LeaderScene.SETTINGS.backoffMillis());
-        assertThat(opensAnew(serving)).isTrue();
-        withoutHome(serving, BUDGET);
+        serving.on(BLIP).after(LeaderFixture.SETTINGS.backoffMillis());
+        assertThat(reopensStream(serving)).isTrue();
+        withoutLocalReplica(serving, BUDGET);
         assertThat(serving.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(handOvers(serving)).isEmpty();
     }
@@ -201,10 +201,10 @@ class LeaderFailuresTest {
     @Test
     @DisplayName("L12 Leadership is transferred if the local replica cannot vote but a quorum can")
     void leadershipIsTransferredIfTheLocalReplicaCannotVote() {
-        LeaderScene leader = LeaderScene.campaigning();
+        LeaderFixture leader = LeaderFixture.campaigning();
         leader.on(leader.granted(asVoter(R2), "2/3")).on(BLIP);
         assertThat(handOvers(leader.after(BUDGET))).isEmpty();
-        leader = LeaderScene.campaigning();
+        leader = LeaderFixture.campaigning();
         leader.on(leader.granted(asVoter(R2), "2/3")).on(leader.granted(asVoter(R3), "2/3"));
         leader.on(BLIP).after(BUDGET);
         assertThat(handOvers(leader)).hasSize(1);
@@ -218,7 +218,7 @@ class LeaderFailuresTest {
             long wrote = 4 + request;
             serving.propose(request).acknowledged(R2, wrote).acknowledged(R3, wrote);
             assertThat(serving.commitIndex()).isEqualTo(wrote);
-            withoutHome(serving, 900).acknowledged(R1, wrote);
+            withoutLocalReplica(serving, 900).acknowledged(R1, wrote);
         }
         assertThat(serving.phase()).isEqualTo(LeaderPhase.SERVING);
     }
@@ -240,7 +240,7 @@ class LeaderFailuresTest {
         fencing.on(BLIP).on(fencing.fenced(R2, 6));
         assertThat(fencing.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(fencing.reason()).startsWith("superseded: r2 is at epoch 6");
-        fencing.after(LeaderScene.SETTINGS.backoffMillis());
+        fencing.after(LeaderFixture.SETTINGS.backoffMillis());
         assertThat(fencing.sentTo(R1, Message.OpenStream.class)).isEmpty();
         assertThat(retries(fencing)).isZero();
     }
@@ -256,7 +256,7 @@ class LeaderFailuresTest {
         assertThat(serving.actions(LeaderAction.Reject.class))
                 .extracting(LeaderAction.Reject::request)
                 .containsExactly(2L);
-        serving.after(LeaderScene.SETTINGS.electionTimeoutMillis());
+        serving.after(LeaderFixture.SETTINGS.electionTimeoutMillis());
         assertThat(serving.actions()).isEmpty();
         serving.on(new Local.Promote()).on(BLIP).on(serving.granted(asVoter(R2), "5/4"));
         assertThat(serving.actions()).isEmpty();
@@ -280,7 +280,7 @@ class LeaderFailuresTest {
 
     @Test
     void aWaitingLeaderStartsItsPreVoteAnyway() {
-        LeaderScene leader = LeaderScene.blank().on(BLIP);
+        LeaderFixture leader = LeaderFixture.blank().on(BLIP);
         assertThat(leader.actions()).isEmpty();
         assertThat(leader.state().retryState().retry()).isEmpty();
     }

@@ -5,7 +5,7 @@ import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.ROSTER;
-import static io.ringfence.protocol.Replicas.asPatient;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.id;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
 
 /** One no-op entry of the new epoch, committed on a quorum, before anything is served (phase 4). */
 class LeaderFencingTest {
-    private final LeaderScene leader = LeaderScene.fencing("1/1 2/2 2/3");
+    private final LeaderFixture leader = LeaderFixture.fencing("1/1 2/2 2/3");
 
-    private LeaderScene openedAll() {
+    private LeaderFixture openedAll() {
         for (ReplicaId each : ROSTER.voters()) leader.opened(asVoter(each), "2/3");
         return leader;
     }
@@ -217,7 +217,7 @@ class LeaderFencingTest {
     @DisplayName("V13 A recovering replica does not count towards committing the no-op entry")
     void aRecoveringReplicaDoesNotCommitTheNoOp() {
         leader.opened(asVoter(R1), "2/3").acknowledged(R1, 4);
-        leader.opened(asPatient(R2), "0/0").acknowledged(asPatient(R2), 4, Round.ZERO);
+        leader.opened(asRecovering(R2), "0/0").acknowledged(asRecovering(R2), 4, Round.ZERO);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.FENCING);
         assertThat(leader.commitIndex()).isZero();
     }
@@ -243,7 +243,7 @@ class LeaderFencingTest {
     @Test
     @DisplayName("L5 The same node elected again with no follower between: the fence runs again")
     void theFenceRunsAgainForEveryEpoch() {
-        LeaderScene served = LeaderScene.serving("1/1");
+        LeaderFixture served = LeaderFixture.serving("1/1");
         served.on(served.fenced(R2, 6));
         assertThat(served.phase()).isEqualTo(LeaderPhase.WAITING);
         while (served.phase() != LeaderPhase.PROBING) served.after(100);

@@ -8,7 +8,7 @@ import static io.ringfence.protocol.Replicas.ROSTER;
 import static io.ringfence.protocol.Replicas.asUnfounded;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.founding;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Boundary;
@@ -33,21 +33,21 @@ class LeaderFoundingTest {
     private static final Founding OF_2 = founding("g2", 2);
     private static final Founding OF_3 = founding("g3", 3);
 
-    private final LeaderScene leader = LeaderScene.campaigning();
+    private final LeaderFixture leader = LeaderFixture.campaigning();
 
-    private LeaderScene empty(ReplicaId from) {
+    private LeaderFixture empty(ReplicaId from) {
         return leader.on(leader.granted(asUnfounded(from), "0/0"));
     }
 
-    private LeaderScene of(ReplicaId from, Founding founding, String last) {
+    private LeaderFixture of(ReplicaId from, Founding founding, String last) {
         return leader.on(leader.granted(asVoter(from), last, 0, Optional.of(founding)));
     }
 
-    private LeaderScene accepted(ReplicaId from) {
+    private LeaderFixture accepted(ReplicaId from) {
         return accepted(from, 0, 0);
     }
 
-    private LeaderScene accepted(ReplicaId from, int version, int format) {
+    private LeaderFixture accepted(ReplicaId from, int version, int format) {
         Founding founding = leader.state().election().founding().orElseThrow();
         return leader.on(
                 new Response.FoundAccepted(
@@ -63,7 +63,7 @@ class LeaderFoundingTest {
         return leader.replication().founding();
     }
 
-    private LeaderScene founding3() {
+    private LeaderFixture founding3() {
         empty(R1);
         empty(R2);
         return empty(R3);
@@ -100,7 +100,7 @@ class LeaderFoundingTest {
         assertThat(made.group().name()).isEqualTo("g");
         assertThat(made.voters()).containsOnlyKeys(R1, R2, R3);
         for (ReplicaId each : ROSTER.voters()) {
-            assertThat(made.names(each, life(each))).isTrue();
+            assertThat(made.names(each, incarnation(each))).isTrue();
             assertThat(leader.sentTo(each))
                     .containsExactly(new Message.Found(Term.of(5), leader.state().id(), made));
         }

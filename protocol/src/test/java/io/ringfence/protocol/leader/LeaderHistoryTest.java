@@ -3,7 +3,7 @@ package io.ringfence.protocol.leader;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
-import static io.ringfence.protocol.Replicas.asPatient;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.id;
 import static io.ringfence.protocol.Replicas.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 
 /** A replica that diverges from a quorum is detected, and no other replica is affected. */
 class LeaderHistoryTest {
-    private final LeaderScene leader =
-            LeaderScene.serving("1/1 1/2 1/3 1/4", ReplicaScene.SNAPSHOTS);
+    private final LeaderFixture leader =
+            LeaderFixture.serving("1/1 1/2 1/3 1/4", ReplicaScene.SNAPSHOTS);
 
     private static Report applied(String at, String chain) {
         Fingerprint one = new Fingerprint(id(at), new Digest(chain), Digest.NONE);
@@ -97,7 +97,7 @@ class LeaderHistoryTest {
         assertThat(condemned(R1)).isEmpty();
         assertThat(condemned(R2)).isEmpty();
         assertThat(condemned(R3)).isEmpty();
-        assertThat(leader.actions(LeaderAction.Report.class).get(0).sentence())
+        assertThat(leader.actions(LeaderAction.Report.class).get(0).message())
                 .contains("no quorum agrees: r1 1/2#aa r2 1/2#bb r3 1/2#cc");
     }
 
@@ -119,8 +119,8 @@ class LeaderHistoryTest {
     @Test
     void aRecoveringReplicasReportIsIgnored() {
         leader.reported(R1, 5, applied("1/2", "aa"));
-        leader.streamUnknown(R3).opened(asPatient(R3), "0/0");
-        leader.reported(asPatient(R3), 4, applied("1/2", "bb"));
+        leader.streamUnknown(R3).opened(asRecovering(R3), "0/0");
+        leader.reported(asRecovering(R3), 4, applied("1/2", "bb"));
         leader.reported(R2, 5, applied("1/2", "aa"));
         assertThat(condemned(R3)).isEmpty();
     }
@@ -129,7 +129,7 @@ class LeaderHistoryTest {
     void reportsOfAnEarlierIncarnationAreForgotten() {
         leader.reported(R3, 5, applied("1/2", "bb"));
         assertThat(leader.replication().history().at(Index.of(2))).containsOnlyKeys(R3);
-        leader.streamUnknown(R3).opened(asPatient(R3), "0/0");
+        leader.streamUnknown(R3).opened(asRecovering(R3), "0/0");
         leader.reported(R1, 5, applied("1/2", "aa")).reported(R2, 5, applied("1/2", "aa"));
         assertThat(condemned(R3)).isEmpty();
     }

@@ -3,7 +3,7 @@ package io.ringfence.protocol.leader;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
-import static io.ringfence.protocol.Replicas.asPatient;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** A leader answers reads by itself while a quorum holds its votes for it. */
 class LeaderLeaseTest {
     /** Serving epoch 5, commit index 2; it just asked for a lease of 400 ms. */
-    private final LeaderScene leader = LeaderScene.serving("1/1").leasing(400).after(10);
+    private final LeaderFixture leader = LeaderFixture.serving("1/1").leasing(400).after(10);
 
     private final Round first = asked(R1).get(0).round();
 
@@ -31,15 +31,15 @@ class LeaderLeaseTest {
     private void assertByLease(long request, long sinceMillis) {
         leader.leaseRead(request, sinceMillis, 0);
         assertThat(leader.actions())
-                .isEqualTo(List.of(new LeaderAction.AnswerRead(request, Index.of(2))));
+                .isEqualTo(List.of(new LeaderAction.AllowRead(request, Index.of(2))));
     }
 
     private void assertByRound(long request) {
-        assertThat(leader.actions(LeaderAction.AnswerRead.class)).isEmpty();
+        assertThat(leader.actions(LeaderAction.AllowRead.class)).isEmpty();
         assertThat(leader.sentTo(R3, Message.Append.class)).hasSize(1);
         leader.confirmed(R1).confirmed(R2);
-        assertThat(leader.actions(LeaderAction.AnswerRead.class))
-                .isEqualTo(List.of(new LeaderAction.AnswerRead(request, Index.of(2))));
+        assertThat(leader.actions(LeaderAction.AllowRead.class))
+                .isEqualTo(List.of(new LeaderAction.AllowRead(request, Index.of(2))));
     }
 
     @Test
@@ -62,7 +62,7 @@ class LeaderLeaseTest {
 
     @Test
     void withoutAQuorumAReadIsConfirmedLikeAnyOther() {
-        leader.held(asVoter(R1), first).held(asPatient(R2), first).leaseRead(1, 0, 0);
+        leader.held(asVoter(R1), first).held(asRecovering(R2), first).leaseRead(1, 0, 0);
         assertByRound(1);
     }
 
@@ -130,12 +130,12 @@ class LeaderLeaseTest {
 
     @Test
     void aGroupWithoutLeaseReadsRequestsNoLease() {
-        LeaderScene plain = LeaderScene.serving("1/1").after(10);
+        LeaderFixture plain = LeaderFixture.serving("1/1").after(10);
         assertThat(plain.sentTo(R2, Message.HoldVote.class)).isEmpty();
         plain.leaseRead(1, 0, 0);
-        assertThat(plain.actions(LeaderAction.AnswerRead.class)).isEmpty();
+        assertThat(plain.actions(LeaderAction.AllowRead.class)).isEmpty();
         plain.confirmed(R1).confirmed(R2);
-        assertThat(plain.actions(LeaderAction.AnswerRead.class)).hasSize(1);
+        assertThat(plain.actions(LeaderAction.AllowRead.class)).hasSize(1);
         plain.on(new Local.Promote());
         assertThat(plain.sentTo(R2, Message.HoldVote.class)).isEmpty();
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a leader decides about outboxes. */
 class LeaderOutboxTest {
-    private final EffectsScene group = new EffectsScene();
+    private final EffectsFixture group = new EffectsFixture();
 
     @Test
     @DisplayName("outbox O2: the command of an acknowledgement is decided once")

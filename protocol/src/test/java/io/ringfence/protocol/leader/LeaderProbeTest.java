@@ -5,7 +5,7 @@ import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.ROSTER;
-import static io.ringfence.protocol.Replicas.asPatient;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asUnfounded;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,13 +29,13 @@ import org.junit.jupiter.api.Test;
 
 /** The pre-vote, which does not increase any term. */
 class LeaderProbeTest {
-    private final LeaderScene leader = LeaderScene.probing();
+    private final LeaderFixture leader = LeaderFixture.probing();
 
-    private LeaderScene answer(Standing from) {
+    private LeaderFixture answer(Standing from) {
         return leader.on(leader.probeAnswer(from, 4));
     }
 
-    private LeaderScene hearing(Standing from, LeaderId heard) {
+    private LeaderFixture hearing(Standing from, LeaderId heard) {
         return leader.on(leader.probeAnswer(from, 4, "1/1", Optional.of(heard)));
     }
 
@@ -55,9 +55,9 @@ class LeaderProbeTest {
 
     @Test
     void aNewLeaderIsNotServing() {
-        assertThat(LeaderScene.blank().state().serving())
+        assertThat(LeaderFixture.blank().state().serving())
                 .isEqualTo(new ServingState.NotServing("starting"));
-        assertThat(LeaderScene.blank().phase()).isEqualTo(LeaderPhase.WAITING);
+        assertThat(LeaderFixture.blank().phase()).isEqualTo(LeaderPhase.WAITING);
     }
 
     @Test
@@ -176,9 +176,9 @@ class LeaderProbeTest {
     @DisplayName("V13 Recovering replicas make no quorum to campaign with")
     void recoveringReplicasMakeNoQuorum() {
         answer(asVoter(R1));
-        answer(asPatient(R2));
+        answer(asRecovering(R2));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.PROBING);
-        answer(asPatient(R3));
+        answer(asRecovering(R3));
         leader.after(1_000);
         assertThat(leader.reason())
                 .startsWith(
@@ -214,7 +214,7 @@ class LeaderProbeTest {
     void aRecoveringReplicaAmongEmptyOnesPreventsABootstrap() {
         answer(asUnfounded(R1));
         answer(asUnfounded(R2));
-        answer(asPatient(R3));
+        answer(asRecovering(R3));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.PROBING);
     }
 
@@ -237,7 +237,7 @@ class LeaderProbeTest {
     @DisplayName(
             "V20 A recovering local replica transfers leadership once other replicas could lead")
     void aRecoveringLocalReplicaTransfersLeadership() {
-        answer(asPatient(R1));
+        answer(asRecovering(R1));
         answer(asVoter(R2));
         assertThat(leader.actions()).isEmpty();
         answer(asVoter(R3));
@@ -261,7 +261,7 @@ class LeaderProbeTest {
             "V20 An unresponsive local replica keeps its leader while too few others could lead")
     void anUnresponsiveLocalReplicaStaysWithoutAQuorumOfOthers() {
         answer(asVoter(R2));
-        answer(asPatient(R3));
+        answer(asRecovering(R3));
         leader.after(1_000);
         assertThat(leader.actions(LeaderAction.HandOver.class)).isEmpty();
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
@@ -305,7 +305,7 @@ class LeaderProbeTest {
                 Optional.of(founding));
     }
 
-    private void silentHome(Standing... others) {
+    private void silentLocalReplica(Standing... others) {
         while (leader.phase() != LeaderPhase.PROBING) leader.after(50);
         for (Standing from : others) answer(from);
         leader.after(1_000);
@@ -315,10 +315,10 @@ class LeaderProbeTest {
     @Test
     @DisplayName("V20 L12 A local replica that misses several pre-votes transfers leadership")
     void anUnresponsiveLocalReplicaTransfersLeadership() {
-        silentHome(asVoter(R2), asVoter(R3));
-        silentHome(asVoter(R2), asVoter(R3));
+        silentLocalReplica(asVoter(R2), asVoter(R3));
+        silentLocalReplica(asVoter(R2), asVoter(R3));
         assertThat(leader.actions(LeaderAction.HandOver.class)).isEmpty();
-        silentHome(asVoter(R2), asVoter(R3));
+        silentLocalReplica(asVoter(R2), asVoter(R3));
         assertThat(leader.actions(LeaderAction.HandOver.class)).hasSize(1);
         assertThat(leader.actions(LeaderAction.HandOver.class).get(0).reason()).contains("r1");
     }
@@ -327,8 +327,8 @@ class LeaderProbeTest {
     @DisplayName(
             "L12 A vote that is held only because of a restart does not reset the failure count")
     void aVoteHeldAfterARestartDoesNotResetTheFailureCount() {
-        silentHome(asVoter(R2), asVoter(R3));
-        silentHome(asVoter(R2), asVoter(R3));
+        silentLocalReplica(asVoter(R2), asVoter(R3));
+        silentLocalReplica(asVoter(R2), asVoter(R3));
         long before = leader.state().retryState().failures();
         while (leader.phase() != LeaderPhase.PROBING) leader.after(50);
         answer(asVoter(R2));
@@ -341,7 +341,7 @@ class LeaderProbeTest {
     @DisplayName("V20 An unresponsive local replica keeps its leader without a quorum of voters")
     void anUnresponsiveLocalReplicaStaysWithoutAQuorumOfVoters() {
         for (int i = 0; i < 5; i++) {
-            silentHome(asVoter(R2), asPatient(R3));
+            silentLocalReplica(asVoter(R2), asRecovering(R3));
             assertThat(leader.actions(LeaderAction.HandOver.class)).isEmpty();
         }
         assertThat(leader.reason())
@@ -364,7 +364,7 @@ class LeaderProbeTest {
     @Test
     void aLocalReplicaThatRespondsIsNotUnresponsiveHoweverOftenItFails() {
         for (int i = 0; i < 5; i++) {
-            silentHome(asVoter(R1));
+            silentLocalReplica(asVoter(R1));
             assertThat(leader.actions(LeaderAction.HandOver.class)).isEmpty();
         }
     }

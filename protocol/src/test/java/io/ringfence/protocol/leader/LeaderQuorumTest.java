@@ -3,9 +3,9 @@ package io.ringfence.protocol.leader;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
-import static io.ringfence.protocol.Replicas.asPatient;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asVoter;
-import static io.ringfence.protocol.Replicas.secondLife;
+import static io.ringfence.protocol.Replicas.secondIncarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Boundary;
@@ -33,7 +33,7 @@ class LeaderQuorumTest {
     private static final Report RESTORING = new Report(List.of(), Optional.empty(), true);
 
     /** Serving epoch 5, commit index 2. */
-    private final LeaderScene leader = LeaderScene.serving("1/1");
+    private final LeaderFixture leader = LeaderFixture.serving("1/1");
 
     static Stream<Arguments> answersWhileAWriteIsPending() {
         return Stream.of(
@@ -42,11 +42,11 @@ class LeaderQuorumTest {
                 answer("receives a snapshot", (l, r) -> l.on(receiving(l, r))));
     }
 
-    private static Arguments answer(String what, BiConsumer<LeaderScene, ReplicaId> says) {
+    private static Arguments answer(String what, BiConsumer<LeaderFixture, ReplicaId> says) {
         return Arguments.of(what, says);
     }
 
-    private static Response.SnapshotProgress receiving(LeaderScene leader, ReplicaId from) {
+    private static Response.SnapshotProgress receiving(LeaderFixture leader, ReplicaId from) {
         return new Response.SnapshotProgress(
                 asVoter(from),
                 leader.state().term(),
@@ -64,24 +64,24 @@ class LeaderQuorumTest {
             "§13.11 A response during a pending write counts for check-quorum, but confirms"
                     + " nothing")
     void aResponseDuringAPendingWriteCountsForCheckQuorum(
-            String what, BiConsumer<LeaderScene, ReplicaId> says) {
+            String what, BiConsumer<LeaderFixture, ReplicaId> says) {
         leader.propose(1).read(2);
         for (int i = 0; i < 30; i++) {
             leader.after(100).acknowledged(R1, 2);
             says.accept(leader, R2);
-            assertThat(leader.actions(LeaderAction.AnswerRead.class)).isEmpty();
+            assertThat(leader.actions(LeaderAction.AllowRead.class)).isEmpty();
         }
         assertThat(leader.phase()).isEqualTo(LeaderPhase.SERVING);
         assertThat(leader.commitIndex()).isEqualTo(2);
         Round asked = leader.state().reads().round();
         leader.acknowledged(asVoter(R1), 3, asked).acknowledged(asVoter(R2), 3, asked);
         assertThat(leader.commitIndex()).isEqualTo(3);
-        assertThat(leader.actions(LeaderAction.AnswerRead.class)).hasSize(1);
+        assertThat(leader.actions(LeaderAction.AllowRead.class)).hasSize(1);
     }
 
     private Response.Refused refusal() {
         return new Response.Refused(
-                asPatient(R3),
+                asRecovering(R3),
                 leader.state().term(),
                 leader.state().id(),
                 Boundary.HANDSHAKE,
@@ -97,7 +97,7 @@ class LeaderQuorumTest {
     private void quarantined() {
         leader.on(
                 new Response.StreamUnknown(
-                        asPatient(R3),
+                        asRecovering(R3),
                         leader.state().term(),
                         leader.state().id(),
                         leader.progress(R3).stream()));
@@ -107,7 +107,7 @@ class LeaderQuorumTest {
     @DisplayName("V19 A recovering replica may drop its log when two of three others are sound")
     void aRecoveringReplicaMayDropItsLogWhenAQuorumOfOthersIsSound() {
         quarantined();
-        assertThat(told()).containsExactly(Optional.of(secondLife(R3)));
+        assertThat(told()).containsExactly(Optional.of(secondIncarnation(R3)));
     }
 
     @Test
@@ -122,7 +122,7 @@ class LeaderQuorumTest {
         leader.reported(R2, 2, RESTORING);
         assertThat(told()).isEmpty();
         leader.acknowledged(R2, 2);
-        assertThat(told()).containsExactly(Optional.of(secondLife(R3)));
+        assertThat(told()).containsExactly(Optional.of(secondIncarnation(R3)));
         leader.acknowledged(R2, 2);
         assertThat(told()).isEmpty();
     }
@@ -133,22 +133,22 @@ class LeaderQuorumTest {
         quarantined();
         assertThat(told()).containsExactly(Optional.empty());
         leader.acknowledged(R2, 2);
-        assertThat(told()).containsExactly(Optional.of(secondLife(R3)));
+        assertThat(told()).containsExactly(Optional.of(secondIncarnation(R3)));
     }
 
     @Test
     void noRebuildStartsBeforeTheNewEpochIsWritten() {
-        LeaderScene fencing = LeaderScene.fencing("1/1");
+        LeaderFixture fencing = LeaderFixture.fencing("1/1");
         for (ReplicaId each : List.of(R1, R2)) fencing.opened(asVoter(each), "1/1");
         fencing.acknowledged(R1, 1).acknowledged(R2, 1);
-        Progress recovering = fencing.progress(R3).asRecovering(asPatient(R3));
+        Progress recovering = fencing.progress(R3).asRecovering(asRecovering(R3));
         LeaderStep step = new LeaderStep(fencing.state());
         assertThat(new LeaderQuorum(SafetyRules.ALL).rebuilds(step, recovering)).isEmpty();
         fencing.acknowledged(R1, 2).acknowledged(R2, 2);
         assertThat(
                         new LeaderQuorum(SafetyRules.ALL)
                                 .rebuilds(new LeaderStep(fencing.state()), recovering))
-                .contains(secondLife(R3));
+                .contains(secondIncarnation(R3));
     }
 
     @Test
@@ -157,6 +157,6 @@ class LeaderQuorumTest {
         leader.on(refusal());
         assertThat(told()).isEmpty();
         leader.after(300);
-        assertThat(told()).containsExactly(Optional.of(secondLife(R3)));
+        assertThat(told()).containsExactly(Optional.of(secondIncarnation(R3)));
     }
 }

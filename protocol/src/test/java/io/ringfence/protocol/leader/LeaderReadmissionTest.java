@@ -3,11 +3,11 @@ package io.ringfence.protocol.leader;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
-import static io.ringfence.protocol.Replicas.asPatient;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asReadmitted;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.id;
-import static io.ringfence.protocol.Replicas.secondLife;
+import static io.ringfence.protocol.Replicas.secondIncarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.EntryId;
@@ -29,10 +29,10 @@ import org.junit.jupiter.api.Test;
 /** How a leader rebuilds a recovering replica, and from when on it counts (V13, V15, V16). */
 class LeaderReadmissionTest {
     /** Serving epoch 5, commit index 2, when r3 comes back wiped. */
-    private final LeaderScene leader = LeaderScene.serving("1/1");
+    private final LeaderFixture leader = LeaderFixture.serving("1/1");
 
-    private LeaderScene wiped(ReplicaId replica) {
-        return leader.streamUnknown(replica).opened(asPatient(replica), "0/0");
+    private LeaderFixture wiped(ReplicaId replica) {
+        return leader.streamUnknown(replica).opened(asRecovering(replica), "0/0");
     }
 
     private long readmissions() {
@@ -52,16 +52,16 @@ class LeaderReadmissionTest {
 
     @Test
     void aLaggingReplicaIsNotReadmitted() {
-        wiped(R3).acknowledged(asPatient(R3), 1, Round.ZERO);
+        wiped(R3).acknowledged(asRecovering(R3), 1, Round.ZERO);
         assertThat(readmissions()).isZero();
     }
 
     @Test
     void aReplicaThatCaughtUpIsReadmittedByAnEntrySentToAll() {
-        wiped(R3).acknowledged(asPatient(R3), 2, Round.ZERO);
+        wiped(R3).acknowledged(asRecovering(R3), 2, Round.ZERO);
         assertThat(leader.replication().log().lastId()).isEqualTo(id("5/3"));
         assertThat(leader.replication().log().entry(Index.of(3)).content())
-                .isEqualTo(new Content.Readmitted(R3, secondLife(R3)));
+                .isEqualTo(new Content.Readmitted(R3, secondIncarnation(R3)));
         for (ReplicaId to : Replicas.ROSTER.voters()) {
             assertThat(leader.sentTo(to, Message.Append.class)).hasSize(1);
         }
@@ -70,9 +70,9 @@ class LeaderReadmissionTest {
     @Test
     void aReplicaThatHasNotReadItsDiskIsNotReadmitted() {
         Report unread = new Report(List.of(), Optional.empty(), true);
-        wiped(R3).reported(asPatient(R3), 2, unread);
+        wiped(R3).reported(asRecovering(R3), 2, unread);
         assertThat(readmissions()).isZero();
-        leader.reported(asPatient(R3), 2, Report.NONE);
+        leader.reported(asRecovering(R3), 2, Report.NONE);
         assertThat(readmissions()).isEqualTo(1);
     }
 
@@ -80,20 +80,20 @@ class LeaderReadmissionTest {
     @DisplayName("V15 A recovering replica is readmitted once, however often it answers")
     void aReplicaIsReadmittedOnce() {
         wiped(R3);
-        for (int i = 0; i < 5; i++) leader.acknowledged(asPatient(R3), 2, Round.ZERO);
-        leader.acknowledged(asPatient(R3), 3, Round.ZERO);
-        leader.streamUnknown(R3).opened(asPatient(R3), "5/3");
+        for (int i = 0; i < 5; i++) leader.acknowledged(asRecovering(R3), 2, Round.ZERO);
+        leader.acknowledged(asRecovering(R3), 3, Round.ZERO);
+        leader.streamUnknown(R3).opened(asRecovering(R3), "5/3");
         leader.acknowledged(R1, 3).acknowledged(R2, 3);
-        leader.acknowledged(asPatient(R3), 3, Round.ZERO);
+        leader.acknowledged(asRecovering(R3), 3, Round.ZERO);
         assertThat(readmissions()).isEqualTo(1);
     }
 
     @Test
     @DisplayName("V15 The readmission is committed by a quorum without the recovering replica")
     void theReadmissionIsCommittedWithoutTheRecoveringReplica() {
-        wiped(R3).acknowledged(asPatient(R3), 2, Round.ZERO);
+        wiped(R3).acknowledged(asRecovering(R3), 2, Round.ZERO);
         leader.acknowledged(R1, 3);
-        leader.acknowledged(asPatient(R3), 3, Round.ZERO);
+        leader.acknowledged(asRecovering(R3), 3, Round.ZERO);
         assertThat(leader.commitIndex()).isEqualTo(2);
         leader.acknowledged(R2, 3);
         assertThat(leader.commitIndex()).isEqualTo(3);
@@ -103,10 +103,10 @@ class LeaderReadmissionTest {
     @DisplayName(
             "V15 A readmitted replica counts once it reports as a voter, in its new incarnation")
     void aReadmittedReplicaCountsOnceItIsAVoter() {
-        wiped(R3).acknowledged(asPatient(R3), 2, Round.ZERO);
+        wiped(R3).acknowledged(asRecovering(R3), 2, Round.ZERO);
         leader.acknowledged(R1, 3).acknowledged(R2, 3);
         leader.propose(1).acknowledged(R1, 4);
-        leader.acknowledged(asPatient(R3), 4, Round.ZERO);
+        leader.acknowledged(asRecovering(R3), 4, Round.ZERO);
         assertThat(leader.commitIndex()).isEqualTo(3);
         leader.acknowledged(asVoter(R3), 4, Round.ZERO);
         assertThat(leader.commitIndex()).isEqualTo(3);
@@ -114,20 +114,20 @@ class LeaderReadmissionTest {
 
     @Test
     void aReadmittedReplicaConfirmsReadsAndCommits() {
-        wiped(R3).acknowledged(asPatient(R3), 2, Round.ZERO);
+        wiped(R3).acknowledged(asRecovering(R3), 2, Round.ZERO);
         leader.acknowledged(R1, 3).acknowledged(R2, 3);
         leader.acknowledged(asReadmitted(R3), 3, Round.ZERO);
         leader.propose(1).acknowledged(R1, 4).acknowledged(asReadmitted(R3), 4, Round.ZERO);
         assertThat(leader.commitIndex()).isEqualTo(4);
         leader.read(2).confirmed(R1);
         leader.acknowledged(asReadmitted(R3), 4, leader.state().reads().round());
-        assertThat(leader.actions(LeaderAction.AnswerRead.class)).hasSize(1);
+        assertThat(leader.actions(LeaderAction.AllowRead.class)).hasSize(1);
     }
 
     @Test
     @DisplayName("V16 A replica that is wiped again is readmitted again, as a new incarnation")
     void aReplicaWipedAgainIsReadmittedAgain() {
-        wiped(R3).acknowledged(asPatient(R3), 2, Round.ZERO);
+        wiped(R3).acknowledged(asRecovering(R3), 2, Round.ZERO);
         leader.acknowledged(R1, 3).acknowledged(R2, 3);
         Standing third = new Standing(R3, Incarnation.first("r3i3"), Standing.Kind.RECOVERING);
         leader.streamUnknown(R3).opened(third, "0/0").acknowledged(third, 3, Round.ZERO);
@@ -142,19 +142,19 @@ class LeaderReadmissionTest {
 
     @Test
     void noReplicaIsReadmittedWhileFencing() {
-        LeaderScene fencing = LeaderScene.fencing("1/1");
-        fencing.opened(asPatient(R3), "0/0").acknowledged(asPatient(R3), 2, Round.ZERO);
+        LeaderFixture fencing = LeaderFixture.fencing("1/1");
+        fencing.opened(asRecovering(R3), "0/0").acknowledged(asRecovering(R3), 2, Round.ZERO);
         assertThat(fencing.lastIndex()).isEqualTo(2);
         fencing.opened(asVoter(R1), "1/1").opened(asVoter(R2), "1/1");
         fencing.acknowledged(R1, 2).acknowledged(R2, 2);
-        fencing.acknowledged(asPatient(R3), 2, Round.ZERO);
+        fencing.acknowledged(asRecovering(R3), 2, Round.ZERO);
         assertThat(fencing.lastIndex()).isEqualTo(3);
     }
 
     @Test
     void aReadmissionIsNotHeldUpByTheLimitOnRequests() {
         for (long i = 3; i <= 14; i++) leader.propose(i);
-        wiped(R3).acknowledged(asPatient(R3), 14, Round.ZERO);
+        wiped(R3).acknowledged(asRecovering(R3), 14, Round.ZERO);
         assertThat(readmissions()).isEqualTo(1);
     }
 
@@ -163,11 +163,11 @@ class LeaderReadmissionTest {
     void aReplicaThatLostItsLogUnderAnOpenStreamGetsANewStream() {
         // r3 was wiped, and a late copy of the handshake opened the stream to its next incarnation.
         StreamId stream = leader.progress(R3).stream();
-        leader.mismatched(asPatient(R3), 1);
+        leader.mismatched(asRecovering(R3), 1);
         assertThat(readmissions()).isZero();
         assertThat(leader.progress(R3).stream()).isGreaterThan(stream);
         assertThat(leader.sentTo(R3, Message.OpenStream.class)).hasSize(1);
-        leader.opened(asPatient(R3), "0/0");
+        leader.opened(asRecovering(R3), "0/0");
         assertThat(leader.sentTo(R3, Message.Append.class).get(0).previous())
                 .isEqualTo(EntryId.ZERO);
     }
@@ -175,7 +175,7 @@ class LeaderReadmissionTest {
     @Test
     @DisplayName("V16 The match index of an earlier incarnation does not count for the next")
     void theMatchIndexOfAnEarlierIncarnationIsNotInherited() {
-        leader.acknowledged(asPatient(R3), 0, Round.ZERO);
+        leader.acknowledged(asRecovering(R3), 0, Round.ZERO);
         assertThat(readmissions()).isZero();
         assertThat(leader.progress(R3).match()).isEqualTo(Index.ZERO);
     }

@@ -3,7 +3,7 @@ package io.ringfence.protocol.leader;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
-import static io.ringfence.protocol.Replicas.asPatient;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asReadmitted;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Test;
 /** Linearizable reads: a round of confirmation that began after the read arrived. */
 class LeaderReadsTest {
     /** Serving epoch 5, commit index 2. */
-    private final LeaderScene leader = LeaderScene.serving("1/1");
+    private final LeaderFixture leader = LeaderFixture.serving("1/1");
 
-    private List<LeaderAction.AnswerRead> answered() {
-        return leader.actions(LeaderAction.AnswerRead.class);
+    private List<LeaderAction.AllowRead> answered() {
+        return leader.actions(LeaderAction.AllowRead.class);
     }
 
-    private static LeaderAction.AnswerRead at(long request, long index) {
-        return new LeaderAction.AnswerRead(request, Index.of(index));
+    private static LeaderAction.AllowRead at(long request, long index) {
+        return new LeaderAction.AllowRead(request, Index.of(index));
     }
 
     @Test
@@ -122,11 +122,11 @@ class LeaderReadsTest {
     @Test
     @DisplayName("V13 Recovering replicas and unlisted incarnations confirm no round")
     void recoveringReplicasConfirmNoRound() {
-        leader.streamUnknown(R2).opened(asPatient(R2), "0/0");
+        leader.streamUnknown(R2).opened(asRecovering(R2), "0/0");
         leader.streamUnknown(R3).opened(asReadmitted(R3), "5/2");
         leader.read(1).confirmed(R1);
         Round round = leader.state().reads().round();
-        leader.acknowledged(asPatient(R2), 0, round);
+        leader.acknowledged(asRecovering(R2), 0, round);
         leader.acknowledged(asReadmitted(R3), 0, round);
         assertThat(answered()).isEmpty();
         assertThat(leader.progress(R2).confirmed()).isEqualTo(round);
@@ -197,10 +197,10 @@ class LeaderReadsTest {
 
     @Test
     void twoVotersConfirmThoughTheThirdNeverAnswered() {
-        LeaderScene two = LeaderScene.fencing("1/1");
+        LeaderFixture two = LeaderFixture.fencing("1/1");
         two.opened(asVoter(R1), "1/1").opened(asVoter(R2), "1/1");
         two.acknowledged(R1, 2).acknowledged(R2, 2);
         two.read(1).confirmed(R1).confirmed(R2);
-        assertThat(two.actions(LeaderAction.AnswerRead.class)).isEqualTo(List.of(at(1, 2)));
+        assertThat(two.actions(LeaderAction.AllowRead.class)).isEqualTo(List.of(at(1, 2)));
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class LeaderRecoveryBaseTest {
     private static final Log WHOLE = log("1/1 1/2 1/3 1/4 1/5 1/6");
 
-    private final LeaderScene leader = LeaderScene.campaigning();
+    private final LeaderFixture leader = LeaderFixture.campaigning();
 
     /**
      * The local replica ends with {@code localReplica}; r2, whose log is the best, with {@code
@@ -51,7 +51,7 @@ class LeaderRecoveryBaseTest {
     private Log adopted() {
         assertThat(leader.phase()).isEqualTo(LeaderPhase.FENCING);
         Log log = leader.replication().log();
-        return log.cutAfter(Index.of(log.lastId().index().value() - 1));
+        return log.truncateAfter(Index.of(log.lastId().index().value() - 1));
     }
 
     @Test
@@ -61,7 +61,7 @@ class LeaderRecoveryBaseTest {
         cutAt(R1, "0/0", 4);
         assertThat(asked(R1)).isEqualTo(id("1/4"));
         leader.fetched(R1, "1/4", "1/5 1/6");
-        assertThat(adopted()).isEqualTo(WHOLE.cutBefore(Index.of(4)));
+        assertThat(adopted()).isEqualTo(WHOLE.compactUpTo(Index.of(4)));
         assertThat(leader.commitIndex()).isEqualTo(4);
     }
 
@@ -71,7 +71,7 @@ class LeaderRecoveryBaseTest {
         cutAt(R1, "0/0", 4);
         assertThat(asked(R2)).isEqualTo(id("1/4"));
         leader.fetched(R2, "1/4", "1/5 1/6");
-        assertThat(adopted()).isEqualTo(WHOLE.cutBefore(Index.of(4)));
+        assertThat(adopted()).isEqualTo(WHOLE.compactUpTo(Index.of(4)));
     }
 
     @Test
@@ -93,7 +93,7 @@ class LeaderRecoveryBaseTest {
         cutAt(R2, "1/2", 4);
         assertThat(asked(R2)).isEqualTo(id("1/4"));
         leader.fetched(R2, "1/4", "1/5 1/6");
-        assertThat(adopted()).isEqualTo(WHOLE.cutBefore(Index.of(4)));
+        assertThat(adopted()).isEqualTo(WHOLE.compactUpTo(Index.of(4)));
     }
 
     @Test
@@ -102,7 +102,7 @@ class LeaderRecoveryBaseTest {
         granted("0/0", "1/6");
         cutAt(R2, "0/0", 4);
         assertThat(asked(R2)).isEqualTo(id("1/4"));
-        LeaderScene other = LeaderScene.campaigning();
+        LeaderFixture other = LeaderFixture.campaigning();
         other.on(other.granted(asVoter(R1), "1/4")).on(other.granted(asVoter(R2), "2/6"));
         other.fetched(R1, "0/0", "1/1 1/2 1/3").fetched(R1, "1/3", "1/4");
         Log source = log("1/1 1/2 1/3 2/4 2/5 2/6");

@@ -8,10 +8,10 @@ import static io.ringfence.protocol.Replicas.asReadmitted;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.entry;
 import static io.ringfence.protocol.Replicas.id;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 import static io.ringfence.protocol.Replicas.log;
 import static io.ringfence.protocol.Replicas.readmission;
-import static io.ringfence.protocol.Replicas.secondLife;
+import static io.ringfence.protocol.Replicas.secondIncarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Boundary;
@@ -35,9 +35,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The log that a leader adopts, and how it reads it. */
 class LeaderRecoveryTest {
-    private final LeaderScene leader = LeaderScene.campaigning();
+    private final LeaderFixture leader = LeaderFixture.campaigning();
 
-    private LeaderScene granted(String localReplica, String other) {
+    private LeaderFixture granted(String localReplica, String other) {
         leader.on(leader.granted(asVoter(R1), localReplica));
         return leader.on(leader.granted(asVoter(R2), other));
     }
@@ -49,7 +49,7 @@ class LeaderRecoveryTest {
         return sent.get(0);
     }
 
-    private LeaderScene mismatch(ReplicaId from, String after, long hint) {
+    private LeaderFixture mismatch(ReplicaId from, String after, long hint) {
         return leader.on(
                 new Response.FetchMismatch(
                         asVoter(from),
@@ -60,7 +60,7 @@ class LeaderRecoveryTest {
     }
 
     private Log adopted() {
-        return leader.replication().log().cutAfter(Index.of(leader.lastIndex() - 1));
+        return leader.replication().log().truncateAfter(Index.of(leader.lastIndex() - 1));
     }
 
     @ParameterizedTest
@@ -88,7 +88,7 @@ class LeaderRecoveryTest {
         Message.FetchLog fetch = fetch(R1);
         assertThat(fetch.term()).isEqualTo(Term.of(5));
         assertThat(fetch.leader()).isEqualTo(leader.state().id());
-        assertThat(fetch.incarnation()).isEqualTo(life(R1));
+        assertThat(fetch.incarnation()).isEqualTo(incarnation(R1));
         assertThat(fetch.last()).isEqualTo(id("3/5"));
         assertThat(fetch.after()).isEqualTo(EntryId.ZERO);
         assertThat(fetch.entriesMax()).isEqualTo(3);
@@ -111,7 +111,7 @@ class LeaderRecoveryTest {
         leader.fetched(R1, "0/0", "1/1 1/2");
         Message.FetchLog more = fetch(R2);
         assertThat(more.after()).isEqualTo(id("1/2"));
-        assertThat(more.incarnation()).isEqualTo(life(R2));
+        assertThat(more.incarnation()).isEqualTo(incarnation(R2));
         assertThat(more.last()).isEqualTo(id("2/3"));
         leader.fetched(R2, "1/2", "2/3");
         assertThat(adopted()).isEqualTo(log("1/1 1/2 2/3"));
@@ -233,7 +233,7 @@ class LeaderRecoveryTest {
         assertThat(adopted()).isEqualTo(log("1/1"));
     }
 
-    private LeaderScene readmittedLog(Standing other) {
+    private LeaderFixture readmittedLog(Standing other) {
         leader.on(leader.granted(asVoter(R1), "2/2"));
         leader.on(leader.granted(other, "1/1", 0, Optional.of(FOUNDING)));
         return leader.on(
@@ -242,7 +242,7 @@ class LeaderRecoveryTest {
                         leader.state().term(),
                         leader.state().id(),
                         EntryId.ZERO,
-                        List.of(entry("1/1"), readmission("2/2", R2, secondLife(R2)))));
+                        List.of(entry("1/1"), readmission("2/2", R2, secondIncarnation(R2)))));
     }
 
     @Test
@@ -275,7 +275,7 @@ class LeaderRecoveryTest {
                         leader.state().term(),
                         leader.state().id(),
                         EntryId.ZERO,
-                        List.of(entry("1/1"), readmission("2/2", R1, secondLife(R1)))));
+                        List.of(entry("1/1"), readmission("2/2", R1, secondIncarnation(R1)))));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(leader.reason()).startsWith("only 2 votes for epoch 5");
     }

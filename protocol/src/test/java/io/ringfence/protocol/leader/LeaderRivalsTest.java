@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** A leader at r1 that meets lost leaders, resigned leaders and rival candidates. */
 @DisplayName("L11 A leader with rivals")
 class LeaderRivalsTest {
-    private LeaderScene leader = LeaderScene.probing();
+    private LeaderFixture leader = LeaderFixture.probing();
 
     private void hears(ReplicaId who, LeaderId whom) {
         leader.on(leader.probeAnswer(asVoter(who), 4, "1/1", Optional.of(whom)));
@@ -105,14 +105,14 @@ class LeaderRivalsTest {
 
     @Test
     void aVoteHeldForTheResignedLeaderIsRequestedAgainAtTheNextTick() {
-        leader = LeaderScene.campaigning().on(new LeaderResigned(L3));
+        leader = LeaderFixture.campaigning().on(new LeaderResigned(L3));
         refused();
         assertThat(leader.after(1).sentTo(R2, Message.RequestVote.class)).hasSize(1);
     }
 
     @Test
     void anotherRejectionIsNotRetriedAtTheNextTick() {
-        leader = LeaderScene.campaigning();
+        leader = LeaderFixture.campaigning();
         refused();
         assertThat(leader.after(1).sentTo(R2)).isEmpty();
     }
@@ -138,7 +138,7 @@ class LeaderRivalsTest {
 
     @Test
     void afterASplitVoteTheLowestIdCampaignsAgainAtOnce() {
-        leader = LeaderScene.campaigning();
+        leader = LeaderFixture.campaigning();
         present(R1, R2);
         LeaderId before = leader.state().id();
         leader.on(leader.granted(asVoter(R1), "1/1"));
@@ -153,7 +153,7 @@ class LeaderRivalsTest {
 
     @Test
     void afterASplitVoteTheOtherCandidateBacksOff() {
-        leader = LeaderScene.campaigning();
+        leader = LeaderFixture.campaigning();
         present(R1, R2);
         taken(R1, new LeaderId(ReplicaId.of("r0"), "L0"));
         taken(R2, L2);
@@ -165,7 +165,7 @@ class LeaderRivalsTest {
 
     @Test
     void aRivalThatMayStillWinIsNotDisrupted() {
-        leader = LeaderScene.campaigning();
+        leader = LeaderFixture.campaigning();
         leader.on(leader.granted(asVoter(R1), "1/1"));
         taken(R2, L2);
         assertThat(leader.state().term()).isEqualTo(Term.of(5));
@@ -176,7 +176,7 @@ class LeaderRivalsTest {
 
     @Test
     void aCandidateThatLacksOnlyItsLocalVoteCampaignsAgainAtOnce() {
-        leader = LeaderScene.campaigning();
+        leader = LeaderFixture.campaigning();
         taken(R1, new LeaderId(ReplicaId.of("r0"), "L0"));
         leader.on(leader.granted(asVoter(R2), "1/1"));
         assertThat(leader.state().term()).isEqualTo(Term.of(5));
@@ -187,7 +187,7 @@ class LeaderRivalsTest {
 
     @Test
     void anUnresponsiveReplicaIsAssumedNotToVote() {
-        leader = LeaderScene.campaigning();
+        leader = LeaderFixture.campaigning();
         leader.on(leader.granted(asVoter(R1), "1/1"));
         taken(R2, L2);
         assertThat(leader.after(299).state().term()).isEqualTo(Term.of(5));
@@ -196,14 +196,14 @@ class LeaderRivalsTest {
 
     @Test
     void aResponseToTheEarlierCampaignIsIgnored() {
-        leader = LeaderScene.campaigning();
+        leader = LeaderFixture.campaigning();
         leader.on(new Response.VoteTaken(asVoter(R2), Term.of(4), leader.state().id(), L2));
         assertThat(leader.state().election().taken()).isEmpty();
     }
 
     @Test
     void oneLostVoteDecidesABootstrapCampaign() {
-        leader = LeaderScene.blank(Roster.of("g", "r1", "r2", "r3")).after(1);
+        leader = LeaderFixture.blank(Roster.of("g", "r1", "r2", "r3")).after(1);
         for (ReplicaId each : List.of(R1, R2, R3)) {
             leader.on(leader.probeAnswer(asUnfounded(each), 0));
         }

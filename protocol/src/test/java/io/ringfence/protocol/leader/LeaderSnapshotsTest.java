@@ -40,25 +40,25 @@ class LeaderSnapshotsTest {
     }
 
     /** Serving at r1, with a tail of two entries; r1 and r2 have reported the snapshot at 4. */
-    private static LeaderScene cut() {
-        LeaderScene leader = serving(ReplicaScene.SNAPSHOTS);
+    private static LeaderFixture cut() {
+        LeaderFixture leader = serving(ReplicaScene.SNAPSHOTS);
         leader.reported(R1, 8, holding(AT_4)).reported(R2, 8, holding(AT_4));
         assertThat(leader.replication().log().base()).isEqualTo(id("1/2"));
         return leader;
     }
 
     /** The log was compacted while r3 was down. */
-    private static LeaderScene serving(SnapshotSettings settings) {
-        return LeaderScene.serving(SEVEN, settings, List.of(R1, R2));
+    private static LeaderFixture serving(SnapshotSettings settings) {
+        return LeaderFixture.serving(SEVEN, settings, List.of(R1, R2));
     }
 
     /** r3 came back with that last entry. */
-    private static LeaderScene back(LeaderScene leader, String last) {
+    private static LeaderFixture back(LeaderFixture leader, String last) {
         return leader.opened(asVoter(R3), last);
     }
 
     private static Response.SnapshotProgress progress(
-            LeaderScene leader, Snapshot of, int stored, String trouble) {
+            LeaderFixture leader, Snapshot of, int stored, String trouble) {
         ReplicaId source =
                 leader.progress(R3)
                         .catchUp()
@@ -69,7 +69,7 @@ class LeaderSnapshotsTest {
     }
 
     private static Response.SnapshotProgress progress(
-            LeaderScene leader, Snapshot of, ReplicaId source, int stored, String trouble) {
+            LeaderFixture leader, Snapshot of, ReplicaId source, int stored, String trouble) {
         return new Response.SnapshotProgress(
                 asVoter(R3),
                 leader.state().term(),
@@ -81,7 +81,7 @@ class LeaderSnapshotsTest {
                 Optional.ofNullable(trouble));
     }
 
-    private static Message.InstallSnapshot offered(LeaderScene leader) {
+    private static Message.InstallSnapshot offered(LeaderFixture leader) {
         List<Message.InstallSnapshot> offers = leader.sentTo(R3, Message.InstallSnapshot.class);
         assertThat(offers).hasSize(1);
         return offers.get(0);
@@ -89,7 +89,7 @@ class LeaderSnapshotsTest {
 
     @Test
     void oneReplicasReportDoesNotCompactTheLog() {
-        LeaderScene leader = LeaderScene.serving(SEVEN, ReplicaScene.SNAPSHOTS);
+        LeaderFixture leader = LeaderFixture.serving(SEVEN, ReplicaScene.SNAPSHOTS);
         leader.reported(R1, 8, holding(AT_4));
         assertThat(leader.replication().log().base()).isEqualTo(EntryId.ZERO);
         leader.reported(R2, 8, holding(AT_4));
@@ -98,7 +98,7 @@ class LeaderSnapshotsTest {
 
     @Test
     void aSnapshotThatAQuorumContradictsDoesNotCompactTheLog() {
-        LeaderScene leader = LeaderScene.serving(SEVEN, ReplicaScene.SNAPSHOTS);
+        LeaderFixture leader = LeaderFixture.serving(SEVEN, ReplicaScene.SNAPSHOTS);
         Snapshot other =
                 new Snapshot(
                         AT_4.position(), AT_4.chain(), new Digest("ee"), new Digest("ff"), 3, 300);
@@ -109,7 +109,7 @@ class LeaderSnapshotsTest {
     @Test
     @DisplayName("N5 A replica whose log reaches the leader's base is sent entries")
     void aReplicaThatReachesTheBaseIsSentEntries() {
-        LeaderScene leader = back(cut(), "1/2");
+        LeaderFixture leader = back(cut(), "1/2");
         assertThat(leader.sentTo(R3, Message.InstallSnapshot.class)).isEmpty();
         Message.Append sent = leader.sentTo(R3, Message.Append.class).get(0);
         assertThat(sent.previous()).isEqualTo(id("1/2"));
@@ -120,7 +120,7 @@ class LeaderSnapshotsTest {
     @DisplayName(
             "N5 A replica whose log ends before the base is offered a remote replica's snapshot")
     void aReplicaBehindTheBaseIsOfferedTheSnapshot() {
-        LeaderScene leader = back(cut(), "1/1");
+        LeaderFixture leader = back(cut(), "1/1");
         assertThat(offered(leader).snapshot()).isEqualTo(AT_4);
         assertThat(offered(leader).source()).isEqualTo(R2);
         assertThat(leader.sentTo(R3, Message.Append.class))
@@ -129,7 +129,7 @@ class LeaderSnapshotsTest {
 
     @Test
     void aHintRevealsThatAConflictingReplicaIsBehindTheBase() {
-        LeaderScene leader = back(cut(), "1/9");
+        LeaderFixture leader = back(cut(), "1/9");
         assertThat(leader.sentTo(R3, Message.InstallSnapshot.class)).isEmpty();
         leader.mismatched(asVoter(R3), 2);
         assertThat(offered(leader).snapshot()).isEqualTo(AT_4);
@@ -137,7 +137,7 @@ class LeaderSnapshotsTest {
 
     @Test
     void aHintJustAfterTheBaseIsFollowed() {
-        LeaderScene leader = back(cut(), "1/9");
+        LeaderFixture leader = back(cut(), "1/9");
         leader.mismatched(asVoter(R3), 3);
         assertThat(leader.sentTo(R3, Message.InstallSnapshot.class)).isEmpty();
         assertThat(leader.progress(R3).catchUp()).isEmpty();
@@ -145,21 +145,21 @@ class LeaderSnapshotsTest {
 
     @Test
     void aLateHintFromAReplicaThatHasMatchedCausesNoSnapshot() {
-        LeaderScene leader = cut().mismatched(asVoter(R3), 1);
+        LeaderFixture leader = cut().mismatched(asVoter(R3), 1);
         assertThat(leader.progress(R3).catchUp()).isEmpty();
         assertThat(leader.sentTo(R3, Message.InstallSnapshot.class)).isEmpty();
     }
 
     @Test
     void replicationResumesAfterTheSnapshotWhereverTheLogEnded() {
-        LeaderScene leader = back(cut(), "3/9").mismatched(asVoter(R3), 1);
+        LeaderFixture leader = back(cut(), "3/9").mismatched(asVoter(R3), 1);
         leader.acknowledged(R3, 4);
         assertThat(leader.sentTo(R3, Message.Append.class).get(0).previous()).isEqualTo(id("1/4"));
     }
 
     @Test
     void replicationResumesOnceTheSnapshotIsInstalled() {
-        LeaderScene leader = back(cut(), "0/0");
+        LeaderFixture leader = back(cut(), "0/0");
         leader.acknowledged(R3, 4);
         assertThat(leader.progress(R3).catchUp()).isEmpty();
         Message.Append sent = leader.sentTo(R3, Message.Append.class).get(0);
@@ -168,7 +168,7 @@ class LeaderSnapshotsTest {
 
     @Test
     void anOfferIsResentUntilItIsTaken() {
-        LeaderScene leader = back(cut(), "0/0");
+        LeaderFixture leader = back(cut(), "0/0");
         leader.after(299);
         assertThat(leader.sentTo(R3, Message.InstallSnapshot.class)).isEmpty();
         leader.after(1);
@@ -178,7 +178,7 @@ class LeaderSnapshotsTest {
     @Test
     @DisplayName("N9 A source that is of no use is replaced by another, and then tried again")
     void aUselessSourceIsReplaced() {
-        LeaderScene leader = back(cut(), "0/0");
+        LeaderFixture leader = back(cut(), "0/0");
         leader.on(progress(leader, AT_4, 0, "chunk 1 is torn"));
         assertThat(offered(leader).source()).isEqualTo(R1);
         assertThat(leader.actions(LeaderAction.Report.class)).hasSize(1);
@@ -192,7 +192,7 @@ class LeaderSnapshotsTest {
 
     @Test
     void onlyAStalledSourceIsReplaced() {
-        LeaderScene leader = back(cut(), "0/0");
+        LeaderFixture leader = back(cut(), "0/0");
         for (int i = 1; i <= 19; i++) keepAlive(leader.after(100));
         assertThat(leader.progress(R3).catchUp().orElseThrow().offer().orElseThrow().source())
                 .isEqualTo(R2);
@@ -206,7 +206,7 @@ class LeaderSnapshotsTest {
 
     @Test
     void aReportAboutAReplacedSourceIsIgnored() {
-        LeaderScene leader = back(cut(), "0/0");
+        LeaderFixture leader = back(cut(), "0/0");
         leader.on(progress(leader, AT_4, R2, 0, "chunk 1 is torn"));
         leader.on(progress(leader, AT_4, R2, 0, "chunk 1 is torn"));
         assertThat(leader.actions()).isEmpty();
@@ -216,7 +216,7 @@ class LeaderSnapshotsTest {
 
     @Test
     void anotherSourceOfTheSameSnapshotIsPreferredToANewerOne() {
-        LeaderScene leader = back(cut(), "0/0");
+        LeaderFixture leader = back(cut(), "0/0");
         Snapshot at7 = snapshot("1/7");
         leader.reported(R2, 8, holding(at7));
         leader.on(progress(leader, AT_4, 1, "it is gone"));
@@ -226,7 +226,7 @@ class LeaderSnapshotsTest {
 
     @Test
     void aReplicaThatVerifiesItsChunksDoesNotTimeOut() {
-        LeaderScene leader = back(cut(), "0/0");
+        LeaderFixture leader = back(cut(), "0/0");
         for (int i = 1; i <= 50; i++) {
             keepAlive(leader.after(100));
             leader.on(progress(leader, AT_4, 3, null));
@@ -235,7 +235,7 @@ class LeaderSnapshotsTest {
                 .isEqualTo(R2);
     }
 
-    private static void keepAlive(LeaderScene leader) {
+    private static void keepAlive(LeaderFixture leader) {
         leader.acknowledged(R1, 8).acknowledged(R2, 8);
         leader.on(progress(leader, AT_4, 0, null));
     }
@@ -244,7 +244,7 @@ class LeaderSnapshotsTest {
     @DisplayName("N8 During a transfer the log after the snapshot is retained, up to a limit")
     void theLogAfterAnOfferedSnapshotIsRetained() {
         SnapshotSettings holding = new SnapshotSettings(4, 0, 2, 0, 10_000, 100_000, 2, 300);
-        LeaderScene leader = serving(holding);
+        LeaderFixture leader = serving(holding);
         leader.reported(R1, 8, holding(AT_4)).reported(R2, 8, holding(AT_4));
         back(leader, "0/0");
         Snapshot at7 = snapshot("1/7");
@@ -258,7 +258,7 @@ class LeaderSnapshotsTest {
     @DisplayName("N8 Beyond that limit the log is compacted, and a newer snapshot is offered")
     void beyondItsLimitTheLogIsCompacted() {
         SnapshotSettings tight = new SnapshotSettings(4, 0, 2, 2, 10_000, 0, 2, 300);
-        LeaderScene leader = serving(tight);
+        LeaderFixture leader = serving(tight);
         leader.reported(R1, 8, holding(AT_4)).reported(R2, 8, holding(AT_4));
         back(leader, "0/0");
         Snapshot at7 = snapshot("1/7");
@@ -270,7 +270,7 @@ class LeaderSnapshotsTest {
 
     @Test
     void entriesThatTheLocalReplicaLacksAreNotCompacted() {
-        LeaderScene leader = LeaderScene.serving(SEVEN, ReplicaScene.SNAPSHOTS);
+        LeaderFixture leader = LeaderFixture.serving(SEVEN, ReplicaScene.SNAPSHOTS);
         leader.streamUnknown(R1).opened(asVoter(R1), "0/0");
         leader.reported(R2, 8, holding(AT_4)).reported(R3, 8, holding(AT_4));
         assertThat(leader.replication().log().base()).isEqualTo(EntryId.ZERO);
@@ -279,7 +279,7 @@ class LeaderSnapshotsTest {
     @Test
     @DisplayName("Design §7: a snapshot is not offered while a voter could still contradict it")
     void aSnapshotWaitsForVotersThatCouldContradictIt() {
-        LeaderScene leader = begunBehind();
+        LeaderFixture leader = begunBehind();
         leader.opened(asVoter(R2), "1/7").opened(asVoter(R1), "0/0");
         assertThat(leader.sentTo(R1, Message.InstallSnapshot.class)).isEmpty();
         leader.opened(asVoter(R3), "1/7").after(300);
@@ -292,11 +292,11 @@ class LeaderSnapshotsTest {
     @Test
     @DisplayName("Design §7: lagging and unresponsive voters are not waited for")
     void aSnapshotDoesNotWaitForALaggingVoter() {
-        LeaderScene leader = begunBehind();
+        LeaderFixture leader = begunBehind();
         leader.opened(asVoter(R2), "1/7").opened(asVoter(R1), "0/0").opened(asVoter(R3), "1/2");
         leader.after(300);
         assertThat(leader.sentTo(R1, Message.InstallSnapshot.class)).hasSize(1);
-        LeaderScene other = begunBehind();
+        LeaderFixture other = begunBehind();
         other.opened(asVoter(R2), "1/7").opened(asVoter(R1), "0/0");
         other.after(900).acknowledged(R1, 0).acknowledged(R2, 7).after(300);
         assertThat(other.sentTo(R1, Message.InstallSnapshot.class)).hasSize(1);
@@ -305,7 +305,7 @@ class LeaderSnapshotsTest {
     @Test
     @DisplayName("V20 A voter that never responded is waited for only one retransmission interval")
     void aSnapshotWaitsOnlyBrieflyForAVoterThatNeverResponded() {
-        LeaderScene leader = begunBehind();
+        LeaderFixture leader = begunBehind();
         leader.opened(asVoter(R2), "1/7").opened(asVoter(R1), "0/0");
         leader.after(299);
         assertThat(leader.progress(R1).catchUp().orElseThrow().offer()).isEmpty();
@@ -319,10 +319,10 @@ class LeaderSnapshotsTest {
     void aSnapshotDoesNotWaitForAVoterThatLeft() {
         MembershipMessage left =
                 new MembershipMessage.ReplicasPresent(new TreeSet<>(List.of(R1, R2)));
-        LeaderScene leader = begunBehind().on(left);
+        LeaderFixture leader = begunBehind().on(left);
         leader.opened(asVoter(R2), "1/7").opened(asVoter(R1), "0/0");
         assertThat(leader.sentTo(R1, Message.InstallSnapshot.class)).hasSize(1);
-        LeaderScene late = begunBehind();
+        LeaderFixture late = begunBehind();
         late.opened(asVoter(R2), "1/7").opened(asVoter(R1), "0/0");
         assertThat(late.sentTo(R1, Message.InstallSnapshot.class)).isEmpty();
         assertThat(late.on(left).sentTo(R1, Message.InstallSnapshot.class)).hasSize(1);
@@ -331,7 +331,7 @@ class LeaderSnapshotsTest {
     @Test
     @DisplayName("Design §7: the wait for a voter's digest is bounded")
     void theWaitForADigestIsBounded() {
-        LeaderScene leader = begunBehind();
+        LeaderFixture leader = begunBehind();
         leader.opened(asVoter(R2), "1/7").opened(asVoter(R1), "0/0").opened(asVoter(R3), "1/7");
         for (int i = 1; i <= 20; i++) {
             assertThat(leader.progress(R1).catchUp().orElseThrow().offer()).isEmpty();
@@ -342,8 +342,8 @@ class LeaderSnapshotsTest {
     }
 
     /** A leader that has adopted the log of r2, which starts after its snapshot at 1/4. */
-    private static LeaderScene begunBehind() {
-        LeaderScene leader = LeaderScene.campaigning(ReplicaScene.SNAPSHOTS);
+    private static LeaderFixture begunBehind() {
+        LeaderFixture leader = LeaderFixture.campaigning(ReplicaScene.SNAPSHOTS);
         leader.on(leader.granted(asVoter(R1), "0/0"));
         leader.on(
                 new Response.Granted(
@@ -371,9 +371,10 @@ class LeaderSnapshotsTest {
     @Test
     @DisplayName("V20 A log that begins with a snapshot is adopted from there")
     void aLogThatBeginsWithASnapshotIsAdopted() {
-        LeaderScene leader = begunBehind();
-        Log adopted = log("1/1 1/2 1/3 1/4").cutBefore(Index.of(4)).append(entries("1/5 1/6 1/7"));
-        assertThat(leader.replication().log().cutAfter(Index.of(7))).isEqualTo(adopted);
+        LeaderFixture leader = begunBehind();
+        Log adopted =
+                log("1/1 1/2 1/3 1/4").compactUpTo(Index.of(4)).append(entries("1/5 1/6 1/7"));
+        assertThat(leader.replication().log().truncateAfter(Index.of(7))).isEqualTo(adopted);
         assertThat(leader.commitIndex()).isEqualTo(6);
     }
 
@@ -382,7 +383,7 @@ class LeaderSnapshotsTest {
             "V20 It serves once its local replica has the snapshot and the fence, not when a quorum"
                     + " has it")
     void aLeaderServesOnceItsLocalReplicaHasTheSnapshot() {
-        LeaderScene leader = begunBehind();
+        LeaderFixture leader = begunBehind();
         leader.opened(asVoter(R1), "0/0").opened(asVoter(R2), "1/7").opened(asVoter(R3), "1/7");
         leader.acknowledged(R2, 8).acknowledged(R3, 8);
         assertThat(leader.commitIndex()).isEqualTo(8);

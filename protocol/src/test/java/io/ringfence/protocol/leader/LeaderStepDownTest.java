@@ -3,9 +3,9 @@ package io.ringfence.protocol.leader;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
-import static io.ringfence.protocol.Replicas.asPatient;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asVoter;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Index;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A leader steps down at once, and gives each pending request one outcome. */
 class LeaderStepDownTest {
     /** Serving epoch 5; the fence at 2; 2 appends in flight to each at most. */
-    private final LeaderScene leader = LeaderScene.serving("1/1");
+    private final LeaderFixture leader = LeaderFixture.serving("1/1");
 
     static Stream<Response> newerAnswers() {
         return Samples.answers(Term.of(6), Replicas.L3).stream();
@@ -119,9 +119,9 @@ class LeaderStepDownTest {
     @Test
     @DisplayName("§13.11 Recovering replicas do not count for check-quorum")
     void recoveringReplicasDoNotCountForCheckQuorum() {
-        leader.streamUnknown(R2).opened(asPatient(R2), "0/0");
+        leader.streamUnknown(R2).opened(asRecovering(R2), "0/0");
         for (int i = 0; i < 9; i++) {
-            leader.after(100).acknowledged(R1, 2).acknowledged(asPatient(R2), 1, Round.ZERO);
+            leader.after(100).acknowledged(R1, 2).acknowledged(asRecovering(R2), 1, Round.ZERO);
         }
         leader.after(100);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
@@ -131,7 +131,7 @@ class LeaderStepDownTest {
     @Test
     @DisplayName("L11 A fencing leader without a quorum steps down too")
     void aFencingLeaderWithoutAQuorumStepsDown() {
-        LeaderScene fencing = LeaderScene.fencing("1/1").opened(asVoter(R1), "1/1");
+        LeaderFixture fencing = LeaderFixture.fencing("1/1").opened(asVoter(R1), "1/1");
         for (int i = 0; i < 9; i++) fencing.after(100).acknowledged(R1, 2);
         assertThat(fencing.phase()).isEqualTo(LeaderPhase.FENCING);
         fencing.after(100);
@@ -161,7 +161,7 @@ class LeaderStepDownTest {
 
     @Test
     void noAcceptedEntryPrecedesTheNoOp() {
-        LeaderScene fencing = LeaderScene.fencing("1/1 1/2");
+        LeaderFixture fencing = LeaderFixture.fencing("1/1 1/2");
         fencing.on(fencing.fenced(R2, 6));
         List<LeaderAction.Abandon> abandoned = fencing.actions(LeaderAction.Abandon.class);
         assertThat(abandoned).hasSize(1);
@@ -222,7 +222,7 @@ class LeaderStepDownTest {
     @Test
     @DisplayName("N11 A local replica that became a recovering replica ends the leadership")
     void aRecoveringLocalReplicaEndsTheLeadership() {
-        Standing damaged = new Standing(R1, life(R1).next(), Standing.Kind.RECOVERING);
+        Standing damaged = new Standing(R1, incarnation(R1).next(), Standing.Kind.RECOVERING);
         leader.streamUnknown(R1).opened(damaged, "0/0");
         assertThat(leader.phase()).isEqualTo(LeaderPhase.SERVING);
         leader.after(1);
@@ -234,7 +234,7 @@ class LeaderStepDownTest {
     @DisplayName("L10 Responses from a replica outside the group are counted and ignored")
     void responsesFromOutsideTheGroupAreIgnored() {
         ReplicaId r9 = ReplicaId.of("r9");
-        Standing stranger = new Standing(r9, life(r9), Standing.Kind.VOTER);
+        Standing stranger = new Standing(r9, incarnation(r9), Standing.Kind.VOTER);
         LeaderId id = leader.state().id();
         leader.on(new Response.StreamUnknown(stranger, Term.of(5), id, new StreamId(1)));
         leader.on(
@@ -276,7 +276,7 @@ class LeaderStepDownTest {
     @Test
     @DisplayName("F16 A leader that is not serving ignores the request for a new epoch")
     void onlyAServingLeaderStartsANewEpochOnDemand() {
-        LeaderScene fencing = LeaderScene.fencing("1/1");
+        LeaderFixture fencing = LeaderFixture.fencing("1/1");
         LeaderState before = fencing.state();
         fencing.on(new Local.Promote());
         assertThat(fencing.state()).isEqualTo(before);

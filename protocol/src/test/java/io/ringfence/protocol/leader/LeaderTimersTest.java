@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a leader fires timers, in virtual time. */
 class LeaderTimersTest {
-    private final EffectsScene group = new EffectsScene();
+    private final EffectsFixture group = new EffectsFixture();
 
     @Test
     @DisplayName("timers T1: a timer fires at its time and not before, and nothing else is written")
@@ -102,7 +102,7 @@ class LeaderTimersTest {
     @DisplayName("timers T5: timers wait for the local replica, which shares the leader's threads")
     void timersDoNotRunAheadOfTheLocalReplica() {
         for (int i = 0; i < 30; i++) group.submit("schedule t" + i + " 100").commit();
-        LeaderScene leader = group.leader.after(100);
+        LeaderFixture leader = group.leader.after(100);
         long last = leader.lastIndex();
 
         leader.acknowledged(R2, last).acknowledged(R3, last).after(1);
@@ -121,7 +121,7 @@ class LeaderTimersTest {
     void commandsWaitForABacklogUpToALimitAndAreRejectedWhenTheLeaderStepsDown() {
         for (int i = 0; i < 30; i++) group.submit("schedule t" + i + " 100").commit();
         group.after(100);
-        for (int i = 0; i < LeaderScene.SETTINGS.pendingEntriesMax(); i++) {
+        for (int i = 0; i < LeaderFixture.SETTINGS.pendingEntriesMax(); i++) {
             assertThat(group.submit("waits").rejections()).isEmpty();
         }
         assertThat(group.submit("too many").rejections())
@@ -131,7 +131,7 @@ class LeaderTimersTest {
         group.leader.on(group.leader.fenced(R2, 9));
 
         assertThat(group.rejections())
-                .hasSize(LeaderScene.SETTINGS.pendingEntriesMax())
+                .hasSize(LeaderFixture.SETTINGS.pendingEntriesMax())
                 .allMatch(Rejection.NotServing.class::isInstance);
     }
 
@@ -151,19 +151,19 @@ class LeaderTimersTest {
         assertThat(group.submit("schedule a 100").log().format()).isEqualTo(2);
         assertThat(group.events()).containsOnlyOnce("schedule a 100");
 
-        assertThat(new EffectsScene(EffectsScene.KNOWS, true).log().format()).isEqualTo(2);
+        assertThat(new EffectsFixture(EffectsFixture.KNOWS, true).log().format()).isEqualTo(2);
     }
 
     @Test
     void anEffectIsRejectedUntilEveryMemberSupportsIt() {
-        EffectsScene mixed = new EffectsScene(new Program(false, 1, 1), true);
+        EffectsFixture mixed = new EffectsFixture(new Program(false, 1, 1), true);
 
         assertThat(mixed.submit("schedule a 100").refusal().orElseThrow())
                 .contains("data format 2", "waiting for r3");
         assertThat(mixed.submit("plain").refusal()).isEmpty();
         assertThat(mixed.pending().isEmpty()).isTrue();
 
-        mixed.leader.streamUnknown(R3).opened(asVoter(R3), "5/4", EffectsScene.KNOWS);
+        mixed.leader.streamUnknown(R3).opened(asVoter(R3), "5/4", EffectsFixture.KNOWS);
         assertThat(mixed.submit("schedule a 100").refusal()).isEmpty();
     }
 }

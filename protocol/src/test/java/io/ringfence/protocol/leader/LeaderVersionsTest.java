@@ -14,7 +14,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.Report;
 import java.util.List;
@@ -25,25 +25,25 @@ import org.junit.jupiter.api.Test;
 class LeaderVersionsTest {
     private static final String HALTED = "it needs a later release";
 
-    private static LeaderScene opened(LeaderScene scene, ReplicaId by, int version) {
+    private static LeaderFixture opened(LeaderFixture scene, ReplicaId by, int version) {
         return scene.opened(asVoter(by), "1/1", new Program(false, version));
     }
 
-    private static LeaderScene fencing(int... versions) {
-        LeaderScene scene = LeaderScene.fencing("1/1");
+    private static LeaderFixture fencing(int... versions) {
+        LeaderFixture scene = LeaderFixture.fencing("1/1");
         List<ReplicaId> all = List.of(R1, R2, R3);
         for (int i = 0; i < versions.length; i++) opened(scene, all.get(i), versions[i]);
         return scene;
     }
 
-    private static LeaderScene halted(LeaderScene scene, ReplicaId by) {
+    private static LeaderFixture halted(LeaderFixture scene, ReplicaId by) {
         Report report = new Report(List.of(), Optional.empty(), true, Optional.of(HALTED));
         return scene.reported(by, scene.lastIndex(), report);
     }
 
     @Test
     void aVersionIsActivatedOnceEveryMemberSupportsIt() {
-        LeaderScene scene = fencing(2, 3);
+        LeaderFixture scene = fencing(2, 3);
         assertThat(scene.replication().log().version()).isZero();
         opened(scene, R3, 2);
         assertThat(scene.replication().log().version()).isEqualTo(2);
@@ -52,7 +52,7 @@ class LeaderVersionsTest {
                 .containsExactly(new Content.VersionRaised(2), new Content.SnapshotMarker());
     }
 
-    private static List<Content> lastTwo(LeaderScene scene) {
+    private static List<Content> lastTwo(LeaderFixture scene) {
         Log log = scene.replication().log();
         Index last = log.lastId().index();
         return log.range(Index.of(last.value() - 1), last).stream().map(Entry::content).toList();
@@ -60,20 +60,20 @@ class LeaderVersionsTest {
 
     @Test
     void aMemberWithoutAVersionBlocksTheActivation() {
-        LeaderScene scene = fencing(1, 1, 0);
+        LeaderFixture scene = fencing(1, 1, 0);
         assertThat(scene.after(5).replication().log().version()).isZero();
     }
 
     @Test
     void itServesWhileALaterVersionWaits() {
-        LeaderScene scene = fencing(2, 2);
+        LeaderFixture scene = fencing(2, 2);
         scene.acknowledged(R1, 2).acknowledged(R2, 2);
         assertThat(scene.phase()).isEqualTo(LeaderPhase.SERVING);
     }
 
     @Test
     void aHaltedLocalReplicaTransfersLeadershipToARunningOne() {
-        LeaderScene scene = fencing(1, 1, 1);
+        LeaderFixture scene = fencing(1, 1, 1);
         scene.acknowledged(R2, 3);
         halted(scene, R1);
         assertThat(scene.actions(LeaderAction.HandOver.class))
@@ -83,7 +83,7 @@ class LeaderVersionsTest {
 
     @Test
     void theLeaderStaysIfAllReplicasAreHalted() {
-        LeaderScene scene = fencing(1, 1, 1);
+        LeaderFixture scene = fencing(1, 1, 1);
         halted(scene, R2);
         halted(scene, R3);
         halted(scene, R1);
@@ -96,7 +96,7 @@ class LeaderVersionsTest {
 
     @Test
     void aServingLeaderStepsDownWhenItsReplicaHalts() {
-        LeaderScene scene = fencing(1, 1, 1);
+        LeaderFixture scene = fencing(1, 1, 1);
         scene.acknowledged(R1, 3).acknowledged(R2, 3);
         assertThat(scene.phase()).isEqualTo(LeaderPhase.SERVING);
         halted(scene, R1);
@@ -106,7 +106,7 @@ class LeaderVersionsTest {
 
     @Test
     void aReplicaWithoutTheActiveVersionCannotServe() {
-        LeaderScene scene = fencing(2, 2, 2);
+        LeaderFixture scene = fencing(2, 2, 2);
         opened(scene.streamUnknown(R1), R1, 1);
         scene.acknowledged(R2, 3).acknowledged(R1, 3);
         assertThat(scene.actions(LeaderAction.HandOver.class))
@@ -117,7 +117,7 @@ class LeaderVersionsTest {
 
     @Test
     void aLeaderThatDecidesWaitsForTheStateAndForAVersion() {
-        LeaderScene scene = LeaderScene.fencingWithEvents("1/1");
+        LeaderFixture scene = LeaderFixture.fencingWithEvents("1/1");
         assertThat(scene.actions(LeaderAction.TakeState.class))
                 .containsExactly(new LeaderAction.TakeState(id("5/2")));
         opened(scene, R1, 1).acknowledged(R1, 2);
@@ -125,11 +125,11 @@ class LeaderVersionsTest {
         assertThat(scene.reason()).contains("all members").endsWith("missing: r3");
         opened(scene, R3, 1);
         assertThat(scene.phase()).isEqualTo(LeaderPhase.FENCING);
-        scene.on(new MachineMessage.StateTaken(id("4/2"), StateAhead.COMMANDS));
+        scene.on(new MachineMessage.StateTaken(id("4/2"), SpeculativeState.COMMANDS));
         assertThat(scene.actions(LeaderAction.TakeState.class)).as("of another log").hasSize(1);
-        scene.on(new MachineMessage.StateTaken(id("1/1"), StateAhead.COMMANDS));
+        scene.on(new MachineMessage.StateTaken(id("1/1"), SpeculativeState.COMMANDS));
         assertThat(scene.phase()).as("from before its epoch").isEqualTo(LeaderPhase.FENCING);
-        scene.on(new MachineMessage.StateTaken(id("5/2"), StateAhead.COMMANDS));
+        scene.on(new MachineMessage.StateTaken(id("5/2"), SpeculativeState.COMMANDS));
         assertThat(scene.phase()).isEqualTo(LeaderPhase.SERVING);
     }
 }

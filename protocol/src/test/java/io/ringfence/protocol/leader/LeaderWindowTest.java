@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Flow control: batching, the window of appends in flight, retransmission and backpressure. */
 class LeaderWindowTest {
     /** Batches of 3, 2 in flight, 12 pending; serving epoch 5, the fence at 2. */
-    private final LeaderScene leader = LeaderScene.serving("1/1");
+    private final LeaderFixture leader = LeaderFixture.serving("1/1");
 
     private List<Message.Append> appends(ReplicaId to) {
         return leader.sentTo(to, Message.Append.class);
@@ -127,7 +127,7 @@ class LeaderWindowTest {
     @Test
     @DisplayName("L17 A replica that never opened its stream does not hold up the others")
     void oneDeadReplicaDoesNotHoldUpTheOthers() {
-        LeaderScene fencing = LeaderScene.fencing("1/1");
+        LeaderFixture fencing = LeaderFixture.fencing("1/1");
         fencing.opened(asVoter(R1), "1/1").opened(asVoter(R2), "1/1");
         fencing.acknowledged(R1, 2).acknowledged(R2, 2);
         assertThat(fencing.phase()).isEqualTo(LeaderPhase.SERVING);
@@ -263,7 +263,7 @@ class LeaderWindowTest {
     @Test
     @DisplayName("C3 The pending bytes may reach their limit, and not pass it")
     void thePendingBytesMayReachTheirLimit() {
-        LeaderScene other = LeaderScene.serving("1/1");
+        LeaderFixture other = LeaderFixture.serving("1/1");
         for (long i = 3; i <= 9; i++) other.propose(i, 1_000);
         long left = 8_192 - other.replication().pendingBytes();
         assertThat(left).isBetween(1L, 1_023L);
@@ -330,7 +330,7 @@ class LeaderWindowTest {
         leader.mark(99);
         assertThat(leader.actions(LeaderAction.Reject.class).get(0).rejection())
                 .isInstanceOf(Rejection.Overloaded.class);
-        LeaderScene other = LeaderScene.fencing("1/1").mark(1);
+        LeaderFixture other = LeaderFixture.fencing("1/1").mark(1);
         assertThat(other.actions(LeaderAction.Accept.class)).isEmpty();
         assertThat(other.actions(LeaderAction.Reject.class).get(0).rejection())
                 .isInstanceOf(Rejection.NotServing.class);

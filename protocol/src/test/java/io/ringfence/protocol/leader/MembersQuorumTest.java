@@ -2,10 +2,10 @@ package io.ringfence.protocol.leader;
 
 import static io.ringfence.protocol.Replicas.FOUNDING;
 import static io.ringfence.protocol.Replicas.R1;
-import static io.ringfence.protocol.Replicas.asPatient;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asReadmitted;
 import static io.ringfence.protocol.Replicas.asVoter;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.EntryId;
@@ -94,15 +94,15 @@ class MembersQuorumTest {
                     """)
     void onlyVotersAreReportedAsMissing(String voters, String before, String reason) {
         Members members = new Members(lives(voters), lives(before), new TreeMap<>());
-        LeaderScene leader = probe(members, standings("r1 r4 r5"));
-        leader.after(LeaderScene.SETTINGS.electionTimeoutMillis());
+        LeaderFixture leader = probe(members, standings("r1 r4 r5"));
+        leader.after(LeaderFixture.SETTINGS.electionTimeoutMillis());
         assertThat(leader.reason()).isEqualTo(reason);
     }
 
     @Test
     void allRequiredVotersAreReportedAsMissing() {
         Members members = new Members(lives("r1 r4 r5"), lives("r1 r2 r3"), new TreeMap<>());
-        LeaderScene leader = lead(members).after(LeaderScene.SETTINGS.checkQuorumMillis());
+        LeaderFixture leader = lead(members).after(LeaderFixture.SETTINGS.checkQuorumMillis());
         assertThat(leader.reason())
                 .isEqualTo("lost the quorum: 0 of 5 replicas answered in the last 1000 ms");
     }
@@ -114,7 +114,7 @@ class MembersQuorumTest {
 
     private static SortedMap<ReplicaId, Incarnation> lives(String names) {
         SortedMap<ReplicaId, Incarnation> lives = new TreeMap<>();
-        for (ReplicaId each : replicas(names)) lives.put(each, life(each));
+        for (ReplicaId each : replicas(names)) lives.put(each, incarnation(each));
         return lives;
     }
 
@@ -122,7 +122,7 @@ class MembersQuorumTest {
         List<Standing> standings = new ArrayList<>();
         for (String word : words.split(" ")) {
             ReplicaId replica = ReplicaId.of(word.substring(0, 2));
-            if (word.endsWith("?")) standings.add(asPatient(replica));
+            if (word.endsWith("?")) standings.add(asRecovering(replica));
             else standings.add(word.endsWith("'") ? asReadmitted(replica) : asVoter(replica));
         }
         return standings;
@@ -137,8 +137,8 @@ class MembersQuorumTest {
     }
 
     /** All logs are equal, and list these members. */
-    private static LeaderScene probe(Members members, List<Standing> answering) {
-        LeaderScene leader = LeaderScene.blank();
+    private static LeaderFixture probe(Members members, List<Standing> answering) {
+        LeaderFixture leader = LeaderFixture.blank();
         leader.on(new ReplicasPresent(new TreeSet<>(ALL))).after(1);
         for (Standing each : answering) {
             leader.on(
@@ -155,8 +155,8 @@ class MembersQuorumTest {
         return leader;
     }
 
-    private static LeaderScene campaign(Members members, List<Standing> granting) {
-        LeaderScene leader = probe(members, everybody());
+    private static LeaderFixture campaign(Members members, List<Standing> granting) {
+        LeaderFixture leader = probe(members, everybody());
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
         for (Standing each : granting) {
             leader.on(
@@ -174,8 +174,8 @@ class MembersQuorumTest {
     }
 
     /** All replicas have voted for the leader. */
-    private static LeaderScene lead(Members members) {
-        LeaderScene leader = campaign(members, everybody());
+    private static LeaderFixture lead(Members members) {
+        LeaderFixture leader = campaign(members, everybody());
         Entry named = Entry.of(LAST, 1, new Content.MembersChanged(members));
         leader.on(
                 new Response.LogFetched(
@@ -188,7 +188,7 @@ class MembersQuorumTest {
     }
 
     private static boolean commit(Members members, List<Standing> acknowledging) {
-        LeaderScene leader = lead(members);
+        LeaderFixture leader = lead(members);
         long fence = leader.lastIndex();
         for (Standing each : acknowledging) {
             Progress known = leader.progress(each.replica());

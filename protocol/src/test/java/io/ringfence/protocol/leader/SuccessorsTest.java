@@ -12,15 +12,15 @@ import org.junit.jupiter.api.Test;
 class SuccessorsTest {
     private static final Set<ReplicaId> ALL = Set.of(R1, R2, R3);
 
-    private final LeaderScene leader = LeaderScene.serving("1/1");
+    private final LeaderFixture leader = LeaderFixture.serving("1/1");
 
     @Test
     void theMostUpToDateReplicaIsBest() {
         leader.propose(1).acknowledged(R1, leader.lastIndex());
         leader.acknowledged(R3, leader.lastIndex());
         assertThat(Successors.best(leader.state(), ALL)).contains(R3);
-        assertThat(Successors.hasWholeLog(leader.state(), R3)).isTrue();
-        assertThat(Successors.hasWholeLog(leader.state(), R2)).isFalse();
+        assertThat(Successors.isCaughtUp(leader.state(), R3)).isTrue();
+        assertThat(Successors.isCaughtUp(leader.state(), R2)).isFalse();
         assertThat(Successors.best(leader.state(), Set.of(R1, R2))).contains(R2);
     }
 
@@ -31,17 +31,17 @@ class SuccessorsTest {
 
     @Test
     void anUnresponsiveReplicaCannotLead() {
-        leader.after(LeaderScene.SETTINGS.checkQuorumMillis() - 1).confirmed(R1).confirmed(R2);
+        leader.after(LeaderFixture.SETTINGS.checkQuorumMillis() - 1).confirmed(R1).confirmed(R2);
         leader.after(1);
-        assertThat(Successors.hindrance(leader.state(), R3)).contains("r3: it does not answer");
+        assertThat(Successors.obstacle(leader.state(), R3)).contains("r3: it does not answer");
         assertThat(Successors.best(leader.state(), ALL)).contains(R2);
     }
 
     @Test
     void aLeaderThatDoesNotServeYetHasNoSuccessor() {
-        LeaderScene campaigning = LeaderScene.campaigning();
+        LeaderFixture campaigning = LeaderFixture.campaigning();
         assertThat(Successors.best(campaigning.state(), ALL)).isEmpty();
-        assertThat(Successors.hindrance(campaigning.state(), R2))
+        assertThat(Successors.obstacle(campaigning.state(), R2))
                 .contains("the leader does not serve yet");
     }
 }

@@ -38,9 +38,9 @@ class KeptSnapshotsTest {
     @Test
     void thePreviousSnapshotIsKeptIfTheLogReachesIt() {
         KeptSnapshots one = KeptSnapshots.only(AT_2.get());
-        Log at = log(FIVE).cutBefore(Index.of(2));
+        Log at = log(FIVE).compactUpTo(Index.of(2));
         assertThat(one.followedBy(AT_4.get(), at).before()).isEqualTo(AT_2);
-        Log behind = log(FIVE).cutBefore(Index.of(3));
+        Log behind = log(FIVE).compactUpTo(Index.of(3));
         assertThat(one.followedBy(AT_4.get(), behind).before()).isEmpty();
     }
 
@@ -61,7 +61,7 @@ class KeptSnapshotsTest {
 
     @Test
     void aLogThatDoesNotReachThePreviousSnapshotIsAViolation() {
-        Log behind = log(FIVE).cutBefore(Index.of(3));
+        Log behind = log(FIVE).compactUpTo(Index.of(3));
         assertThatThrownBy(() -> voter(behind, new KeptSnapshots(AT_4, AT_2, NONE)))
                 .isInstanceOf(Invariants.Violation.class)
                 .hasMessageContaining("a log goes on from the snapshot before the newest, too");

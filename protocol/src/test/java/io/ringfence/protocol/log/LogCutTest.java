@@ -7,10 +7,10 @@ import static io.ringfence.protocol.Replicas.entries;
 import static io.ringfence.protocol.Replicas.entry;
 import static io.ringfence.protocol.Replicas.id;
 import static io.ringfence.protocol.Replicas.ids;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 import static io.ringfence.protocol.Replicas.log;
 import static io.ringfence.protocol.Replicas.readmission;
-import static io.ringfence.protocol.Replicas.secondLife;
+import static io.ringfence.protocol.Replicas.secondIncarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Compacted logs. */
 class LogCutTest {
     private static final Log WHOLE = log("1/1 1/2 3/3 3/4 3/5 6/6");
-    private static final Log CUT = WHOLE.cutBefore(Index.of(3));
+    private static final Log CUT = WHOLE.compactUpTo(Index.of(3));
 
     @Test
     void aCompactedLogHasTheEntriesAfterItsBase() {
@@ -64,9 +64,9 @@ class LogCutTest {
         assertThatThrownBy(() -> CUT.entry(Index.of(3))).isInstanceOf(Invariants.Violation.class);
         assertThatThrownBy(() -> CUT.slice(Index.of(3), 9, 999))
                 .isInstanceOf(Invariants.Violation.class);
-        assertThatThrownBy(() -> CUT.cutBefore(Index.of(2)))
+        assertThatThrownBy(() -> CUT.compactUpTo(Index.of(2)))
                 .isInstanceOf(Invariants.Violation.class);
-        assertThatThrownBy(() -> CUT.cutAfter(Index.of(2)))
+        assertThatThrownBy(() -> CUT.truncateAfter(Index.of(2)))
                 .isInstanceOf(Invariants.Violation.class);
     }
 
@@ -75,24 +75,24 @@ class LogCutTest {
         assertThat(WHOLE.size()).isEqualTo(6);
         assertThat(CUT.append(entries("6/7")).lastId()).isEqualTo(id("6/7"));
         assertThat(WHOLE.append(entries("7/7")).entry(Index.of(7))).isEqualTo(entry("7/7"));
-        assertThat(WHOLE.cutBefore(Index.ZERO)).isSameAs(WHOLE);
+        assertThat(WHOLE.compactUpTo(Index.ZERO)).isSameAs(WHOLE);
     }
 
     @Test
     void aFullyCompactedLogContinuesFromItsBase() {
-        Log none = WHOLE.cutBefore(Index.of(6));
+        Log none = WHOLE.compactUpTo(Index.of(6));
         assertThat(none.size()).isZero();
         assertThat(none.isEmpty()).isFalse();
         assertThat(none.lastId()).isEqualTo(id("6/6"));
         assertThat(none.stampMillis()).isEqualTo(6);
         assertThat(none.append(entries("6/7")))
-                .isEqualTo(CUT.append(entries("6/7")).cutBefore(Index.of(6)));
+                .isEqualTo(CUT.append(entries("6/7")).compactUpTo(Index.of(6)));
         assertThat(none).isEqualTo(Log.after(WHOLE.position(Index.of(6))));
     }
 
     @Test
     void timestampsAndEpochsContinueFromTheBase() {
-        Log none = WHOLE.cutBefore(Index.of(6));
+        Log none = WHOLE.compactUpTo(Index.of(6));
         Entry early = Entry.of(id("6/7"), 5, new Content.NoOp());
         assertThatThrownBy(() -> none.append(List.of(early)))
                 .isInstanceOf(Invariants.Violation.class)
@@ -100,7 +100,7 @@ class LogCutTest {
         assertThatThrownBy(() -> none.append(entries("5/7")))
                 .isInstanceOf(Invariants.Violation.class)
                 .hasMessageContaining("epochs never fall along a log");
-        assertThat(CUT.cutAfter(Index.of(3)).stampMillis()).isEqualTo(3);
+        assertThat(CUT.truncateAfter(Index.of(3)).stampMillis()).isEqualTo(3);
         assertThat(CUT.stampAt(Index.of(3))).isEqualTo(3);
         assertThat(CUT.stampAt(Index.of(4))).isEqualTo(4);
     }
@@ -110,7 +110,7 @@ class LogCutTest {
         int one = entry("1/1").sizeBytes();
         assertThat(WHOLE.sizeBytes()).isEqualTo(6L * one);
         assertThat(CUT.sizeBytes()).isEqualTo(3L * one);
-        assertThat(CUT.cutAfter(Index.of(4)).sizeBytes()).isEqualTo(one);
+        assertThat(CUT.truncateAfter(Index.of(4)).sizeBytes()).isEqualTo(one);
         assertThat(CUT.append(entries("6/7")).sizeBytes()).isEqualTo(4L * one);
     }
 
@@ -124,9 +124,10 @@ class LogCutTest {
         assertThat(raised.version()).isEqualTo(3);
         assertThat(raised.version(Index.of(1))).isZero();
         assertThat(raised.version(Index.of(3))).isEqualTo(1);
-        assertThat(raised.cutAfter(Index.of(3)).version()).isEqualTo(1);
-        assertThat(raised.cutBefore(Index.of(3)).version()).isEqualTo(3);
-        assertThat(raised.cutBefore(Index.of(3)).cutAfter(Index.of(3)).version()).isEqualTo(1);
+        assertThat(raised.truncateAfter(Index.of(3)).version()).isEqualTo(1);
+        assertThat(raised.compactUpTo(Index.of(3)).version()).isEqualTo(3);
+        assertThat(raised.compactUpTo(Index.of(3)).truncateAfter(Index.of(3)).version())
+                .isEqualTo(1);
         assertThat(Log.after(raised.position(Index.of(4))).version()).isEqualTo(3);
         assertThatThrownBy(
                         () ->
@@ -145,16 +146,16 @@ class LogCutTest {
         return log("1/1")
                 .append(
                         List.of(
-                                readmission("2/2", R2, life(R2)),
-                                readmission("2/3", R3, secondLife(R3)),
-                                readmission("2/4", R2, secondLife(R2)),
+                                readmission("2/2", R2, incarnation(R2)),
+                                readmission("2/3", R3, secondIncarnation(R3)),
+                                readmission("2/4", R2, secondIncarnation(R2)),
                                 entry("2/5")));
     }
 
     @Test
     @DisplayName("M21 A recovered group forgets the voters up to its origin")
     void aRecoveredGroupForgetsEarlierVoters() {
-        TreeMap<ReplicaId, Incarnation> before = new TreeMap<>(Map.of(R3, secondLife(R3)));
+        TreeMap<ReplicaId, Incarnation> before = new TreeMap<>(Map.of(R3, secondIncarnation(R3)));
         Members changed = new Members(before, new TreeMap<>(), new TreeMap<>());
         Entry change = Entry.of(id("2/6"), 6, new Content.MembersChanged(changed));
         Log log = readmitted().append(List.of(change));
@@ -164,17 +165,17 @@ class LogCutTest {
         assertThat(log.memberHistory().members(anew)).isEqualTo(Members.of(anew));
         assertThat(log.memberHistory().namedMembers(anew)).isEmpty();
         assertThat(log.memberHistory().readmissionOf(R2, anew)).isEmpty();
-        Log readmittedSince = log.append(List.of(readmission("9/7", R2, secondLife(R2))));
+        Log readmittedSince = log.append(List.of(readmission("9/7", R2, secondIncarnation(R2))));
         assertThat(readmittedSince.memberHistory().readmissionOf(R2, anew)).isPresent();
     }
 
     @Test
     void votersAreKnownAfterCompaction() {
-        Log cut = readmitted().cutBefore(Index.of(4));
-        assertThat(cut.memberHistory().voter(FOUNDING, R2)).contains(secondLife(R2));
+        Log cut = readmitted().compactUpTo(Index.of(4));
+        assertThat(cut.memberHistory().voter(FOUNDING, R2)).contains(secondIncarnation(R2));
         assertThat(cut.memberHistory().readmissionOf(R2).map(Readmission::at)).contains(id("2/4"));
         assertThat(cut.memberHistory().readmissionOf(R3).map(Readmission::at)).contains(id("2/3"));
-        assertThat(cut.cutAfter(Index.of(4)).memberHistory().readmissionOf(R2)).isPresent();
+        assertThat(cut.truncateAfter(Index.of(4)).memberHistory().readmissionOf(R2)).isPresent();
     }
 
     @Test
@@ -186,11 +187,11 @@ class LogCutTest {
                                 3,
                                 67 + 2 * 320,
                                 List.of(
-                                        new Readmission(R2, life(R2), id("2/2")),
-                                        new Readmission(R3, secondLife(R3), id("2/3")))));
+                                        new Readmission(R2, incarnation(R2), id("2/2")),
+                                        new Readmission(R3, secondIncarnation(R3), id("2/3")))));
         assertThat(readmitted().position(Index.of(1)).readmissions()).isEmpty();
         assertThat(readmitted().position(Index.ZERO)).isEqualTo(LogPosition.ZERO);
-        Log cut = readmitted().cutBefore(Index.of(4));
+        Log cut = readmitted().compactUpTo(Index.of(4));
         assertThat(cut.position(Index.of(5)).readmissions())
                 .isEqualTo(readmitted().position(Index.of(5)).readmissions());
         assertThat(cut.position(Index.of(4))).isEqualTo(cut.origin());
@@ -198,16 +199,20 @@ class LogCutTest {
 
     @Test
     void aReadmissionAfterTheBaseReplacesTheEarlierOne() {
-        Log cut = readmitted().cutBefore(Index.of(3));
+        Log cut = readmitted().compactUpTo(Index.of(3));
         assertThat(cut.memberHistory().readmissionOf(R2).map(Readmission::at)).contains(id("2/4"));
-        assertThat(cut.cutAfter(Index.of(3)).memberHistory().readmissionOf(R2).map(Readmission::at))
+        assertThat(
+                        cut.truncateAfter(Index.of(3))
+                                .memberHistory()
+                                .readmissionOf(R2)
+                                .map(Readmission::at))
                 .contains(id("2/2"));
     }
 
     @Test
     void logsOfDifferentOriginsAreNotEqual() {
         LogPosition other = new LogPosition(id("3/3"), 2, 201, List.of());
-        assertThat(Log.after(other)).isNotEqualTo(CUT.cutAfter(Index.of(3)));
+        assertThat(Log.after(other)).isNotEqualTo(CUT.truncateAfter(Index.of(3)));
     }
 
     @Test
@@ -218,7 +223,7 @@ class LogCutTest {
                 Log.EMPTY
                         .append(List.of(cut))
                         .append(List.of(Entry.of(id("1/2"), 0, new Content.NoOp())))
-                        .cutBefore(Index.of(1));
+                        .compactUpTo(Index.of(1));
         cut = null;
         for (int i = 0; i < 50 && seen.get() != null; i++) System.gc();
         assertThat(Optional.ofNullable(seen.get())).isEmpty();
@@ -230,7 +235,7 @@ class LogCutTest {
         Log log = Log.EMPTY;
         for (long i = 1; i <= 10_000; i++) {
             log = log.append(List.of(Entry.of(EntryId.of(1, i), 0, new Content.NoOp())));
-            if (i % 100 == 0) log = log.cutBefore(Index.of(i - 10));
+            if (i % 100 == 0) log = log.compactUpTo(Index.of(i - 10));
         }
         assertThat(log.size()).isEqualTo(10);
         assertThat(log.base()).isEqualTo(id("1/9990"));
@@ -241,7 +246,7 @@ class LogCutTest {
         for (long i = 3; i <= 6; i++) {
             assertThat(CUT.totalBytes(Index.of(i))).isEqualTo(WHOLE.totalBytes(Index.of(i)));
         }
-        Log replaced = CUT.cutAfter(Index.of(4)).append(entries("7/5"));
+        Log replaced = CUT.truncateAfter(Index.of(4)).append(entries("7/5"));
         assertThat(replaced.totalBytes(Index.of(5))).isEqualTo(5 * Replicas.ENTRY_BYTES);
         assertThat(Log.after(CUT.origin()).totalBytes(Index.of(3)))
                 .isEqualTo(3 * Replicas.ENTRY_BYTES);

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
-import io.ringfence.protocol.replica.FoundingAnew;
+import io.ringfence.protocol.replica.GroupRecovery;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -39,15 +39,15 @@ class LogDataFormatTest {
 
     @Test
     void theFormatIsDiscardedWithItsEntry() {
-        assertThat(LOG.cutAfter(Index.of(2)).format()).isZero();
-        assertThat(LOG.cutAfter(Index.of(3)).format()).isEqualTo(1);
+        assertThat(LOG.truncateAfter(Index.of(2)).format()).isZero();
+        assertThat(LOG.truncateAfter(Index.of(3)).format()).isEqualTo(1);
     }
 
     @Test
     void aCompactedLogKeepsTheFormat() {
-        assertThat(LOG.cutBefore(Index.of(2)).origin().format()).isZero();
-        assertThat(LOG.cutBefore(Index.of(2)).format()).isEqualTo(1);
-        Log compacted = append(LOG.cutBefore(Index.of(4)), new Content.NoOp());
+        assertThat(LOG.compactUpTo(Index.of(2)).origin().format()).isZero();
+        assertThat(LOG.compactUpTo(Index.of(2)).format()).isEqualTo(1);
+        Log compacted = append(LOG.compactUpTo(Index.of(4)), new Content.NoOp());
         assertThat(compacted.format()).isEqualTo(1);
         assertThat(compacted.position(Index.of(5)).format()).isEqualTo(1);
     }
@@ -56,12 +56,13 @@ class LogDataFormatTest {
     void aRestoredOrRecoveredGroupKeepsTheFormat() {
         LogPosition position = LOG.position(Index.of(4));
         assertThat(position.movedTo(id("9/9"), 7).format()).isEqualTo(1);
-        assertThat(FoundingAnew.begun(snapshot(position), 7).position().format()).isEqualTo(1);
+        assertThat(GroupRecovery.asFirstEntry(snapshot(position), 7).position().format())
+                .isEqualTo(1);
     }
 
     @Test
     void positionsInDifferentFormatsDisagree() {
-        Log other = append(LOG.cutAfter(Index.of(2)), new Content.NoOp());
+        Log other = append(LOG.truncateAfter(Index.of(2)), new Content.NoOp());
         assertThat(LOG.position(Index.of(3)).agreesWith(other.position(Index.of(3)))).isFalse();
     }
 

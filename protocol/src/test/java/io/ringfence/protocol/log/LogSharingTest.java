@@ -69,7 +69,7 @@ class LogSharingTest {
     @Test
     void anAppendAfterATruncationLeavesTheOriginalUnchanged() {
         Log uncut = log("1/1 1/2 1/3");
-        Log cut = uncut.cutAfter(Index.of(1));
+        Log cut = uncut.truncateAfter(Index.of(1));
         Log other = cut.append(entries("2/2 2/3"));
         assertThat(uncut).isEqualTo(log("1/1 1/2 1/3"));
         assertThat(cut).isEqualTo(log("1/1"));
@@ -145,7 +145,7 @@ class LogSharingTest {
 
     @Test
     void appendingAfterATruncationIsLinearAgain() {
-        Log cut = appendOneByOne(Log.EMPTY, 100_000).cutAfter(Index.of(99_000));
+        Log cut = appendOneByOne(Log.EMPTY, 100_000).truncateAfter(Index.of(99_000));
         long bytes = allocatedBytes(() -> appendOneByOne(cut, 100_000));
         assertThat(bytes / 100_000).as("bytes for each entry").isLessThan(1_000);
     }

@@ -8,10 +8,10 @@ import static io.ringfence.protocol.Replicas.entries;
 import static io.ringfence.protocol.Replicas.entry;
 import static io.ringfence.protocol.Replicas.id;
 import static io.ringfence.protocol.Replicas.ids;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 import static io.ringfence.protocol.Replicas.log;
 import static io.ringfence.protocol.Replicas.readmission;
-import static io.ringfence.protocol.Replicas.secondLife;
+import static io.ringfence.protocol.Replicas.secondIncarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -162,12 +162,12 @@ class LogTest {
     @ParameterizedTest
     @CsvSource({"0, ''", "2, 1/1 1/2", "6, 1/1 1/2 3/3 3/4 3/5 6/6"})
     void aTruncationKeepsTheEntriesUpToAnIndex(long last, String kept) {
-        assertThat(LOG.cutAfter(Index.of(last))).isEqualTo(log(kept));
+        assertThat(LOG.truncateAfter(Index.of(last))).isEqualTo(log(kept));
     }
 
     @Test
     void aTruncationOutsideTheLogIsAViolation() {
-        assertThatThrownBy(() -> LOG.cutAfter(Index.of(7)))
+        assertThatThrownBy(() -> LOG.truncateAfter(Index.of(7)))
                 .isInstanceOf(Invariants.Violation.class)
                 .hasMessageContaining("a cut lies in the log");
     }
@@ -180,8 +180,8 @@ class LogTest {
 
     @Test
     void theTimestampAfterATruncationIsThatOfTheNewLastEntry() {
-        assertThat(LOG.cutAfter(Index.of(4)).stampMillis()).isEqualTo(4);
-        assertThat(LOG.cutAfter(Index.ZERO).stampMillis()).isZero();
+        assertThat(LOG.truncateAfter(Index.of(4)).stampMillis()).isEqualTo(4);
+        assertThat(LOG.truncateAfter(Index.ZERO).stampMillis()).isZero();
     }
 
     @Test
@@ -189,22 +189,23 @@ class LogTest {
         assertThat(log("1/1 1/2")).isEqualTo(log("1/1 1/2")).hasSameHashCodeAs(log("1/1 1/2"));
         assertThat(log("1/1 1/2")).isNotEqualTo(log("1/1"));
         assertThat(log("1/1 1/2")).isNotEqualTo(log("1/1 2/2"));
-        assertThat(log("1/1 1/2")).isEqualTo(LOG.cutAfter(Index.of(2)));
+        assertThat(log("1/1 1/2")).isEqualTo(LOG.truncateAfter(Index.of(2)));
     }
 
     @Test
     void theNewestReadmissionNamesTheVoter() {
-        Log once = log("1/1").append(List.of(readmission("2/2", R2, secondLife(R2))));
-        Log twice = once.append(List.of(readmission("3/3", R2, secondLife(R2).next())));
+        Log once = log("1/1").append(List.of(readmission("2/2", R2, secondIncarnation(R2))));
+        Log twice = once.append(List.of(readmission("3/3", R2, secondIncarnation(R2).next())));
         assertThat(log("1/1").memberHistory().readmissionOf(R2)).isEmpty();
         assertThat(once.memberHistory().readmissionOf(R2).map(Readmission::at)).contains(id("2/2"));
         assertThat(twice.memberHistory().readmissionOf(R2).map(Readmission::at))
                 .contains(id("3/3"));
         assertThat(twice.memberHistory().readmissionOf(R3)).isEmpty();
-        assertThat(log("1/1").memberHistory().voter(FOUNDING, R2)).contains(life(R2));
-        assertThat(once.memberHistory().voter(FOUNDING, R2)).contains(secondLife(R2));
-        assertThat(twice.memberHistory().voter(FOUNDING, R2)).contains(secondLife(R2).next());
-        assertThat(twice.memberHistory().voter(FOUNDING, R1)).contains(life(R1));
+        assertThat(log("1/1").memberHistory().voter(FOUNDING, R2)).contains(incarnation(R2));
+        assertThat(once.memberHistory().voter(FOUNDING, R2)).contains(secondIncarnation(R2));
+        assertThat(twice.memberHistory().voter(FOUNDING, R2))
+                .contains(secondIncarnation(R2).next());
+        assertThat(twice.memberHistory().voter(FOUNDING, R1)).contains(incarnation(R1));
         assertThat(twice.memberHistory().voter(FOUNDING, ReplicaId.of("r9")))
                 .isEqualTo(Optional.empty());
     }
@@ -213,19 +214,20 @@ class LogTest {
     void aTruncationForgetsOnlyTheReadmissionsAfterIt() {
         Log readmitted =
                 log("1/1")
-                        .append(List.of(readmission("2/2", R2, secondLife(R2))))
-                        .append(List.of(readmission("2/3", R3, secondLife(R3))))
-                        .append(List.of(readmission("3/4", R2, secondLife(R2).next())));
-        assertThat(readmitted.cutAfter(Index.of(3)).memberHistory().voter(FOUNDING, R2))
-                .contains(secondLife(R2));
-        assertThat(readmitted.cutAfter(Index.of(3)).memberHistory().voter(FOUNDING, R3))
-                .contains(secondLife(R3));
-        assertThat(readmitted.cutAfter(Index.of(2)).memberHistory().voter(FOUNDING, R3))
-                .contains(life(R3));
-        assertThat(readmitted.cutAfter(Index.of(1)).memberHistory().voter(FOUNDING, R2))
-                .contains(life(R2));
-        Log again = readmitted.cutAfter(Index.of(1)).append(entries("4/2 4/3 4/4"));
+                        .append(List.of(readmission("2/2", R2, secondIncarnation(R2))))
+                        .append(List.of(readmission("2/3", R3, secondIncarnation(R3))))
+                        .append(List.of(readmission("3/4", R2, secondIncarnation(R2).next())));
+        assertThat(readmitted.truncateAfter(Index.of(3)).memberHistory().voter(FOUNDING, R2))
+                .contains(secondIncarnation(R2));
+        assertThat(readmitted.truncateAfter(Index.of(3)).memberHistory().voter(FOUNDING, R3))
+                .contains(secondIncarnation(R3));
+        assertThat(readmitted.truncateAfter(Index.of(2)).memberHistory().voter(FOUNDING, R3))
+                .contains(incarnation(R3));
+        assertThat(readmitted.truncateAfter(Index.of(1)).memberHistory().voter(FOUNDING, R2))
+                .contains(incarnation(R2));
+        Log again = readmitted.truncateAfter(Index.of(1)).append(entries("4/2 4/3 4/4"));
         assertThat(again.memberHistory().readmissionOf(R2)).isEmpty();
-        assertThat(readmitted.memberHistory().voter(FOUNDING, R2)).contains(secondLife(R2).next());
+        assertThat(readmitted.memberHistory().voter(FOUNDING, R2))
+                .contains(secondIncarnation(R2).next());
     }
 }

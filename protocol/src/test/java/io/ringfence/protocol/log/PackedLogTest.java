@@ -57,9 +57,9 @@ class PackedLogTest {
         int cut = chance.nextInt(log.size() + 1);
         Index at = log.base().index().plus(cut);
         int kind = chance.nextInt(12);
-        if (kind == 0) return new Version(log.cutAfter(at), from.entries().subList(0, cut));
+        if (kind == 0) return new Version(log.truncateAfter(at), from.entries().subList(0, cut));
         if (kind == 1) {
-            return new Version(log.cutBefore(at), from.entries().subList(cut, log.size()));
+            return new Version(log.compactUpTo(at), from.entries().subList(cut, log.size()));
         }
         if (kind == 2) return new Version(Log.after(log.origin()).append(all(log)), from.entries());
         int count =
@@ -88,7 +88,7 @@ class PackedLogTest {
         assertThat(log.countHeld(entries.subList(0, 1_000))).isEqualTo(1_000);
         assertThat(format.decoded()).isEqualTo(2);
 
-        Log shorter = log.cutAfter(Index.of(600));
+        Log shorter = log.truncateAfter(Index.of(600));
         Log other = shorter.append(following(shorter, 2, 1_000, 10));
         assertThat(shorter.countHeld(entries.subList(0, 1_000))).isEqualTo(600);
         assertThat(other.countHeld(entries.subList(0, 1_000))).isEqualTo(600);

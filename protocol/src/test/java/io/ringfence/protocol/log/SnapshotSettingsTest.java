@@ -29,12 +29,12 @@ class SnapshotSettingsTest {
             Payload payload = Payload.utf8("x".repeat(random.nextInt(30)));
             entries.add(Entry.of(EntryId.of(1, i), i, new Content.Command(payload)));
         }
-        Log log = Log.EMPTY.append(entries).cutBefore(Index.of(random.nextInt(20)));
+        Log log = Log.EMPTY.append(entries).compactUpTo(Index.of(random.nextInt(20)));
         for (int tailEntries : new int[] {0, 1, 7, 100}) {
             for (int tailBytes : new int[] {0, 1, 60, 500, 100_000}) {
                 SnapshotSettings settings = tail(tailEntries, tailBytes);
                 for (Index at = log.base().index(); !at.isAfter(Index.of(40)); at = at.next()) {
-                    assertThat(SnapshotPositions.cut(settings, log, at))
+                    assertThat(SnapshotPositions.compactionIndex(settings, log, at))
                             .as("%s of %s at %s", settings, log, at)
                             .isEqualTo(oneByOne(log, at, tailEntries, tailBytes));
                 }
@@ -48,18 +48,20 @@ class SnapshotSettingsTest {
         Optional<Snapshot> before = Optional.of(Replicas.snapshot("1/4"));
         int four = 4 * (int) Replicas.ENTRY_BYTES;
         Index eight = Index.of(8);
-        assertThat(SnapshotPositions.cut(tail(1, four), log, eight, before)).isEqualTo(Index.of(4));
-        assertThat(SnapshotPositions.cut(tail(1, four - 1), log, eight, before))
+        assertThat(SnapshotPositions.compactionIndex(tail(1, four), log, eight, before))
+                .isEqualTo(Index.of(4));
+        assertThat(SnapshotPositions.compactionIndex(tail(1, four - 1), log, eight, before))
                 .isEqualTo(Index.of(7));
-        assertThat(SnapshotPositions.cut(tail(6, 2 * four), log, eight, before))
+        assertThat(SnapshotPositions.compactionIndex(tail(6, 2 * four), log, eight, before))
                 .isEqualTo(Index.of(2));
-        assertThat(SnapshotPositions.cut(tail(1, four), log, eight, Optional.empty()))
+        assertThat(SnapshotPositions.compactionIndex(tail(1, four), log, eight, Optional.empty()))
                 .isEqualTo(Index.of(7));
-        Log beyond = log.cutBefore(Index.of(5));
-        assertThat(SnapshotPositions.cut(tail(1, four), beyond, eight, before))
+        Log beyond = log.compactUpTo(Index.of(5));
+        assertThat(SnapshotPositions.compactionIndex(tail(1, four), beyond, eight, before))
                 .isEqualTo(Index.of(7));
-        Log at = log.cutBefore(Index.of(4));
-        assertThat(SnapshotPositions.cut(tail(1, four), at, eight, before)).isEqualTo(Index.of(4));
+        Log at = log.compactUpTo(Index.of(4));
+        assertThat(SnapshotPositions.compactionIndex(tail(1, four), at, eight, before))
+                .isEqualTo(Index.of(4));
     }
 
     /** A reference implementation, which keeps one more entry for as long as it fits. */

@@ -3,7 +3,7 @@ package io.ringfence.protocol.log;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.id;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 import static io.ringfence.protocol.Replicas.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -99,8 +99,8 @@ class SnapshotTest {
 
     @Test
     void aPositionsReadmissionsAreSortedAndNotAfterIt() {
-        Readmission r2 = new Readmission(R2, life(R2), id("1/2"));
-        Readmission r3 = new Readmission(R3, life(R3), id("1/3"));
+        Readmission r2 = new Readmission(R2, incarnation(R2), id("1/2"));
+        Readmission r3 = new Readmission(R3, incarnation(R3), id("1/3"));
         assertThat(new LogPosition(id("1/3"), 3, 300, List.of(r2, r3)).readmissions()).hasSize(2);
         assertThatThrownBy(() -> new LogPosition(id("1/3"), 3, 300, List.of(r3, r2)))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -122,7 +122,8 @@ class SnapshotTest {
         SnapshotSettings settings = new SnapshotSettings(4, 0, 0, entries, bytes, 0, 1, 1);
         Log log = log("1/1 1/2 1/3 1/4 1/5 1/6 1/7");
         assertThat(log.entry(Index.of(1)).sizeBytes()).isEqualTo(67);
-        assertThat(SnapshotPositions.cut(settings, log, Index.of(6))).isEqualTo(Index.of(cut));
+        assertThat(SnapshotPositions.compactionIndex(settings, log, Index.of(6)))
+                .isEqualTo(Index.of(cut));
     }
 
     /**
@@ -147,7 +148,7 @@ class SnapshotTest {
         SnapshotSettings settings = new SnapshotSettings(every, bytes, 0, 2, 999, 0, 1, 1);
         Log whole = log("1/1 1/2 1/3 1/4 1/5 1/6 1/7 1/8 1/9");
         for (long base = 0; base <= from; base++) {
-            Log cut = whole.cutBefore(Index.of(base));
+            Log cut = whole.compactUpTo(Index.of(base));
             assertThat(SnapshotPositions.newest(settings, cut, Index.of(from), Index.of(to)))
                     .as("of a log that was cut at %d", base)
                     .isEqualTo(Index.of(newest));
@@ -177,7 +178,7 @@ class SnapshotTest {
                         .append(List.of(Entry.of(id("1/6"), 6, new Content.SnapshotMarker())))
                         .append(Replicas.entries("1/7 1/8"));
         for (long base = 0; base <= from; base++) {
-            Log cut = whole.cutBefore(Index.of(base));
+            Log cut = whole.compactUpTo(Index.of(base));
             assertThat(SnapshotPositions.newest(settings, cut, Index.of(from), Index.of(to)))
                     .as("of a log that was cut at %d", base)
                     .isEqualTo(Index.of(newest));
@@ -188,7 +189,7 @@ class SnapshotTest {
     void aReplacedMarkerIsNotAPosition() {
         Log marked =
                 log("1/1").append(List.of(Entry.of(id("1/2"), 2, new Content.SnapshotMarker())));
-        Log replaced = marked.cutAfter(Index.of(1)).append(Replicas.entries("2/2"));
+        Log replaced = marked.truncateAfter(Index.of(1)).append(Replicas.entries("2/2"));
         SnapshotSettings off = SnapshotSettings.OFF;
         assertThat(SnapshotPositions.newest(off, marked, Index.ZERO, Index.of(2)))
                 .isEqualTo(Index.of(2));
@@ -198,8 +199,8 @@ class SnapshotTest {
 
     @Test
     void theTailNeverReachesBelowTheBase() {
-        Log cut = log("1/1 1/2 1/3 1/4 1/5 1/6").cutBefore(Index.of(4));
-        assertThat(SnapshotPositions.cut(ReplicaScene.SNAPSHOTS, cut, Index.of(5)))
+        Log cut = log("1/1 1/2 1/3 1/4 1/5 1/6").compactUpTo(Index.of(4));
+        assertThat(SnapshotPositions.compactionIndex(ReplicaScene.SNAPSHOTS, cut, Index.of(5)))
                 .isEqualTo(Index.of(4));
     }
 

@@ -43,7 +43,7 @@ final class ChangeMutants {
     static final SafetyRules CHANGES_SIDE_BY_SIDE =
             new SafetyRules() {
                 @Override
-                public boolean mayBegin(Members members, Index named, Index commit) {
+                public boolean mayStartChange(Members members, Index named, Index commit) {
                     return true;
                 }
             };
@@ -51,7 +51,7 @@ final class ChangeMutants {
     static final SafetyRules FINISHED_UNCONFIRMED =
             new SafetyRules() {
                 @Override
-                public boolean mayFinish(Members members, Index named, Index commit) {
+                public boolean mayFinishChange(Members members, Index named, Index commit) {
                     return members.areChanging();
                 }
             };
@@ -97,7 +97,7 @@ final class ChangeMutants {
     static final SafetyRules SUCCEEDED_BY_ITS_PAST =
             new SafetyRules() {
                 @Override
-                boolean isSucceeded(ReplicaState s, Index commit) {
+                boolean isSuperseded(ReplicaState s, Index commit) {
                     return s.standing().isVoter()
                             && s.log()
                                     .memberHistory()

@@ -6,11 +6,11 @@ import static io.ringfence.protocol.Replicas.L2;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.entries;
 import static io.ringfence.protocol.Replicas.id;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 import static io.ringfence.protocol.Replicas.log;
 import static io.ringfence.protocol.Replicas.readmission;
 import static io.ringfence.protocol.Replicas.recovering;
-import static io.ringfence.protocol.Replicas.secondLife;
+import static io.ringfence.protocol.Replicas.secondIncarnation;
 import static io.ringfence.protocol.Replicas.unfounded;
 import static io.ringfence.protocol.Replicas.voter;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +23,7 @@ import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Samples;
 import io.ringfence.protocol.Term;
-import io.ringfence.protocol.leader.LeaderScene;
+import io.ringfence.protocol.leader.LeaderFixture;
 import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogPosition;
@@ -137,7 +137,7 @@ class InvariantsTest {
 
     @Test
     void aReplicaStartsOnce() {
-        assertViolates(VOTED, new Event.Started(secondLife(R2)), "a replica starts once");
+        assertViolates(VOTED, new Event.Started(secondIncarnation(R2)), "a replica starts once");
     }
 
     @Test
@@ -171,8 +171,8 @@ class InvariantsTest {
                                 new Event.EntriesAppended(
                                         EntryId.ZERO,
                                         List.of(
-                                                readmission("5/1", R2, life(R2)),
-                                                readmission("5/2", R2, secondLife(R2))),
+                                                readmission("5/1", R2, incarnation(R2)),
+                                                readmission("5/2", R2, secondIncarnation(R2))),
                                         Index.of(2)));
         assertViolates(twice, new Event.Rebuilt(id("5/1")), sentence);
         assertThat(twice.apply(new Event.Rebuilt(id("5/2"))).standing().isVoter()).isTrue();
@@ -226,7 +226,7 @@ class InvariantsTest {
 
     @Test
     void aLogIsCompactedOnlyBehindACommittedSnapshot() {
-        Log cut = log("1/1 1/2 5/3").cutBefore(Index.of(1));
+        Log cut = log("1/1 1/2 5/3").compactUpTo(Index.of(1));
         assertViolation(() -> withLog(cut, 2, null), "a log is cut only behind a snapshot");
         assertViolation(
                 () -> withLog(cut, 2, Replicas.snapshot("2/2")), "a log goes on from its snapshot");
@@ -268,7 +268,7 @@ class InvariantsTest {
         assertThatThrownBy(() -> ReplicaScene.of(VOTED).on(answer))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("no rule of a replica");
-        assertThatThrownBy(() -> LeaderScene.blank().on(ReplicaScene.requestVote(5, L1)))
+        assertThatThrownBy(() -> LeaderFixture.blank().on(ReplicaScene.requestVote(5, L1)))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("no rule of a leader");
     }

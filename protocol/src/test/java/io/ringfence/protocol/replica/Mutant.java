@@ -244,7 +244,7 @@ public enum Mutant {
     OLD_DISK_STAYS(
             new SafetyRules() {
                 @Override
-                boolean isSucceeded(ReplicaState s, Index commit) {
+                boolean isSuperseded(ReplicaState s, Index commit) {
                     return false;
                 }
             }),
@@ -408,7 +408,7 @@ public enum Mutant {
     LEASE_FROM_ANSWER(
             new SafetyRules() {
                 @Override
-                public Moment leaseBegins(Moment sent, Moment answered) {
+                public Moment leaseStart(Moment sent, Moment answered) {
                     return answered;
                 }
             }),

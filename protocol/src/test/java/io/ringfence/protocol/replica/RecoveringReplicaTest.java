@@ -6,16 +6,16 @@ import static io.ringfence.protocol.Replicas.L2;
 import static io.ringfence.protocol.Replicas.L3;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
-import static io.ringfence.protocol.Replicas.asPatient;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asReadmitted;
 import static io.ringfence.protocol.Replicas.entry;
 import static io.ringfence.protocol.Replicas.id;
 import static io.ringfence.protocol.Replicas.ids;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 import static io.ringfence.protocol.Replicas.log;
 import static io.ringfence.protocol.Replicas.readmission;
 import static io.ringfence.protocol.Replicas.recovering;
-import static io.ringfence.protocol.Replicas.secondLife;
+import static io.ringfence.protocol.Replicas.secondIncarnation;
 import static io.ringfence.protocol.Replicas.voter;
 import static io.ringfence.protocol.replica.ReplicaScene.append;
 import static io.ringfence.protocol.replica.ReplicaScene.open;
@@ -45,15 +45,15 @@ import org.junit.jupiter.api.Test;
 
 /** What a recovering replica must not do, and how it becomes a voter again. */
 class RecoveringReplicaTest {
-    private static final Entry READMISSION = readmission("5/3", R2, secondLife(R2));
+    private static final Entry READMISSION = readmission("5/3", R2, secondIncarnation(R2));
 
     /** A wiped replica that L1 is rebuilding in term 5; its log is empty. */
-    private static ReplicaScene inCure() {
+    private static ReplicaScene rebuilding() {
         return ReplicaScene.of(recovering(R2, 5)).on(open(5, L1, 1));
     }
 
     private static ReplicaScene readmitted(long commit) {
-        ReplicaScene r2 = inCure();
+        ReplicaScene r2 = rebuilding();
         return r2.on(
                 append(5, L1, "0/0", List.of(entry("1/1"), entry("5/2"), READMISSION), commit));
     }
@@ -66,8 +66,8 @@ class RecoveringReplicaTest {
     @DisplayName("V13 A recovering replica grants no vote of any term")
     void aRecoveringReplicaGrantsNoVote() {
         for (long term : List.of(5L, 6L, 9L)) {
-            ReplicaScene r2 = inCure().on(requestVote(term, L3));
-            assertThat(r2.answer()).isInstanceOf(Response.Refused.class);
+            ReplicaScene r2 = rebuilding().on(requestVote(term, L3));
+            assertThat(r2.response()).isInstanceOf(Response.Refused.class);
             assertThat(r2.state().vote()).isNotEqualTo(Optional.of(L3));
         }
     }
@@ -75,24 +75,24 @@ class RecoveringReplicaTest {
     @Test
     @DisplayName("V13 A recovering replica reports its status in every response")
     void everyResponseCarriesTheRecoveringStatus() {
-        ReplicaScene r2 = inCure();
-        assertThat(r2.answer().from()).isEqualTo(asPatient(R2));
+        ReplicaScene r2 = rebuilding();
+        assertThat(r2.response().from()).isEqualTo(asRecovering(R2));
         r2.on(append(5, L1, "0/0", "1/1", 0));
-        assertThat(r2.answer(Response.Appended.class).from()).isEqualTo(asPatient(R2));
+        assertThat(r2.response(Response.Appended.class).from()).isEqualTo(asRecovering(R2));
         r2.on(append(5, L1, "1/7", "", 0));
-        assertThat(r2.answer(Response.Mismatch.class).from()).isEqualTo(asPatient(R2));
+        assertThat(r2.response(Response.Mismatch.class).from()).isEqualTo(asRecovering(R2));
         r2.on(new Message.Probe(new Nonce(1), L3, Replicas.ROSTER));
-        assertThat(r2.answer(Response.ProbeAnswer.class).from()).isEqualTo(asPatient(R2));
+        assertThat(r2.response(Response.ProbeAnswer.class).from()).isEqualTo(asRecovering(R2));
     }
 
     @Test
     @DisplayName("V13 A recovering replica lets no leader fetch its log")
     void aRecoveringReplicasLogIsNotFetched() {
-        ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1", 1));
+        ReplicaScene r2 = rebuilding().on(append(5, L1, "0/0", "1/1", 1));
         r2.on(
                 new Message.FetchLog(
-                        Term.of(5), L1, secondLife(R2), id("1/1"), EntryId.ZERO, 9, 999));
-        assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.FETCH);
+                        Term.of(5), L1, secondIncarnation(R2), id("1/1"), EntryId.ZERO, 9, 999));
+        assertThat(r2.response(Response.Refused.class).boundary()).isEqualTo(Boundary.FETCH);
     }
 
     @Test
@@ -100,15 +100,15 @@ class RecoveringReplicaTest {
     void aRecoveringReplicaAcceptsNoBootstrap() {
         ReplicaScene r2 = ReplicaScene.of(recovering(R2, 5));
         r2.on(new Message.Found(Term.of(5), L1, Replicas.founding("g9", 5)));
-        assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.FOUNDING);
+        assertThat(r2.response(Response.Refused.class).boundary()).isEqualTo(Boundary.FOUNDING);
         assertThat(r2.events()).isEmpty();
     }
 
     @Test
     void aRecoveringReplicaAcceptsAppends() {
-        ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1 5/2", 2));
+        ReplicaScene r2 = rebuilding().on(append(5, L1, "0/0", "1/1 5/2", 2));
         assertThat(r2.state().log()).isEqualTo(log("1/1 5/2"));
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(2));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(2));
         assertThat(r2.actions(Action.Apply.class))
                 .isEqualTo(List.of(new Action.Apply(Index.of(2))));
         assertThat(r2.state().standing().isRecovering()).isTrue();
@@ -119,8 +119,8 @@ class RecoveringReplicaTest {
     void anUncommittedReadmissionDoesNotEndTheRebuild() {
         ReplicaScene r2 = readmitted(2);
         assertThat(r2.events()).hasSize(1);
-        assertThat(r2.state().standing()).isEqualTo(asPatient(R2));
-        assertThat(r2.answer(Response.Appended.class).from()).isEqualTo(asPatient(R2));
+        assertThat(r2.state().standing()).isEqualTo(asRecovering(R2));
+        assertThat(r2.response(Response.Appended.class).from()).isEqualTo(asRecovering(R2));
     }
 
     @Test
@@ -129,7 +129,7 @@ class RecoveringReplicaTest {
         ReplicaScene r2 = readmitted(3);
         assertThat(r2.events()).hasSize(2);
         assertThat(r2.events().get(1)).isEqualTo(new Event.Rebuilt(id("5/3")));
-        assertThat(r2.answer(Response.Appended.class).from()).isEqualTo(asReadmitted(R2));
+        assertThat(r2.response(Response.Appended.class).from()).isEqualTo(asReadmitted(R2));
         assertThat(r2.restarted().state().standing()).isEqualTo(asReadmitted(R2));
     }
 
@@ -140,7 +140,7 @@ class RecoveringReplicaTest {
         assertThat(r2.events()).isEmpty();
         r2.on(append(5, L1, "5/3", "", 3));
         assertThat(r2.events()).isEqualTo(List.of(new Event.Rebuilt(id("5/3"))));
-        assertThat(r2.answer(Response.Appended.class).from()).isEqualTo(asReadmitted(R2));
+        assertThat(r2.response(Response.Appended.class).from()).isEqualTo(asReadmitted(R2));
         r2.on(append(5, L1, "5/3", "", 3));
         assertThat(r2.events()).isEmpty();
     }
@@ -158,38 +158,39 @@ class RecoveringReplicaTest {
     void onlyItsOwnReadmissionEndsTheRebuild() {
         for (Entry other :
                 List.of(
-                        readmission("5/1", R2, life(R2)),
-                        readmission("5/1", R2, secondLife(R2).next()),
-                        readmission("5/1", R3, secondLife(R2)))) {
-            ReplicaScene r2 = inCure().on(append(5, L1, "0/0", List.of(other), 1));
+                        readmission("5/1", R2, incarnation(R2)),
+                        readmission("5/1", R2, secondIncarnation(R2).next()),
+                        readmission("5/1", R3, secondIncarnation(R2)))) {
+            ReplicaScene r2 = rebuilding().on(append(5, L1, "0/0", List.of(other), 1));
             assertThat(r2.events()).hasSize(1);
-            assertThat(r2.state().standing()).isEqualTo(asPatient(R2));
+            assertThat(r2.state().standing()).isEqualTo(asRecovering(R2));
         }
     }
 
     @Test
     @DisplayName("V17 Readmission spends the vote of its term")
     void readmissionSpendsTheVoteOfItsTerm() {
-        ReplicaState wiped = ReplicaState.blank(R2).apply(new Event.Started(secondLife(R2)));
+        ReplicaState wiped = ReplicaState.blank(R2).apply(new Event.Started(secondIncarnation(R2)));
         ReplicaScene r2 = ReplicaScene.of(wiped).on(open(12, L1, 1));
-        r2.on(append(12, L1, "0/0", List.of(readmission("12/1", R2, secondLife(R2))), 1));
+        r2.on(append(12, L1, "0/0", List.of(readmission("12/1", R2, secondIncarnation(R2))), 1));
         assertThat(r2.state().standing()).isEqualTo(asReadmitted(R2));
         r2.on(requestVote(12, L3));
-        assertThat(r2.answer())
+        assertThat(r2.response())
                 .isEqualTo(
                         new Response.VoteTaken(asReadmitted(R2), Term.of(12), L3, LeaderId.SPENT));
-        assertThat(r2.on(requestVote(13, L3)).answer()).isInstanceOf(Response.Granted.class);
+        assertThat(r2.on(requestVote(13, L3)).response()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
     @DisplayName("V19 A quarantined replica keeps its log until a quorum can do without it")
     void aQuarantinedReplicaKeepsItsLog() {
         ReplicaScene r2 = ReplicaScene.of(quarantined());
-        Incarnation other = life(R2);
+        Incarnation other = incarnation(R2);
         for (Message.OpenStream m : List.of(open(5, L1, 1), recovery(5, L1, 1, other))) {
             r2.on(m);
             assertThat(r2.events()).isEmpty();
-            assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.HANDSHAKE);
+            assertThat(r2.response(Response.Refused.class).boundary())
+                    .isEqualTo(Boundary.HANDSHAKE);
             assertThat(r2.volatileState()).isEqualTo(VolatileState.NONE);
         }
         assertThat(r2.state()).isEqualTo(quarantined());
@@ -197,14 +198,15 @@ class RecoveringReplicaTest {
 
     @Test
     void aQuarantinedReplicaDropsItsLogOnceAtTheLeadersRequest() {
-        ReplicaScene r2 = ReplicaScene.of(quarantined()).on(recovery(5, L1, 1, life(R2).next()));
+        ReplicaScene r2 =
+                ReplicaScene.of(quarantined()).on(recovery(5, L1, 1, incarnation(R2).next()));
         assertThat(r2.events()).isEqualTo(List.of(new Event.RebuildStarted(FOUNDING)));
         assertThat(r2.actions().get(0)).isEqualTo(new Action.Reset());
         assertThat(r2.state().log()).isEqualTo(Log.EMPTY);
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.ZERO);
-        Response.StreamOpened opened = r2.answer(Response.StreamOpened.class);
+        Response.StreamOpened opened = r2.response(Response.StreamOpened.class);
         assertThat(opened.last()).isEqualTo(EntryId.ZERO);
-        assertThat(opened.from().incarnation()).isEqualTo(life(R2).next());
+        assertThat(opened.from().incarnation()).isEqualTo(incarnation(R2).next());
     }
 
     @Test
@@ -212,7 +214,7 @@ class RecoveringReplicaTest {
     void aRecoveringReplicaReportsDiscardedEntries() {
         ReplicaState state = voter(R2, 5, Optional.of(L1), "1/1 1/2 1/3 5/4", 2);
         ReplicaScene r2 = ReplicaScene.of(state.apply(new Event.Quarantined("damage")));
-        r2.on(recovery(5, L1, 1, life(R2).next()));
+        r2.on(recovery(5, L1, 1, incarnation(R2).next()));
         assertThat(r2.actions(Action.ReportDiscarded.class))
                 .containsExactly(
                         new Action.ReportDiscarded(new Discarded(List.of(), ids("1/3 5/4"))));
@@ -221,33 +223,33 @@ class RecoveringReplicaTest {
     @Test
     void aQuarantinedReplicaAcceptsNothingBeforeItsRebuildStarts() {
         ReplicaScene r2 = ReplicaScene.of(quarantined()).on(append(5, L1, "1/2", "5/3", 3));
-        assertThat(r2.answer()).isInstanceOf(Response.StreamUnknown.class);
+        assertThat(r2.response()).isInstanceOf(Response.StreamUnknown.class);
         assertThat(r2.events()).isEmpty();
     }
 
     @Test
     @DisplayName("V19 N6 An interrupted rebuild resumes, even after a restart")
     void anInterruptedRebuildResumes() {
-        ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1 5/2", 1)).restarted();
+        ReplicaScene r2 = rebuilding().on(append(5, L1, "0/0", "1/1 5/2", 1)).restarted();
         r2.on(open(5, L1, 2));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.actions(Action.Reset.class)).isEmpty();
-        assertThat(r2.answer(Response.StreamOpened.class).last()).isEqualTo(id("5/2"));
+        assertThat(r2.response(Response.StreamOpened.class).last()).isEqualTo(id("5/2"));
         assertThat(r2.state().standing().isRecovering()).isTrue();
     }
 
     @Test
     void aRebuildResumesUnderTheNextLeader() {
-        ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1 5/2", 1)).on(open(6, L2, 1));
+        ReplicaScene r2 = rebuilding().on(append(5, L1, "0/0", "1/1 5/2", 1)).on(open(6, L2, 1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(6), L2)));
-        assertThat(r2.answer(Response.StreamOpened.class).last()).isEqualTo(id("5/2"));
+        assertThat(r2.response(Response.StreamOpened.class).last()).isEqualTo(id("5/2"));
     }
 
     @Test
     void aRebuildRestartsForAnotherGroup() {
         Founding other = Replicas.founding("g9", 5);
-        ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1 5/2", 1));
-        Optional<Incarnation> rebuilds = Optional.of(secondLife(R2));
+        ReplicaScene r2 = rebuilding().on(append(5, L1, "0/0", "1/1 5/2", 1));
+        Optional<Incarnation> rebuilds = Optional.of(secondIncarnation(R2));
         r2.on(
                 new Message.OpenStream(
                         Term.of(6), L2, new StreamId(1), other, rebuilds, Optional.empty()));
@@ -256,7 +258,7 @@ class RecoveringReplicaTest {
                         List.of(
                                 new Event.VoteGranted(Term.of(6), L2),
                                 new Event.RebuildStarted(other)));
-        assertThat(r2.answer(Response.StreamOpened.class).last()).isEqualTo(EntryId.ZERO);
+        assertThat(r2.response(Response.StreamOpened.class).last()).isEqualTo(EntryId.ZERO);
     }
 
     @Test
@@ -264,20 +266,21 @@ class RecoveringReplicaTest {
             "F13 A recovering replica whose new log is contradicted is quarantined again, as a new"
                     + " incarnation")
     void aContradictedRecoveringReplicaIsQuarantinedAgain() {
-        ReplicaScene r2 = inCure().on(append(5, L1, "0/0", "1/1 1/2", 2));
+        ReplicaScene r2 = rebuilding().on(append(5, L1, "0/0", "1/1 1/2", 2));
         r2.on(append(5, L1, "1/1", "5/2", 2));
         assertThat(r2.events().get(0)).isInstanceOf(Event.Quarantined.class);
-        assertThat(r2.state().standing().incarnation()).isEqualTo(secondLife(R2).next());
-        r2.on(recovery(5, L1, 2, secondLife(R2).next()));
+        assertThat(r2.state().standing().incarnation()).isEqualTo(secondIncarnation(R2).next());
+        r2.on(recovery(5, L1, 2, secondIncarnation(R2).next()));
         assertThat(r2.events()).isEqualTo(List.of(new Event.RebuildStarted(FOUNDING)));
     }
 
     @Test
     @DisplayName("V19 The cause of a quarantine is kept until the rebuild")
     void theCauseOfAQuarantineIsKeptUntilTheRebuild() {
-        ReplicaScene r2 = ReplicaScene.of(quarantined()).on(recovery(5, L1, 1, life(R2).next()));
+        ReplicaScene r2 =
+                ReplicaScene.of(quarantined()).on(recovery(5, L1, 1, incarnation(R2).next()));
         assertThat(r2.state().recovery().quarantine()).contains("damage");
-        r2.on(append(5, L1, "0/0", List.of(readmission("5/1", R2, life(R2).next())), 1));
+        r2.on(append(5, L1, "0/0", List.of(readmission("5/1", R2, incarnation(R2).next())), 1));
         assertThat(r2.state().recovery()).isEqualTo(ReplicaState.Recovery.NONE);
         assertThat(r2.state().standing().isVoter()).isTrue();
     }
@@ -286,7 +289,7 @@ class RecoveringReplicaTest {
     @DisplayName("V16 A stale disk is given up once another incarnation's readmission is committed")
     void aStaleDiskIsQuarantinedOnceItsSuccessorIsCommitted() {
         ReplicaScene r2 = ReplicaScene.following(5, "1/1", 1);
-        r2.on(append(5, L1, "1/1", List.of(readmission("5/2", R2, secondLife(R2))), 1));
+        r2.on(append(5, L1, "1/1", List.of(readmission("5/2", R2, secondIncarnation(R2))), 1));
         r2.on(append(5, L1, "5/2", "", 1));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state().standing().isVoter()).isTrue();

@@ -48,7 +48,7 @@ class ReplicaAppendTest {
     void newEntriesAreWrittenAndAcknowledged() {
         ReplicaScene r2 = r2("1/1 1/2", 1).at(70).on(append(5, L1, "1/2", "5/3 5/4", 1));
         assertThat(r2.events()).isEqualTo(List.of(appended("1/2", "5/3 5/4", 1)));
-        assertThat(r2.answer())
+        assertThat(r2.response())
                 .isEqualTo(
                         new Response.Appended(
                                 asVoter(R2),
@@ -65,7 +65,7 @@ class ReplicaAppendTest {
     void theFirstEntryFollowsTheEmptyLog() {
         ReplicaScene r2 = r2("", 0).on(append(5, L1, "0/0", "5/1", 0));
         assertThat(r2.events()).isEqualTo(List.of(appended("0/0", "5/1", 0)));
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(1));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(1));
     }
 
     @Test
@@ -76,7 +76,7 @@ class ReplicaAppendTest {
         r2.on(append(5, L1, "1/2", "5/3 5/4", 0));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state()).isEqualTo(state);
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(4));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(4));
     }
 
     @Test
@@ -87,7 +87,7 @@ class ReplicaAppendTest {
         ReplicaScene r2 = r2("1/1 1/2 1/3 1/4", 0).on(append(5, L1, "1/1", "1/2", 0));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state().log()).isEqualTo(log("1/1 1/2 1/3 1/4"));
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(2));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(2));
     }
 
     @Test
@@ -96,7 +96,7 @@ class ReplicaAppendTest {
         ReplicaScene r2 = r2("1/1 1/2 1/3", 0).on(append(5, L1, "1/1", "", 0));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state().log()).isEqualTo(log("1/1 1/2 1/3"));
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(1));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(1));
     }
 
     @Test
@@ -105,7 +105,7 @@ class ReplicaAppendTest {
         ReplicaScene r2 = r2("1/1 1/2 1/3", 0).on(append(5, L1, "1/1", "1/2 1/3 5/4", 0));
         assertThat(r2.events()).isEqualTo(List.of(appended("1/3", "5/4", 0)));
         assertThat(r2.actions(Action.ReportDiscarded.class)).isEmpty();
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(4));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(4));
     }
 
     @Test
@@ -120,7 +120,7 @@ class ReplicaAppendTest {
                         List.of(
                                 new Action.ReportDiscarded(
                                         new Discarded(ids("2/3 2/4 2/5"), List.of()))));
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(4));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(4));
     }
 
     @Test
@@ -155,7 +155,9 @@ class ReplicaAppendTest {
         assertThat(r2.actions(Action.Reply.class)).isEmpty();
         assertThat(r2.state().log()).isEqualTo(log("1/1 2/2 2/3 2/4"));
         assertThat(r2.state().standing())
-                .isEqualTo(new Standing(R2, Replicas.life(R2).next(), Standing.Kind.RECOVERING));
+                .isEqualTo(
+                        new Standing(
+                                R2, Replicas.incarnation(R2).next(), Standing.Kind.RECOVERING));
     }
 
     @Test
@@ -167,9 +169,9 @@ class ReplicaAppendTest {
                 .contains("the group lost the entries from 1/11 to 1/60, and r2 still has them");
         Incarnation life = r2.state().standing().incarnation();
         r2.on(ReplicaScene.recovery(6, L1, 2, life));
-        assertThat(r2.answer(Response.Refused.class).reason()).contains("from 1/11 to 1/60");
+        assertThat(r2.response(Response.Refused.class).reason()).contains("from 1/11 to 1/60");
         assertThat(r2.state().log()).isEqualTo(log(held));
-        assertThat(FoundingAnew.refusal(r2.state(), true)).isEmpty();
+        assertThat(GroupRecovery.refusal(r2.state(), true)).isEmpty();
     }
 
     @Test
@@ -189,7 +191,7 @@ class ReplicaAppendTest {
         assertThat(r2.volatileState().leader()).isEmpty();
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.ZERO);
         r2.on(append(5, L1, "1/1", "5/2", 2));
-        assertThat(r2.answer()).isInstanceOf(Response.StreamUnknown.class);
+        assertThat(r2.response()).isInstanceOf(Response.StreamUnknown.class);
     }
 
     @ParameterizedTest
@@ -247,7 +249,7 @@ class ReplicaAppendTest {
     })
     void aLogThatLacksThePreviousEntryRespondsWithAHint(String previous, long hint) {
         ReplicaScene r2 = r2("1/1 3/2 3/3", 0).on(append(5, L1, previous, "", 0));
-        assertThat(r2.answer())
+        assertThat(r2.response())
                 .isEqualTo(
                         new Response.Mismatch(
                                 asVoter(R2),
@@ -262,9 +264,9 @@ class ReplicaAppendTest {
     @Test
     void aHintSkipsTheWholeEpochInConflictButNothingCommitted() {
         ReplicaScene r2 = r2("1/1 2/2 2/3 2/4 2/5", 0).on(append(5, L1, "3/5", "", 0));
-        assertThat(r2.answer(Response.Mismatch.class).hint()).isEqualTo(Index.of(2));
+        assertThat(r2.response(Response.Mismatch.class).hint()).isEqualTo(Index.of(2));
         r2 = r2("1/1 2/2 2/3 2/4 2/5", 3).on(append(5, L1, "3/5", "", 0));
-        assertThat(r2.answer(Response.Mismatch.class).hint()).isEqualTo(Index.of(4));
+        assertThat(r2.response(Response.Mismatch.class).hint()).isEqualTo(Index.of(4));
     }
 
     @Test
@@ -282,7 +284,7 @@ class ReplicaAppendTest {
         assertThat(r2.actions(Action.Apply.class)).hasSize(1);
         assertThat(r2.actions(Action.Reply.class)).isEmpty();
         r2.on(quiet("5/9", 1));
-        assertThat(r2.answer()).isInstanceOf(Response.Mismatch.class);
+        assertThat(r2.response()).isInstanceOf(Response.Mismatch.class);
     }
 
     private static Message quiet(String after, long commit) {
@@ -304,11 +306,11 @@ class ReplicaAppendTest {
         r2.on(
                 new Message.Append(
                         Term.of(5), L1, new StreamId(1), id("1/1"), List.of(), Index.ZERO, round));
-        assertThat(r2.answer(Response.Appended.class).round()).isEqualTo(round);
+        assertThat(r2.response(Response.Appended.class).round()).isEqualTo(round);
         r2.on(
                 new Message.Append(
                         Term.of(5), L1, new StreamId(1), id("5/9"), List.of(), Index.ZERO, round));
-        assertThat(r2.answer(Response.Mismatch.class).round()).isEqualTo(round);
+        assertThat(r2.response(Response.Mismatch.class).round()).isEqualTo(round);
     }
 
     @Test
@@ -319,7 +321,7 @@ class ReplicaAppendTest {
         VolatileState volatileState = r2.volatileState();
         for (Message m : List.of(append(5, L1, "1/1", "5/2", 1), append(5, L2, "1/1", "5/2", 1))) {
             r2.on(m);
-            assertThat(r2.answer()).isInstanceOf(Response.StreamUnknown.class);
+            assertThat(r2.response()).isInstanceOf(Response.StreamUnknown.class);
             assertThat(r2.events()).isEmpty();
             assertThat(r2.volatileState()).isEqualTo(volatileState);
         }
@@ -330,7 +332,7 @@ class ReplicaAppendTest {
     @DisplayName("F8 Entries that are not consecutive, or are newer than their term, are rejected")
     void aMalformedAppendIsRejected(String entries) {
         ReplicaScene r2 = r2("1/1", 0).on(append(5, L1, "1/1", entries, 1));
-        assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.APPLY);
+        assertThat(r2.response(Response.Refused.class).boundary()).isEqualTo(Boundary.APPLY);
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state().log()).isEqualTo(log("1/1"));
     }
@@ -347,12 +349,12 @@ class ReplicaAppendTest {
         Entry early = Entry.of(id("5/3"), 1, new Content.NoOp());
         ReplicaScene behind = r2("1/1 1/2", 0);
         behind.on(append(5, L1, "1/2", List.of(early), 0));
-        assertThat(behind.answer(Response.Refused.class).reason()).contains("5/3");
+        assertThat(behind.response(Response.Refused.class).reason()).contains("5/3");
         assertThat(behind.events()).isEmpty();
 
         ReplicaScene within = r2("1/1", 0);
         within.on(append(5, L1, "1/1", List.of(Replicas.entry("5/2"), early), 0));
-        assertThat(within.answer(Response.Refused.class).reason()).contains("5/3");
+        assertThat(within.response(Response.Refused.class).reason()).contains("5/3");
         assertThat(within.events()).isEmpty();
     }
 
@@ -361,7 +363,7 @@ class ReplicaAppendTest {
         Entry first = Entry.of(id("5/2"), 1, new Content.NoOp());
         Entry second = Entry.of(id("5/3"), 1, new Content.NoOp());
         ReplicaScene r2 = r2("1/1", 0).on(append(5, L1, "1/1", List.of(first, second), 0));
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(3));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(3));
         assertThat(r2.state().log().stampMillis()).isEqualTo(1);
     }
 }

@@ -5,7 +5,7 @@ import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.entries;
 import static io.ringfence.protocol.Replicas.id;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 import static io.ringfence.protocol.Replicas.log;
 import static io.ringfence.protocol.Replicas.snapshot;
 import static io.ringfence.protocol.replica.ReplicaScene.append;
@@ -50,7 +50,7 @@ class ReplicaBaseTest {
     @DisplayName("§13.5 Compacted entries are skipped, and the rest is appended")
     void compactedEntriesAreSkipped(String previous, String entries, long match) {
         r2.on(append(5, L1, previous, entries, 3));
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(match));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(match));
         assertThat(r2.state().log().base()).isEqualTo(id("3/3"));
         assertThat(r2.state().log().holds(id("3/5"))).isTrue();
         assertThat(r2.state().log().holds(id("5/6"))).isEqualTo(match == 6);
@@ -71,7 +71,7 @@ class ReplicaBaseTest {
     @CsvSource({"1/1, ''", "0/0, 1/1", "0/0, 1/1 1/2"})
     void anAppendBelowTheBaseGetsAHintAfterTheBase(String previous, String entries) {
         r2.on(append(5, L1, previous, entries, 3));
-        assertThat(r2.answer(Response.Mismatch.class).hint()).isEqualTo(Index.of(4));
+        assertThat(r2.response(Response.Mismatch.class).hint()).isEqualTo(Index.of(4));
         assertThat(r2.events()).isEmpty();
     }
 
@@ -86,27 +86,28 @@ class ReplicaBaseTest {
     void aTimestampOlderThanTheBaseIsRejected() {
         Entry early = Entry.of(id("5/4"), 2, new Content.NoOp());
         r2.on(append(5, L1, "3/3", List.of(early), 3));
-        assertThat(r2.answer(Response.Refused.class).reason())
+        assertThat(r2.response(Response.Refused.class).reason())
                 .contains("older than what it follows");
     }
 
     private ReplicaScene fetched(String after) {
         ReplicaScene granted = ReplicaScene.taking(cut()).on(requestVote(6, L1));
         return granted.on(
-                new Message.FetchLog(Term.of(6), L1, life(R2), id("3/5"), id(after), 10, 10_000));
+                new Message.FetchLog(
+                        Term.of(6), L1, incarnation(R2), id("3/5"), id(after), 10, 10_000));
     }
 
     @ParameterizedTest
     @CsvSource({"3/3, 3/4 3/5", "3/4, 3/5"})
     void aLeaderFetchesTheEntriesAfterTheBase(String after, String expected) {
-        assertThat(fetched(after).answer(Response.LogFetched.class).entries())
+        assertThat(fetched(after).response(Response.LogFetched.class).entries())
                 .isEqualTo(entries(expected));
     }
 
     @ParameterizedTest
     @CsvSource({"0/0", "1/1", "1/2"})
     void aFetchBelowTheBaseLearnsWhereTheLogStarts(String after) {
-        assertThat(fetched(after).answer())
+        assertThat(fetched(after).response())
                 .isEqualTo(
                         new Response.FetchMismatch(
                                 asVoter(R2),
@@ -120,7 +121,7 @@ class ReplicaBaseTest {
     @Test
     void aVoteNamesTheNewestSnapshot() {
         ReplicaScene granted = ReplicaScene.taking(cut()).on(requestVote(6, L1));
-        assertThat(granted.answer(Response.Granted.class).snapshot())
+        assertThat(granted.response(Response.Granted.class).snapshot())
                 .contains(snapshot(WHOLE.position(Index.of(3))));
     }
 }

@@ -3,7 +3,7 @@ package io.ringfence.protocol.replica;
 import static io.ringfence.protocol.Replicas.L1;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 import static io.ringfence.protocol.Replicas.snapshot;
 import static io.ringfence.protocol.replica.ReplicaScene.append;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,13 +41,13 @@ class ReplicaDiskCheckTest {
         TreeMap<ReplicaId, Aim> learners = new TreeMap<>();
         learners.put(R2, aim);
         Members members =
-                new Members(new TreeMap<>(Map.of(R1, life(R1))), new TreeMap<>(), learners);
+                new Members(new TreeMap<>(Map.of(R1, incarnation(R1))), new TreeMap<>(), learners);
         Entry entry = Entry.of(EntryId.of(1, index), index, new Content.MembersChanged(members));
         r2.on(append(1, L1, "1/" + (index - 1), List.of(entry), 5));
     }
 
     private boolean isRestoring() {
-        return r2.answer(Response.Appended.class).report().restoring();
+        return r2.response(Response.Appended.class).report().restoring();
     }
 
     private void checked(Optional<String> flaw) {
@@ -104,7 +104,7 @@ class ReplicaDiskCheckTest {
         ReplicaScene recovering = ReplicaScene.taking(Replicas.recovering(R2, 5));
         recovering.on(ReplicaScene.open(5, L1, 1)).on(append(5, L1, "0/0", FIVE, 5));
         assertThat(recovering.actions(Action.CheckSnapshot.class)).isEmpty();
-        assertThat(recovering.answer(Response.Appended.class).report().restoring()).isFalse();
+        assertThat(recovering.response(Response.Appended.class).report().restoring()).isFalse();
     }
 
     @Test
@@ -115,6 +115,6 @@ class ReplicaDiskCheckTest {
         ReplicaScene recovering = ReplicaScene.taking(state).on(ReplicaScene.open(5, L1, 1));
         recovering.on(append(5, L1, "4/9", "5/10", 10));
         assertThat(recovering.actions(Action.CheckSnapshot.class)).hasSize(1);
-        assertThat(recovering.answer(Response.Appended.class).report().restoring()).isTrue();
+        assertThat(recovering.response(Response.Appended.class).report().restoring()).isTrue();
     }
 }

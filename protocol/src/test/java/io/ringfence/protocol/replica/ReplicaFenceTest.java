@@ -20,7 +20,7 @@ import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Samples;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
-import io.ringfence.protocol.leader.LeaderScene;
+import io.ringfence.protocol.leader.LeaderFixture;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import java.util.EnumMap;
@@ -79,7 +79,7 @@ class ReplicaFenceTest {
         assertThat(r2.state()).isEqualTo(state);
         assertThat(r2.volatileState()).isEqualTo(volatileState);
         assertThat(r2.actions()).hasSize(1);
-        assertThat(r2.answer())
+        assertThat(r2.response())
                 .isEqualTo(
                         new Response.Fenced(
                                 asVoter(R2), Term.of(5), L2, message.boundary(), Term.of(4)));
@@ -92,7 +92,7 @@ class ReplicaFenceTest {
         ReplicaScene r2 = following(5, "1/1 1/2", 1).on(message);
         assertThat(r2.events().get(0)).isEqualTo(new Event.VoteGranted(Term.of(8), L3));
         assertThat(r2.state().term()).isEqualTo(Term.of(8));
-        assertThat(r2.answer().term()).isEqualTo(Term.of(8));
+        assertThat(r2.response().term()).isEqualTo(Term.of(8));
     }
 
     @ParameterizedTest
@@ -101,7 +101,7 @@ class ReplicaFenceTest {
     void theAdoptedTermOutlivesTheProcess(Message.FromLeader message) {
         ReplicaScene r2 = following(5, "1/1 1/2", 1).on(message).restarted();
         for (Message.FromLeader old : Samples.fromLeader(Term.of(5), L1)) {
-            assertThat(r2.on(old).answer()).isInstanceOf(Response.Fenced.class);
+            assertThat(r2.on(old).response()).isInstanceOf(Response.Fenced.class);
         }
         assertThat(r2.state().term()).isEqualTo(Term.of(8));
     }
@@ -112,7 +112,7 @@ class ReplicaFenceTest {
     void aRecoveringReplicaHasTheSameFence(Message.FromLeader message) {
         ReplicaScene r2 = ReplicaScene.of(Replicas.recovering(R2, 5));
         r2.on(Samples.fromLeader(Term.of(4), L2).get(0));
-        assertThat(r2.answer()).isInstanceOf(Response.Fenced.class);
+        assertThat(r2.response()).isInstanceOf(Response.Fenced.class);
         r2.on(message);
         assertThat(r2.events()).isNotEmpty();
         assertThat(r2.state().term()).isEqualTo(Term.of(8));
@@ -125,18 +125,18 @@ class ReplicaFenceTest {
     void appendsAreFencedByTerm() {
         ReplicaScene r2 = following(5, "1/1 1/2", 1);
         r2.on(append(4, L2, "1/2", "4/3", 2));
-        assertThat(r2.answer(Response.Fenced.class).boundary()).isEqualTo(Boundary.APPLY);
+        assertThat(r2.response(Response.Fenced.class).boundary()).isEqualTo(Boundary.APPLY);
         assertThat(r2.state().log().lastId()).isEqualTo(Replicas.id("1/2"));
 
         r2.on(append(5, L1, "1/2", "5/3", 2));
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(3));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(3));
 
         r2.on(append(8, L2, "5/3", "8/4", 3));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(8), L2)));
-        assertThat(r2.answer()).isInstanceOf(Response.StreamUnknown.class);
+        assertThat(r2.response()).isInstanceOf(Response.StreamUnknown.class);
 
         r2.on(append(5, L1, "5/3", "5/4", 3));
-        assertThat(r2.answer(Response.Fenced.class).term()).isEqualTo(Term.of(8));
+        assertThat(r2.response(Response.Fenced.class).term()).isEqualTo(Term.of(8));
         assertThat(r2.state().log().lastId()).isEqualTo(Replicas.id("5/3"));
     }
 
@@ -144,7 +144,7 @@ class ReplicaFenceTest {
     @DisplayName("F2 At 7: a handshake of 6 is fenced and no stream exists")
     void aStaleHandshakeOpensNothing() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(open(6, L1, 1));
-        assertThat(r2.answer(Response.Fenced.class).boundary()).isEqualTo(Boundary.HANDSHAKE);
+        assertThat(r2.response(Response.Fenced.class).boundary()).isEqualTo(Boundary.HANDSHAKE);
         assertThat(r2.volatileState()).isEqualTo(VolatileState.NONE);
         assertThat(r2.events()).isEmpty();
     }
@@ -155,7 +155,7 @@ class ReplicaFenceTest {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(open(7, L1, 3));
         assertThat(r2.volatileState().leader()).contains(L1);
         assertThat(r2.volatileState().stream()).isEqualTo(new StreamId(3));
-        assertThat(r2.answer()).isInstanceOf(Response.StreamOpened.class);
+        assertThat(r2.response()).isInstanceOf(Response.StreamOpened.class);
     }
 
     @Test
@@ -173,7 +173,7 @@ class ReplicaFenceTest {
     void aVoteIsPersistedBeforeItIsSent() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(requestVote(7, L1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(7), L1)));
-        assertThat(r2.answer()).isInstanceOf(Response.Granted.class);
+        assertThat(r2.response()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
@@ -181,21 +181,21 @@ class ReplicaFenceTest {
     void aNewerTermInAVoteRequestIsWrittenFirst() {
         ReplicaScene r2 = ReplicaScene.of(Replicas.recovering(R2, 5)).on(requestVote(8, L3));
         assertThat(r2.events()).isEqualTo(List.of(new Event.TermAdvanced(Term.of(8))));
-        assertThat(r2.answer(Response.Refused.class).term()).isEqualTo(Term.of(8));
+        assertThat(r2.response(Response.Refused.class).term()).isEqualTo(Term.of(8));
     }
 
     @Test
     @DisplayName(
             "V4 V9 A campaign counts its local replica's vote only from that replica's response")
     void aCampaignWaitsForTheLocalReplicasDurableVote() {
-        LeaderScene leader = LeaderScene.campaigning();
+        LeaderFixture leader = LeaderFixture.campaigning();
         Message.RequestVote asked = leader.sentTo(Replicas.R1, Message.RequestVote.class).get(0);
         assertThat(leader.state().election().grants()).isEmpty();
 
         ReplicaScene localReplica = ReplicaScene.of(voter(Replicas.R1, 4, "1/1")).on(asked);
         assertThat(localReplica.events())
                 .isEqualTo(List.of(new Event.VoteGranted(asked.term(), asked.leader())));
-        leader.on(localReplica.answer());
+        leader.on(localReplica.response());
         assertThat(leader.state().election().grants()).containsOnlyKeys(Replicas.R1);
     }
 
@@ -203,9 +203,9 @@ class ReplicaFenceTest {
     @DisplayName("F8 A record of a newer term refused for a gap has raised the fence")
     void aGapOfANewerTermRaisesTheFence() {
         ReplicaScene r2 = following(5, "1/1 1/2", 1).on(append(8, L2, "7/90", "8/91", 0));
-        assertThat(r2.answer()).isInstanceOf(Response.StreamUnknown.class);
+        assertThat(r2.response()).isInstanceOf(Response.StreamUnknown.class);
         assertThat(r2.state().term()).isEqualTo(Term.of(8));
-        assertThat(r2.restarted().on(append(5, L1, "1/2", "5/3", 1)).answer())
+        assertThat(r2.restarted().on(append(5, L1, "1/2", "5/3", 1)).response())
                 .isInstanceOf(Response.Fenced.class);
     }
 
@@ -227,7 +227,7 @@ class ReplicaFenceTest {
                         new Message.FetchLog(
                                 Term.of(8),
                                 L2,
-                                Replicas.secondLife(R2),
+                                Replicas.secondIncarnation(R2),
                                 Replicas.id("1/2"),
                                 EntryId.ZERO,
                                 9,
@@ -235,9 +235,9 @@ class ReplicaFenceTest {
                         new Message.OpenStream(Term.of(8), L2, new StreamId(1), other));
         for (Message message : refused) {
             ReplicaScene r2 = following(5, "1/1 1/2", 1).on(message);
-            assertThat(r2.answer()).isInstanceOf(Response.Refused.class);
+            assertThat(r2.response()).isInstanceOf(Response.Refused.class);
             assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(8), L2)));
-            assertThat(r2.answer().term()).isEqualTo(Term.of(8));
+            assertThat(r2.response().term()).isEqualTo(Term.of(8));
         }
     }
 
@@ -256,7 +256,7 @@ class ReplicaFenceTest {
         ReplicaState voted = voter(R2, 7, Optional.of(L3), "1/1", 0);
         ReplicaScene r2 = ReplicaScene.of(voted).on(open(7, L1, 1));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer()).isInstanceOf(Response.StreamOpened.class);
+        assertThat(r2.response()).isInstanceOf(Response.StreamOpened.class);
         assertThat(r2.state().vote()).contains(L3);
         assertThat(r2.volatileState().leader()).contains(L1);
     }

@@ -6,8 +6,8 @@ import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.entries;
 import static io.ringfence.protocol.Replicas.id;
-import static io.ringfence.protocol.Replicas.life;
-import static io.ringfence.protocol.Replicas.secondLife;
+import static io.ringfence.protocol.Replicas.incarnation;
+import static io.ringfence.protocol.Replicas.secondIncarnation;
 import static io.ringfence.protocol.Replicas.unfounded;
 import static io.ringfence.protocol.Replicas.voter;
 import static io.ringfence.protocol.replica.ReplicaScene.requestVote;
@@ -37,7 +37,7 @@ class ReplicaFetchTest {
     }
 
     private static Message.FetchLog fetch(long term, LeaderId leader, String after) {
-        return fetch(term, leader, life(R2), "3/4", after, 10, 10_000);
+        return fetch(term, leader, incarnation(R2), "3/4", after, 10, 10_000);
     }
 
     private static Message.FetchLog fetch(
@@ -53,7 +53,7 @@ class ReplicaFetchTest {
     }
 
     private static void assertRefused(ReplicaScene r2) {
-        Response.Refused refused = r2.answer(Response.Refused.class);
+        Response.Refused refused = r2.response(Response.Refused.class);
         assertThat(refused.boundary()).isEqualTo(Boundary.FETCH);
         assertThat(refused.reason()).contains("no longer the one that was granted");
     }
@@ -62,7 +62,7 @@ class ReplicaFetchTest {
     @CsvSource({"0/0, 1/1 1/2 3/3 3/4", "1/2, 3/3 3/4", "3/3, 3/4", "3/4, ''"})
     void theLeaderWithTheVoteFetchesTheLog(String after, String expected) {
         ReplicaScene r2 = granted().on(fetch(5, L1, after));
-        assertThat(r2.answer())
+        assertThat(r2.response())
                 .isEqualTo(
                         new Response.LogFetched(
                                 asVoter(R2), Term.of(5), L1, id(after), entries(expected)));
@@ -72,21 +72,21 @@ class ReplicaFetchTest {
     @Test
     void aFetchIsBoundedByEntriesAndBytes() {
         ReplicaScene r2 = granted();
-        r2.on(fetch(5, L1, life(R2), "3/4", "0/0", 3, 10_000));
-        assertThat(r2.answer(Response.LogFetched.class).entries())
+        r2.on(fetch(5, L1, incarnation(R2), "3/4", "0/0", 3, 10_000));
+        assertThat(r2.response(Response.LogFetched.class).entries())
                 .isEqualTo(entries("1/1 1/2 3/3"));
         int one = Replicas.entry("1/1").sizeBytes();
-        r2.on(fetch(5, L1, life(R2), "3/4", "0/0", 10, 2 * one));
-        assertThat(r2.answer(Response.LogFetched.class).entries()).isEqualTo(entries("1/1 1/2"));
-        r2.on(fetch(5, L1, life(R2), "3/4", "0/0", 10, 1));
-        assertThat(r2.answer(Response.LogFetched.class).entries()).isEqualTo(entries("1/1"));
+        r2.on(fetch(5, L1, incarnation(R2), "3/4", "0/0", 10, 2 * one));
+        assertThat(r2.response(Response.LogFetched.class).entries()).isEqualTo(entries("1/1 1/2"));
+        r2.on(fetch(5, L1, incarnation(R2), "3/4", "0/0", 10, 1));
+        assertThat(r2.response(Response.LogFetched.class).entries()).isEqualTo(entries("1/1"));
     }
 
     @ParameterizedTest
     @CsvSource({"3/9, 5", "2/3, 3", "2/4, 3", "4/4, 3", "2/2, 1"})
     void aLogThatLacksTheEntryRespondsWithALowerHint(String after, long hint) {
         ReplicaScene r2 = granted().on(fetch(5, L1, after));
-        assertThat(r2.answer())
+        assertThat(r2.response())
                 .isEqualTo(
                         new Response.FetchMismatch(
                                 asVoter(R2), Term.of(5), L1, id(after), Index.of(hint)));
@@ -95,13 +95,13 @@ class ReplicaFetchTest {
     @Test
     @DisplayName("V16 An incarnation that did not cast the vote rejects the fetch")
     void anotherIncarnationRejectsTheFetch() {
-        assertRefused(granted().on(fetch(5, L1, secondLife(R2), "3/4", "0/0", 10, 999)));
+        assertRefused(granted().on(fetch(5, L1, secondIncarnation(R2), "3/4", "0/0", 10, 999)));
     }
 
     @ParameterizedTest
     @CsvSource({"3/3", "3/5", "4/4", "0/0"})
     void aFetchIsRejectedIfTheLastEntryDiffers(String last) {
-        assertRefused(granted().on(fetch(5, L1, life(R2), last, "0/0", 10, 999)));
+        assertRefused(granted().on(fetch(5, L1, incarnation(R2), last, "0/0", 10, 999)));
     }
 
     @Test
@@ -112,7 +112,7 @@ class ReplicaFetchTest {
     @Test
     void aStaleLeaderIsFenced() {
         ReplicaScene r2 = granted().on(requestVote(6, L2)).on(fetch(5, L1, "0/0"));
-        assertThat(r2.answer(Response.Fenced.class).boundary()).isEqualTo(Boundary.FETCH);
+        assertThat(r2.response(Response.Fenced.class).boundary()).isEqualTo(Boundary.FETCH);
     }
 
     @Test
@@ -126,6 +126,6 @@ class ReplicaFetchTest {
     @Test
     void aReplicaInNoGroupHasNothingToFetch() {
         ReplicaScene r2 = ReplicaScene.of(unfounded(R2)).on(requestVote(5, L1));
-        assertRefused(r2.on(fetch(5, L1, life(R2), "0/0", "0/0", 10, 999)));
+        assertRefused(r2.on(fetch(5, L1, incarnation(R2), "0/0", "0/0", 10, 999)));
     }
 }

@@ -4,7 +4,7 @@ import static io.ringfence.protocol.Replicas.L1;
 import static io.ringfence.protocol.Replicas.L2;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.asVoter;
-import static io.ringfence.protocol.Replicas.secondLife;
+import static io.ringfence.protocol.Replicas.secondIncarnation;
 import static io.ringfence.protocol.Replicas.unfounded;
 import static io.ringfence.protocol.Replicas.voter;
 import static io.ringfence.protocol.replica.ReplicaScene.requestVote;
@@ -37,7 +37,7 @@ class ReplicaFoundingTest {
     }
 
     private static void assertRefused(ReplicaScene r2) {
-        assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.FOUNDING);
+        assertThat(r2.response(Response.Refused.class).boundary()).isEqualTo(Boundary.FOUNDING);
         assertThat(r2.events().stream().filter(Event.GroupFounded.class::isInstance)).isEmpty();
     }
 
@@ -45,7 +45,7 @@ class ReplicaFoundingTest {
     void theLeaderWithTheVoteBootstrapsTheGroup() {
         ReplicaScene r2 = granted().on(found(5, L1, OF_5));
         assertThat(r2.events()).isEqualTo(List.of(new Event.GroupFounded(OF_5)));
-        assertThat(r2.answer())
+        assertThat(r2.response())
                 .isEqualTo(
                         new Response.FoundAccepted(asVoter(R2), Term.of(5), L1, OF_5.group(), 0));
         assertThat(r2.state().standing().isVoter()).isTrue();
@@ -56,7 +56,7 @@ class ReplicaFoundingTest {
     void aDuplicateBootstrapIsAcknowledged() {
         ReplicaScene r2 = granted().on(found(5, L1, OF_5)).on(found(5, L1, OF_5));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer()).isInstanceOf(Response.FoundAccepted.class);
+        assertThat(r2.response()).isInstanceOf(Response.FoundAccepted.class);
     }
 
     @Test
@@ -69,7 +69,7 @@ class ReplicaFoundingTest {
     @DisplayName("V18 A bootstrap of an older term is fenced")
     void aBootstrapOfAnOlderTermIsFenced() {
         ReplicaScene r2 = granted().on(requestVote(6, L2)).on(found(5, L1, OF_5));
-        assertThat(r2.answer(Response.Fenced.class).boundary()).isEqualTo(Boundary.FOUNDING);
+        assertThat(r2.response(Response.Fenced.class).boundary()).isEqualTo(Boundary.FOUNDING);
         assertThat(r2.state().founding()).isEmpty();
     }
 
@@ -83,7 +83,7 @@ class ReplicaFoundingTest {
     @Test
     @DisplayName("V18 A wiped replica rejects a late duplicate of a bootstrap")
     void aWipedReplicaRejectsALateDuplicate() {
-        ReplicaState wiped = ReplicaState.blank(R2).apply(new Event.Started(secondLife(R2)));
+        ReplicaState wiped = ReplicaState.blank(R2).apply(new Event.Started(secondIncarnation(R2)));
         ReplicaScene r2 = ReplicaScene.of(wiped).on(found(5, L1, OF_5));
         assertRefused(r2);
         assertThat(r2.state().vote()).contains(L1);
@@ -93,7 +93,7 @@ class ReplicaFoundingTest {
     @Test
     @DisplayName("V18 A wiped replica rejects a paused leader's bootstrap, although it voted again")
     void aWipedReplicaRejectsTheBootstrapThoughItVotedAgain() {
-        ReplicaState wiped = ReplicaState.blank(R2).apply(new Event.Started(secondLife(R2)));
+        ReplicaState wiped = ReplicaState.blank(R2).apply(new Event.Started(secondIncarnation(R2)));
         ReplicaScene r2 = ReplicaScene.of(wiped).on(requestVote(5, L1)).on(found(5, L1, OF_5));
         assertRefused(r2);
     }
@@ -112,7 +112,7 @@ class ReplicaFoundingTest {
     void aProvisionalBootstrapIsSuperseded() {
         Founding of6 = Replicas.founding("g6", 6);
         ReplicaScene r2 = granted().on(found(5, L1, OF_5)).on(requestVote(6, L2));
-        assertThat(r2.answer(Response.Granted.class).founding()).contains(OF_5);
+        assertThat(r2.response(Response.Granted.class).founding()).contains(OF_5);
         r2.on(found(6, L2, of6));
         assertThat(r2.events()).isEqualTo(List.of(new Event.GroupFounded(of6)));
         assertThat(r2.state().founding()).contains(of6);

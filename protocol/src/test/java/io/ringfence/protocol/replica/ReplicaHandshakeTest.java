@@ -40,7 +40,7 @@ class ReplicaHandshakeTest {
         ReplicaState state = voter(R2, 7, Optional.of(L1), "1/1 1/2 3/3", 2);
         ReplicaScene r2 = ReplicaScene.of(state).at(40).on(open(7, L1, 4));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer())
+        assertThat(r2.response())
                 .isEqualTo(
                         new Response.StreamOpened(
                                 asVoter(R2),
@@ -58,9 +58,9 @@ class ReplicaHandshakeTest {
     @Test
     void aLaterStreamOfTheSameLeaderReplacesTheOneBefore() {
         ReplicaScene r2 = following(7, "1/1", 0).on(open(7, L1, 2));
-        assertThat(r2.answer()).isInstanceOf(Response.StreamOpened.class);
+        assertThat(r2.response()).isInstanceOf(Response.StreamOpened.class);
         r2.on(append(7, L1, "1/1", "7/2", 0));
-        assertThat(r2.answer(Response.StreamUnknown.class).stream()).isEqualTo(new StreamId(1));
+        assertThat(r2.response(Response.StreamUnknown.class).stream()).isEqualTo(new StreamId(1));
         assertThat(r2.events()).isEmpty();
     }
 
@@ -80,7 +80,7 @@ class ReplicaHandshakeTest {
         ReplicaScene r2 = following(7, "1/1", 1);
         VolatileState volatileState = r2.volatileState();
         r2.on(open(7, L1, 1));
-        assertThat(r2.answer()).isInstanceOf(Response.StreamOpened.class);
+        assertThat(r2.response()).isInstanceOf(Response.StreamOpened.class);
         assertThat(r2.volatileState()).isEqualTo(volatileState);
         assertThat(r2.events()).isEmpty();
     }
@@ -88,7 +88,7 @@ class ReplicaHandshakeTest {
     @Test
     void aLeaderOfANewerTermMayUseLowerStreamIds() {
         ReplicaScene r2 = following(7, "1/1", 0).on(open(7, L1, 5)).on(open(8, L2, 1));
-        assertThat(r2.answer()).isInstanceOf(Response.StreamOpened.class);
+        assertThat(r2.response()).isInstanceOf(Response.StreamOpened.class);
         assertThat(r2.volatileState().stream()).isEqualTo(new StreamId(1));
         assertThat(r2.volatileState().leader()).contains(L2);
     }
@@ -99,7 +99,7 @@ class ReplicaHandshakeTest {
         ReplicaScene r2 = following(7, "1/1", 0).on(append(7, L1, "1/1", "7/2 7/3", 3));
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.of(3));
         r2.on(open(8, L2, 1));
-        assertThat(r2.answer(Response.StreamOpened.class).commitIndex()).isEqualTo(Index.of(3));
+        assertThat(r2.response(Response.StreamOpened.class).commitIndex()).isEqualTo(Index.of(3));
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.of(3));
     }
 
@@ -110,14 +110,14 @@ class ReplicaHandshakeTest {
         VolatileState volatileState = r2.volatileState();
         r2.on(open(7, L2, 9));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.HANDSHAKE);
+        assertThat(r2.response(Response.Refused.class).boundary()).isEqualTo(Boundary.HANDSHAKE);
         assertThat(r2.actions(Action.ReportCritical.class))
                 .isEqualTo(
                         List.of(
                                 new Action.ReportCritical(
                                         "two leaders send messages in epoch 7: L1 and L2")));
         assertThat(r2.volatileState()).isEqualTo(volatileState);
-        assertThat(r2.on(append(7, L1, "1/1", "7/2", 0)).answer())
+        assertThat(r2.on(append(7, L1, "1/1", "7/2", 0)).response())
                 .isInstanceOf(Response.Appended.class);
     }
 
@@ -129,7 +129,7 @@ class ReplicaHandshakeTest {
         ReplicaState state = voter(R2, 7, Optional.of(L1), "1/1", 0);
         ReplicaScene r2 = ReplicaScene.of(state).on(openOf(Replicas.founding("g9", 5)));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Response.Refused.class).reason())
+        assertThat(r2.response(Response.Refused.class).reason())
                 .contains("two groups of one name")
                 .contains("g:g1")
                 .contains("g:g9");
@@ -144,7 +144,7 @@ class ReplicaHandshakeTest {
         ReplicaState state = voter(R2, 7, Optional.of(L1), "", 0);
         ReplicaScene r2 = ReplicaScene.of(state).on(openOf(newer));
         assertThat(r2.events()).isEqualTo(List.of(new Event.GroupFounded(newer)));
-        assertThat(r2.answer(Response.StreamOpened.class).from().isVoter()).isTrue();
+        assertThat(r2.response(Response.StreamOpened.class).from().isVoter()).isTrue();
         assertThat(r2.state().founding()).contains(newer);
     }
 
@@ -154,12 +154,12 @@ class ReplicaHandshakeTest {
     void aNewerBootstrapOfAnotherIncarnationStartsARebuild() {
         Founding first = Replicas.founding("g9", 5);
         TreeMap<ReplicaId, Incarnation> voters = new TreeMap<>(first.voters());
-        voters.put(R2, Replicas.secondLife(R2));
+        voters.put(R2, Replicas.secondIncarnation(R2));
         Founding newer = new Founding(first.group(), first.term(), voters);
         ReplicaState state = voter(R2, 7, Optional.of(L1), "", 0);
         ReplicaScene r2 = ReplicaScene.of(state).on(openOf(newer));
         assertThat(r2.events()).isEqualTo(List.of(new Event.RebuildStarted(newer)));
-        assertThat(r2.answer(Response.StreamOpened.class).from().isRecovering()).isTrue();
+        assertThat(r2.response(Response.StreamOpened.class).from().isRecovering()).isTrue();
         assertThat(r2.state().founding()).contains(newer);
     }
 
@@ -169,7 +169,7 @@ class ReplicaHandshakeTest {
                     + " vote spent")
     void aWipedReplicaStartsRecovering() {
         ReplicaState wiped =
-                ReplicaState.blank(R2).apply(new Event.Started(Replicas.secondLife(R2)));
+                ReplicaState.blank(R2).apply(new Event.Started(Replicas.secondIncarnation(R2)));
         ReplicaScene r2 = ReplicaScene.of(wiped).on(open(7, L1, 1));
         assertThat(r2.events())
                 .isEqualTo(
@@ -177,8 +177,8 @@ class ReplicaHandshakeTest {
                                 new Event.VoteGranted(Term.of(7), L1),
                                 new Event.RebuildStarted(FOUNDING)));
         assertThat(r2.actions().get(0)).isEqualTo(new Action.Reset());
-        Response.StreamOpened opened = r2.answer(Response.StreamOpened.class);
-        assertThat(opened.from()).isEqualTo(Replicas.asPatient(R2));
+        Response.StreamOpened opened = r2.response(Response.StreamOpened.class);
+        assertThat(opened.from()).isEqualTo(Replicas.asRecovering(R2));
         assertThat(opened.last()).isEqualTo(EntryId.ZERO);
         assertThat(opened.commitIndex()).isEqualTo(Index.ZERO);
     }
@@ -195,7 +195,7 @@ class ReplicaHandshakeTest {
     void afterARestartNoStreamIsOpen() {
         ReplicaScene r2 = following(7, "1/1", 0).restarted();
         r2.on(append(7, L1, "1/1", "7/2", 1));
-        assertThat(r2.answer())
+        assertThat(r2.response())
                 .isEqualTo(
                         new Response.StreamUnknown(asVoter(R2), Term.of(7), L1, new StreamId(1)));
         assertThat(r2.events()).isEmpty();

@@ -8,7 +8,7 @@ import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.id;
 import static io.ringfence.protocol.Replicas.ids;
 import static io.ringfence.protocol.Replicas.log;
-import static io.ringfence.protocol.Replicas.secondLife;
+import static io.ringfence.protocol.Replicas.secondIncarnation;
 import static io.ringfence.protocol.Replicas.snapshot;
 import static io.ringfence.protocol.replica.ReplicaScene.append;
 import static io.ringfence.protocol.replica.ReplicaScene.takingAndFollowing;
@@ -70,7 +70,7 @@ class ReplicaInstallTest {
     }
 
     private List<Integer> asked() {
-        return r2.actions(Action.SendPiece.class).stream()
+        return r2.actions(Action.SendChunkMessage.class).stream()
                 .map(send -> ((SnapshotChunkMessage.FetchChunk) send.message()).chunk())
                 .toList();
     }
@@ -81,7 +81,7 @@ class ReplicaInstallTest {
         assertThat(r2.events()).isEmpty();
         assertThat(r2.actions(Action.FindChunks.class))
                 .containsExactly(new Action.FindChunks(AT_9));
-        Response.SnapshotProgress said = r2.answer(Response.SnapshotProgress.class);
+        Response.SnapshotProgress said = r2.response(Response.SnapshotProgress.class);
         assertThat(said.snapshot()).isEqualTo(AT_9.id());
         assertThat(said.stored()).isZero();
         assertThat(said.trouble()).isEmpty();
@@ -101,14 +101,14 @@ class ReplicaInstallTest {
     @Test
     void anOfferOnAnUnknownStreamIsRejected() {
         r2.on(new Message.InstallSnapshot(Term.of(5), L1, new StreamId(2), AT_9, R3));
-        assertThat(r2.answer()).isInstanceOf(Response.StreamUnknown.class);
+        assertThat(r2.response()).isInstanceOf(Response.StreamUnknown.class);
         assertThat(r2.volatileState().transfer()).isEmpty();
     }
 
     @Test
     void aSnapshotNewerThanItsTermIsRejected() {
         r2.on(offer(snapshot("6/9"), R3));
-        assertThat(r2.answer(Response.Refused.class).boundary()).isEqualTo(Boundary.SNAPSHOT);
+        assertThat(r2.response(Response.Refused.class).boundary()).isEqualTo(Boundary.SNAPSHOT);
     }
 
     @Test
@@ -126,7 +126,7 @@ class ReplicaInstallTest {
     void aSnapshotBelowTheCommitIndexIsAcknowledged(String at) {
         r2.on(offer(snapshot(at), R3));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(id(at).index());
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(id(at).index());
         assertThat(r2.volatileState().transfer()).isEmpty();
         assertThat(r2.actions(Action.Apply.class)).isEmpty();
     }
@@ -137,7 +137,7 @@ class ReplicaInstallTest {
     void aSnapshotOfAnEntryInTheLogIsNotFetched() {
         r2.on(offer(snapshot("1/3"), R3));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(3));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(3));
         assertThat(r2.actions(Action.Apply.class)).containsExactly(new Action.Apply(Index.of(3)));
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.of(3));
     }
@@ -146,7 +146,8 @@ class ReplicaInstallTest {
     void aFewChunksAreRequestedAtATime() {
         fetching();
         assertThat(asked()).containsExactly(0, 1);
-        assertThat(r2.actions(Action.SendPiece.class)).allMatch(send -> send.to().equals(R3));
+        assertThat(r2.actions(Action.SendChunkMessage.class))
+                .allMatch(send -> send.to().equals(R3));
         r2.on(piece(5, AT_9.id(), 1));
         assertThat(asked()).isEmpty();
         assertThat(r2.actions(Action.StoreChunk.class)).hasSize(1);
@@ -195,7 +196,7 @@ class ReplicaInstallTest {
         fetching();
         VolatileState before = r2.volatileState();
         r2.on(new Message.InstallSnapshot(Term.of(4), L2, new StreamId(1), snapshot("4/20"), R1));
-        assertThat(r2.answer(Response.Fenced.class).boundary()).isEqualTo(Boundary.SNAPSHOT);
+        assertThat(r2.response(Response.Fenced.class).boundary()).isEqualTo(Boundary.SNAPSHOT);
         assertThat(r2.volatileState()).isEqualTo(before);
         assertThat(r2.on(piece(5, AT_9.id(), 0)).actions(Action.StoreChunk.class)).hasSize(1);
     }
@@ -219,9 +220,9 @@ class ReplicaInstallTest {
         fetching().on(piece(5, AT_9.id(), 0));
         r2.on(offer(AT_9, R1));
         assertThat(asked()).containsExactly(1);
-        assertThat(r2.actions(Action.SendPiece.class).get(0).to()).isEqualTo(R1);
+        assertThat(r2.actions(Action.SendChunkMessage.class).get(0).to()).isEqualTo(R1);
         assertThat(r2.actions(Action.FindChunks.class)).isEmpty();
-        assertThat(r2.answer()).isInstanceOf(Response.SnapshotProgress.class);
+        assertThat(r2.response()).isInstanceOf(Response.SnapshotProgress.class);
     }
 
     @Test
@@ -247,13 +248,13 @@ class ReplicaInstallTest {
         r2.on(
                 new SnapshotChunkMessage.ChunkRefused(
                         R3, Term.of(5), L1, AT_9.id(), 0, "it is gone"));
-        assertThat(r2.answer(Response.SnapshotProgress.class).trouble()).contains("it is gone");
+        assertThat(r2.response(Response.SnapshotProgress.class).trouble()).contains("it is gone");
         // The report may be lost, so it is repeated until another source is named.
         r2.on(offer(AT_9, R3));
-        assertThat(r2.answer(Response.SnapshotProgress.class).trouble()).contains("it is gone");
+        assertThat(r2.response(Response.SnapshotProgress.class).trouble()).contains("it is gone");
         r2.on(offer(AT_9, R1));
-        assertThat(r2.answer(Response.SnapshotProgress.class).trouble()).isEmpty();
-        assertThat(r2.answer(Response.SnapshotProgress.class).source()).isEqualTo(R1);
+        assertThat(r2.response(Response.SnapshotProgress.class).trouble()).isEmpty();
+        assertThat(r2.response(Response.SnapshotProgress.class).source()).isEqualTo(R1);
         r2.on(offer(AT_9, R3));
         r2.on(new SnapshotChunkMessage.ChunkRefused(R1, Term.of(5), L1, AT_9.id(), 0, "who asked"));
         assertThat(r2.actions()).isEmpty();
@@ -262,7 +263,7 @@ class ReplicaInstallTest {
     @Test
     void anOverdueChunkIsRequestedAgain() {
         fetching();
-        assertThat(r2.at(299).actions(Action.SendPiece.class)).isEmpty();
+        assertThat(r2.at(299).actions(Action.SendChunkMessage.class)).isEmpty();
         r2.at(300);
         assertThat(asked()).containsExactly(0, 1);
         r2.at(400);
@@ -274,7 +275,7 @@ class ReplicaInstallTest {
     void aCorruptSnapshotIsFetchedAgain() {
         checking().on(new Local.SnapshotChecked(AT_9.id(), Optional.of("chunk 1 is torn")));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Response.SnapshotProgress.class).trouble())
+        assertThat(r2.response(Response.SnapshotProgress.class).trouble())
                 .contains("chunk 1 is torn");
         assertThat(r2.actions(Action.Report.class)).hasSize(1);
         assertThat(r2.actions(Action.DropSnapshot.class))
@@ -295,10 +296,10 @@ class ReplicaInstallTest {
         assertThat(r2.actions(Action.Restore.class)).containsExactly(new Action.Restore(AT_9));
         assertThat(r2.actions(Action.DropChunks.class))
                 .containsExactly(new Action.DropChunks(Index.of(9), List.of(AT_9.id())));
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(9));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(9));
         assertThat(r2.volatileState().transfer()).isEmpty();
         r2.on(append(5, L1, "5/9", "5/10", 10));
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(10));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(10));
         assertThat(r2.actions(Action.Apply.class)).contains(new Action.Apply(Index.of(10)));
     }
 
@@ -325,7 +326,7 @@ class ReplicaInstallTest {
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state().log().lastId()).isEqualTo(id("5/10"));
         assertThat(r2.actions(Action.Restore.class)).isEmpty();
-        assertThat(r2.answer(Response.Appended.class).match()).isEqualTo(Index.of(9));
+        assertThat(r2.response(Response.Appended.class).match()).isEqualTo(Index.of(9));
         assertThat(r2.volatileState().commitIndex()).isEqualTo(Index.of(9));
     }
 
@@ -377,7 +378,7 @@ class ReplicaInstallTest {
         ReplicaState state = Replicas.voter(R2, 5, Optional.of(L1), "1/1 1/2 1/3 1/4", 1);
         Snapshot at3 = snapshot(state.log().position(Index.of(3)));
         ReplicaState after = state.apply(new Event.SnapshotInstalled(at3));
-        assertThat(after.log()).isEqualTo(log("1/1 1/2 1/3 1/4").cutBefore(Index.of(3)));
+        assertThat(after.log()).isEqualTo(log("1/1 1/2 1/3 1/4").compactUpTo(Index.of(3)));
         assertThat(after.log().lastId()).isEqualTo(id("1/4"));
     }
 
@@ -398,14 +399,14 @@ class ReplicaInstallTest {
     void aSnapshotWithTheReadmissionEndsTheRebuild() {
         ReplicaScene recovering = ReplicaScene.taking(Replicas.recovering(R2, 5));
         recovering.on(ReplicaScene.open(5, L1, 1));
-        Readmission own = new Readmission(R2, secondLife(R2), id("5/8"));
+        Readmission own = new Readmission(R2, secondIncarnation(R2), id("5/8"));
         Snapshot with = snapshot(new LogPosition(id("5/9"), 9, 900, List.of(own)));
         recovering.on(offer(with, R3)).on(new Local.ChunksFound(with.id(), 3));
         recovering.on(new Local.SnapshotChecked(with.id(), Optional.empty()));
         assertThat(recovering.events())
                 .isEqualTo(
                         List.of(new Event.SnapshotInstalled(with), new Event.Rebuilt(id("5/8"))));
-        assertThat(recovering.answer().from().isVoter()).isTrue();
+        assertThat(recovering.response().from().isVoter()).isTrue();
     }
 
     @Test
@@ -413,11 +414,11 @@ class ReplicaInstallTest {
     void anotherIncarnationsReadmissionEndsNoRebuild() {
         ReplicaScene recovering = ReplicaScene.taking(Replicas.recovering(R2, 5));
         recovering.on(ReplicaScene.open(5, L1, 1));
-        Readmission older = new Readmission(R2, Replicas.life(R2), id("5/8"));
+        Readmission older = new Readmission(R2, Replicas.incarnation(R2), id("5/8"));
         Snapshot with = snapshot(new LogPosition(id("5/9"), 9, 900, List.of(older)));
         recovering.on(offer(with, R3)).on(new Local.ChunksFound(with.id(), 3));
         recovering.on(new Local.SnapshotChecked(with.id(), Optional.empty()));
         assertThat(recovering.events()).isEqualTo(List.of(new Event.SnapshotInstalled(with)));
-        assertThat(recovering.answer().from().isRecovering()).isTrue();
+        assertThat(recovering.response().from().isRecovering()).isTrue();
     }
 }

@@ -38,20 +38,20 @@ class ReplicaLeaseTest {
 
     private void assertHeld(LeaderId asker) {
         r2.on(requestVote(6, asker));
-        assertThat(r2.answer(Response.Refused.class).reason()).contains("lease");
+        assertThat(r2.response(Response.Refused.class).reason()).contains("lease");
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state().term()).isEqualTo(Term.of(5));
     }
 
     private void assertFree(LeaderId asker) {
         r2.on(requestVote(6, asker));
-        assertThat(r2.answer()).isInstanceOf(Response.Granted.class);
+        assertThat(r2.response()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
     void aHoldIsAcknowledgedWithoutAWrite() {
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer())
+        assertThat(r2.response())
                 .isEqualTo(
                         new Response.VoteHeld(
                                 asVoter(R2), Term.of(5), L1, new StreamId(1), new Round(3)));
@@ -83,10 +83,10 @@ class ReplicaLeaseTest {
     void aPreVoteResponseNamesTheLeaseHolder() {
         r2.at(1_000).at(1_000 + HELD - 1);
         r2.on(new Message.Probe(new Nonce(1), L2, Replicas.ROSTER));
-        assertThat(r2.answer(Response.ProbeAnswer.class).hears()).contains(L1);
+        assertThat(r2.response(Response.ProbeAnswer.class).hears()).contains(L1);
         r2.at(1_000 + HELD + ReplicaScene.ELECTION_TIMEOUT_MILLIS);
         r2.on(new Message.Probe(new Nonce(2), L2, Replicas.ROSTER));
-        assertThat(r2.answer(Response.ProbeAnswer.class).hears()).isEmpty();
+        assertThat(r2.response(Response.ProbeAnswer.class).hears()).isEmpty();
     }
 
     @Test
@@ -107,32 +107,32 @@ class ReplicaLeaseTest {
     @DisplayName("§13.14 After a restart no candidate gets a vote for the length of a lease")
     void aRestartedReplicaWaitsForOneLease() {
         ReplicaScene again = r2.restarted().leasing(LEASE);
-        assertThat(again.on(requestVote(6, L2)).answer()).isInstanceOf(Response.Refused.class);
+        assertThat(again.on(requestVote(6, L2)).response()).isInstanceOf(Response.Refused.class);
         LeaderId same = new LeaderId(R1, "L9");
         again.at(5_000).at(5_000 + HELD - 1);
-        assertThat(again.on(requestVote(6, same)).answer()).isInstanceOf(Response.Refused.class);
+        assertThat(again.on(requestVote(6, same)).response()).isInstanceOf(Response.Refused.class);
         again.at(5_000 + HELD);
-        assertThat(again.on(requestVote(6, L2)).answer()).isInstanceOf(Response.Granted.class);
+        assertThat(again.on(requestVote(6, L2)).response()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
     void anEarlierVoteIsRepeatedAfterARestart() {
         r2.on(hold(0)).on(requestVote(6, L2));
         ReplicaScene again = r2.restarted().leasing(LEASE).on(requestVote(6, L2));
-        assertThat(again.answer()).isInstanceOf(Response.Granted.class);
+        assertThat(again.response()).isInstanceOf(Response.Granted.class);
         assertThat(again.events()).isEmpty();
     }
 
     @Test
     void aReplicaThatNeverHadALeaderVotesAtOnce() {
         ReplicaScene fresh = ReplicaScene.of(Replicas.unfounded(R2)).leasing(LEASE);
-        assertThat(fresh.on(requestVote(1, L1)).answer()).isInstanceOf(Response.Granted.class);
+        assertThat(fresh.on(requestVote(1, L1)).response()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
     void aLeaseLongerThanTheLocalSettingIsRejected() {
         r2.on(hold(0)).on(hold(LEASE + 1));
-        assertThat(r2.answer(Response.Refused.class).reason())
+        assertThat(r2.response(Response.Refused.class).reason())
                 .contains("401 ms")
                 .contains("400 ms");
         assertFree(L2);
@@ -141,9 +141,9 @@ class ReplicaLeaseTest {
     @Test
     void inAGroupWithoutLeaseReadsNoVoteIsHeld() {
         ReplicaScene plain = following(5, "1/1", 1).on(hold(LEASE));
-        assertThat(plain.answer()).isInstanceOf(Response.Refused.class);
-        assertThat(plain.on(requestVote(6, L2)).answer()).isInstanceOf(Response.Granted.class);
-        assertThat(plain.restarted().on(requestVote(7, L3)).answer())
+        assertThat(plain.response()).isInstanceOf(Response.Refused.class);
+        assertThat(plain.on(requestVote(6, L2)).response()).isInstanceOf(Response.Granted.class);
+        assertThat(plain.restarted().on(requestVote(7, L3)).response())
                 .isInstanceOf(Response.Granted.class);
     }
 }

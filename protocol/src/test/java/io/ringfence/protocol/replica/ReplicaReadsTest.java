@@ -88,7 +88,7 @@ class ReplicaReadsTest {
                         STATE.recovery(),
                         STATE.term(),
                         STATE.vote(),
-                        STATE.log().cutBefore(Index.of(2)),
+                        STATE.log().compactUpTo(Index.of(2)),
                         Index.of(3),
                         KeptSnapshots.only(Replicas.snapshot("1/2")));
         Wanted older = new Wanted(Term.of(1), Index.of(1), Optional.empty());
@@ -109,7 +109,7 @@ class ReplicaReadsTest {
         Wanted lost = new Wanted(Term.ZERO, Index.of(64), Optional.empty());
         assertOfAnotherHistory(
                 ReplicaReads.judge(anew, id("9/1000"), lost), "recovered from entry 24");
-        Log cut = anew.log().append(entries("9/1001 9/1002")).cutBefore(Index.of(1001));
+        Log cut = anew.log().append(entries("9/1001 9/1002")).compactUpTo(Index.of(1001));
         assertThat(cut.origin().gaps()).containsExactly(new Gap(Index.of(24), Index.of(1000)));
         Wanted saw = new Wanted(Term.ZERO, Index.of(24), Optional.empty());
         assertThat(ReplicaReads.judge(anew, id("9/1000"), saw)).isEqualTo(runAt(1000));
@@ -117,7 +117,7 @@ class ReplicaReadsTest {
 
     @Test
     void aLostIndexIsRejectedWhileTheRestoredStateIsStillLoading() {
-        Snapshot begun = FoundingAnew.begun(Replicas.snapshot("5/24"), 60_000);
+        Snapshot begun = GroupRecovery.asFirstEntry(Replicas.snapshot("5/24"), 60_000);
         ReplicaState restored = STATE.apply(new Event.SnapshotInstalled(begun));
         Wanted lost = new Wanted(Term.ZERO, Index.of(64), Optional.of(begun.index().next()));
         assertOfAnotherHistory(

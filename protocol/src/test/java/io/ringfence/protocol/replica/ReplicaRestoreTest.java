@@ -241,7 +241,7 @@ class ReplicaRestoreTest {
         assertThat(r2.actions(Action.DropChunks.class).get(0).except()).containsExactly(AT_4.id());
         assertThat(r2.on(fetch).actions(Action.SendChunk.class)).isEmpty();
         r2.on(append(1, L1, "1/10", "", 9));
-        assertThat(r2.answer(Response.Appended.class).report().snapshot()).contains(AT_4);
+        assertThat(r2.response(Response.Appended.class).report().snapshot()).contains(AT_4);
     }
 
     @Test
@@ -256,7 +256,7 @@ class ReplicaRestoreTest {
         Incarnation other = Incarnation.first("apart");
         Event chosen = new Event.SetApart(Replicas.FOUNDING.group(), other, Term.of(9));
         ReplicaScene r2 = ReplicaScene.taking(holding().apply(chosen)).on(lost(AT_8));
-        assertThat(r2.state().isApart()).isTrue();
+        assertThat(r2.state().isRecoverySource()).isTrue();
         assertThat(r2.actions(Action.Restore.class)).containsExactly(new Action.Restore(AT_4));
         assertThat(r2.actions(Action.TakeSnapshot.class)).isEmpty();
     }

@@ -126,7 +126,7 @@ public final class ReplicaScene {
     public long writing(Message first, Message.Append... waiting) {
         ReplicaState written =
                 ReplicaRules.fold(state, rules.on(state, volatileState, first).events());
-        Optional<Committed> early = rules.meanwhile(written, volatileState, List.of(waiting));
+        Optional<Committed> early = rules.committedEarly(written, volatileState, List.of(waiting));
         return early.map(c -> c.index().value()).orElse(0L);
     }
 
@@ -160,14 +160,14 @@ public final class ReplicaScene {
     }
 
     /** The only response of the last decision. */
-    public Response answer() {
+    public Response response() {
         List<Action.Reply> replies = actions(Action.Reply.class);
         assertThat(replies).hasSize(1);
-        return replies.get(0).answer();
+        return replies.get(0).response();
     }
 
-    public <T extends Response> T answer(Class<T> kind) {
-        assertThat(answer()).isInstanceOf(kind);
-        return kind.cast(answer());
+    public <T extends Response> T response(Class<T> kind) {
+        assertThat(response()).isInstanceOf(kind);
+        return kind.cast(response());
     }
 }

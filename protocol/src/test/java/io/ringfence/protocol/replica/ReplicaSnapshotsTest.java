@@ -181,7 +181,7 @@ class ReplicaSnapshotsTest {
         SnapshotId other = new SnapshotId(id("1/4"), new Digest("dd"));
         ReplicaScene r2 = holding().on(fetch(other, 1));
         assertThat(r2.actions(Action.SendChunk.class)).isEmpty();
-        Action.SendPiece sent = r2.actions(Action.SendPiece.class).get(0);
+        Action.SendChunkMessage sent = r2.actions(Action.SendChunkMessage.class).get(0);
         assertThat(sent.to()).isEqualTo(R3);
         assertThat(sent.message()).isInstanceOf(SnapshotChunkMessage.ChunkRefused.class);
     }
@@ -226,8 +226,7 @@ class ReplicaSnapshotsTest {
         r2.on(new Local.SnapshotWritten(newer));
         r2.on(new SnapshotChunkMessage.FetchChunk(R1, Term.of(1), L1, newer.id(), 0));
         assertThat(r2.on(fetch(taken(SIX, 4).id(), 1)).actions(Action.SendChunk.class)).hasSize(1);
-        assertThat(r2.volatileState().snapshotPins().orElseThrow().loans())
-                .containsOnlyKeys(R1, R3);
+        assertThat(r2.volatileState().snapshotPins().orElseThrow().pins()).containsOnlyKeys(R1, R3);
         assertThat(r2.on(fetch(newer.id(), 0)).actions(Action.SendChunk.class)).hasSize(1);
         assertThat(r2.volatileState().snapshotPins().orElseThrow().snapshots())
                 .containsExactly(newer.id());
@@ -276,7 +275,7 @@ class ReplicaSnapshotsTest {
     }
 
     private static Report reported(ReplicaScene scene) {
-        return scene.answer(Response.Appended.class).report();
+        return scene.response(Response.Appended.class).report();
     }
 
     @Test
@@ -289,7 +288,7 @@ class ReplicaSnapshotsTest {
         assertThat(r2.volatileState().leader()).isEmpty();
         Message.Quarantine again =
                 new Message.Quarantine(Term.of(1), L1, new StreamId(1), "it differs");
-        assertThat(r2.on(again).answer()).isInstanceOf(Response.StreamUnknown.class);
+        assertThat(r2.on(again).response()).isInstanceOf(Response.StreamUnknown.class);
         assertThat(r2.events()).isEmpty();
     }
 
@@ -298,7 +297,7 @@ class ReplicaSnapshotsTest {
     void aVerdictOfAnOlderTermIsFenced() {
         ReplicaScene r2 = takingAndFollowing(5, SIX, 6);
         r2.on(new Message.Quarantine(Term.of(4), L1, new StreamId(1), "it differs"));
-        assertThat(r2.answer()).isInstanceOf(Response.Fenced.class);
+        assertThat(r2.response()).isInstanceOf(Response.Fenced.class);
         assertThat(r2.state().standing().isVoter()).isTrue();
     }
 }

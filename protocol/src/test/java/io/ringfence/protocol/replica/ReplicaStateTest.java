@@ -6,10 +6,10 @@ import static io.ringfence.protocol.Replicas.L2;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.entries;
 import static io.ringfence.protocol.Replicas.id;
-import static io.ringfence.protocol.Replicas.life;
+import static io.ringfence.protocol.Replicas.incarnation;
 import static io.ringfence.protocol.Replicas.log;
 import static io.ringfence.protocol.Replicas.readmission;
-import static io.ringfence.protocol.Replicas.secondLife;
+import static io.ringfence.protocol.Replicas.secondIncarnation;
 import static io.ringfence.protocol.Replicas.unfounded;
 import static io.ringfence.protocol.Replicas.voter;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,7 +37,7 @@ class ReplicaStateTest {
     }
 
     private static Event started() {
-        return new Event.Started(life(R2));
+        return new Event.Started(incarnation(R2));
     }
 
     private static Event founded() {
@@ -99,10 +99,10 @@ class ReplicaStateTest {
     void aTermLearnedFromAnEntryHasNoVoteLeft() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 2, "1/1 5/2"));
         r2.on(ReplicaScene.requestVote(5, L1));
-        assertThat(r2.answer()).isInstanceOf(Response.VoteTaken.class);
+        assertThat(r2.response()).isInstanceOf(Response.VoteTaken.class);
         assertThat(r2.events()).isEmpty();
         r2.on(ReplicaScene.requestVote(6, L1));
-        assertThat(r2.answer()).isInstanceOf(Response.Granted.class);
+        assertThat(r2.response()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
@@ -120,7 +120,7 @@ class ReplicaStateTest {
         ReplicaState voter = fold(started(), founded());
         assertThat(voter.standing()).isEqualTo(Replicas.asVoter(R2));
         assertThat(voter.founding()).contains(FOUNDING);
-        assertThat(voter.admitted()).contains(life(R2));
+        assertThat(voter.admitted()).contains(incarnation(R2));
     }
 
     @Test
@@ -154,7 +154,7 @@ class ReplicaStateTest {
                         appended("0/0", "1/1", 1),
                         new Event.Quarantined("damage"));
         assertThat(quarantined.standing())
-                .isEqualTo(new Standing(R2, life(R2).next(), Standing.Kind.RECOVERING));
+                .isEqualTo(new Standing(R2, incarnation(R2).next(), Standing.Kind.RECOVERING));
         assertThat(quarantined.recovery())
                 .isEqualTo(new ReplicaState.Recovery(Optional.of("damage"), false));
         assertThat(quarantined.log()).isEqualTo(log("1/1"));
@@ -168,7 +168,7 @@ class ReplicaStateTest {
         ReplicaState recovering =
                 fold(started(), founded(), new Event.Quarantined("damage"), joined);
         assertThat(recovering.standing())
-                .isEqualTo(new Standing(R2, life(R2).next().next(), Standing.Kind.VOTER));
+                .isEqualTo(new Standing(R2, incarnation(R2).next().next(), Standing.Kind.VOTER));
         assertThat(recovering.since()).isEqualTo(id("1/5"));
         assertThat(fold(started(), joined).standing()).isEqualTo(Replicas.asVoter(R2));
     }
@@ -186,11 +186,11 @@ class ReplicaStateTest {
     void aReplicaRestartedDuringItsRebuildIsStillRecovering() {
         ReplicaState half =
                 fold(
-                        new Event.Started(secondLife(R2)),
+                        new Event.Started(secondIncarnation(R2)),
                         new Event.VoteGranted(Term.of(2), L1),
                         new Event.RebuildStarted(FOUNDING),
                         appended("0/0", "1/1 1/2", 2));
-        assertThat(half.standing()).isEqualTo(Replicas.asPatient(R2));
+        assertThat(half.standing()).isEqualTo(Replicas.asRecovering(R2));
         assertThat(half.recovery().started()).isTrue();
         assertThat(half.log()).isEqualTo(log("1/1 1/2"));
     }
@@ -215,10 +215,10 @@ class ReplicaStateTest {
 
     @Test
     void aRebuiltReplicaIsAVoterAgain() {
-        Entry readmission = readmission("2/2", R2, secondLife(R2));
+        Entry readmission = readmission("2/2", R2, secondIncarnation(R2));
         ReplicaState rebuilt =
                 fold(
-                        new Event.Started(secondLife(R2)),
+                        new Event.Started(secondIncarnation(R2)),
                         new Event.VoteGranted(Term.of(2), L1),
                         new Event.RebuildStarted(FOUNDING),
                         new Event.EntriesAppended(

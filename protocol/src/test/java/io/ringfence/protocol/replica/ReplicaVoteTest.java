@@ -40,7 +40,7 @@ class ReplicaVoteTest {
     void aNewerTermIsGranted() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1 1/2")).on(requestVote(7, L1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(7), L1)));
-        assertThat(r2.answer())
+        assertThat(r2.response())
                 .isEqualTo(
                         new Response.Granted(
                                 asVoter(R2),
@@ -58,14 +58,15 @@ class ReplicaVoteTest {
     void theFreeVoteOfAnEqualTermIsGranted() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(requestVote(7, L1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(7), L1)));
-        assertThat(r2.answer()).isInstanceOf(Response.Granted.class);
+        assertThat(r2.response()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
     @DisplayName("V2 §13.10 Granted L1@7: L2@7 is told that the vote is taken, and nothing changes")
     void aSpentVoteIsDeniedWithItsOwnResponse() {
         ReplicaScene r2 = votedFor(L1, 7).on(requestVote(7, L2));
-        assertThat(r2.answer()).isEqualTo(new Response.VoteTaken(asVoter(R2), Term.of(7), L2, L1));
+        assertThat(r2.response())
+                .isEqualTo(new Response.VoteTaken(asVoter(R2), Term.of(7), L2, L1));
         assertThat(r2.events()).isEmpty();
         assertThat(r2.actions()).hasSize(1);
         assertThat(r2.state().vote()).contains(L1);
@@ -76,7 +77,7 @@ class ReplicaVoteTest {
     void aRepeatedVoteRequestIsGrantedAgain() {
         ReplicaScene r2 = votedFor(L1, 7).on(requestVote(7, L1));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Response.Granted.class).leader()).isEqualTo(L1);
+        assertThat(r2.response(Response.Granted.class).leader()).isEqualTo(L1);
     }
 
     @Test
@@ -84,7 +85,7 @@ class ReplicaVoteTest {
     void aNewerTermFreesTheVote() {
         ReplicaScene r2 = votedFor(L1, 7).on(requestVote(8, L2));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(8), L2)));
-        assertThat(r2.answer()).isInstanceOf(Response.Granted.class);
+        assertThat(r2.response()).isInstanceOf(Response.Granted.class);
     }
 
     @Test
@@ -92,7 +93,7 @@ class ReplicaVoteTest {
     void anOlderTermIsFencedForAnyCandidate() {
         for (LeaderId leader : List.of(L1, L2, L3)) {
             ReplicaScene r2 = votedFor(L1, 7).on(requestVote(6, leader));
-            assertThat(r2.answer())
+            assertThat(r2.response())
                     .isEqualTo(
                             new Response.Fenced(
                                     asVoter(R2), Term.of(7), leader, Boundary.VOTE, Term.of(6)));
@@ -105,7 +106,7 @@ class ReplicaVoteTest {
     void theVoteOutlivesTheProcess() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1")).on(requestVote(7, L1));
         r2 = r2.restarted().on(requestVote(7, L2));
-        assertThat(r2.answer()).isInstanceOf(Response.VoteTaken.class);
+        assertThat(r2.response()).isInstanceOf(Response.VoteTaken.class);
         assertThat(r2.state().vote()).contains(L1);
     }
 
@@ -114,14 +115,14 @@ class ReplicaVoteTest {
     void theVoteIsSpentOnTheLeaderFollowed() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1")).on(ReplicaScene.open(7, L1, 1));
         r2.on(requestVote(7, L2));
-        assertThat(r2.answer(Response.VoteTaken.class).takenBy()).isEqualTo(L1);
+        assertThat(r2.response(Response.VoteTaken.class).takenBy()).isEqualTo(L1);
     }
 
     @Test
     void aRecoveringReplicaDeniesItsVoteButAdoptsTheNewerTerm() {
         ReplicaScene r2 = ReplicaScene.of(recovering(R2, 3)).on(requestVote(7, L2));
         assertThat(r2.events()).isEqualTo(List.of(new Event.TermAdvanced(Term.of(7))));
-        Response.Refused refused = r2.answer(Response.Refused.class);
+        Response.Refused refused = r2.response(Response.Refused.class);
         assertThat(refused.boundary()).isEqualTo(Boundary.VOTE);
         assertThat(refused.term()).isEqualTo(Term.of(7));
         assertThat(refused.reason()).contains("a recovering replica grants nothing");
@@ -132,7 +133,7 @@ class ReplicaVoteTest {
     void aQuarantinedReplicaGrantsNothing() {
         ReplicaState damaged = voter(R2, 3, "1/1").apply(new Event.Quarantined("damage"));
         ReplicaScene r2 = ReplicaScene.of(damaged).on(requestVote(3, L2));
-        assertThat(r2.answer()).isInstanceOf(Response.Refused.class);
+        assertThat(r2.response()).isInstanceOf(Response.Refused.class);
         assertThat(r2.events()).isEmpty();
     }
 
@@ -140,7 +141,7 @@ class ReplicaVoteTest {
     void aReplicaInNoGroupVotesForABootstrapAndReportsItsStatus() {
         ReplicaScene r2 = ReplicaScene.of(unfounded(R2)).on(requestVote(1, L1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(1), L1)));
-        Response.Granted granted = r2.answer(Response.Granted.class);
+        Response.Granted granted = r2.response(Response.Granted.class);
         assertThat(granted.from().kind()).isEqualTo(Standing.Kind.UNFOUNDED);
         assertThat(granted.founding()).isEmpty();
         assertThat(granted.last()).isEqualTo(EntryId.ZERO);
@@ -155,7 +156,7 @@ class ReplicaVoteTest {
         ReplicaScene r2 = ReplicaScene.of(Replicas.unfounded(R2));
         r2.on(new Message.RequestVote(Term.of(7), L1, other));
         assertThat(r2.events()).isEqualTo(List.of(new Event.TermAdvanced(Term.of(7))));
-        assertThat(r2.answer(Response.Refused.class).reason())
+        assertThat(r2.response(Response.Refused.class).reason())
                 .contains("g[r1,r2,r3]")
                 .contains("g[r1,r2,r4]");
         r2.on(new Message.RequestVote(Term.of(7), L1, other));
@@ -166,9 +167,9 @@ class ReplicaVoteTest {
     void inAnExistingGroupOnlyTheNameIsCompared() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1"));
         r2.on(new Message.RequestVote(Term.of(7), L1, Roster.of("h", "r1", "r2", "r3")));
-        assertThat(r2.answer(Response.Refused.class).reason()).contains("h[r1,r2,r3]");
+        assertThat(r2.response(Response.Refused.class).reason()).contains("h[r1,r2,r3]");
         r2.on(new Message.RequestVote(Term.of(8), L1, Roster.joining("g")));
-        assertThat(r2.answer(Response.Granted.class).term()).isEqualTo(Term.of(8));
+        assertThat(r2.response(Response.Granted.class).term()).isEqualTo(Term.of(8));
     }
 
     @Test
@@ -176,13 +177,13 @@ class ReplicaVoteTest {
         Roster other = Roster.of("g", "r1", "r2", "r4");
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1"));
         r2.on(new Message.RequestVote(Term.of(7), L1, other, false));
-        assertThat(r2.answer(Response.Refused.class).reason()).contains("g[r1,r2,r4]");
+        assertThat(r2.response(Response.Refused.class).reason()).contains("g[r1,r2,r4]");
     }
 
     @Test
     void aVoteReportsTheDurableCommitIndex() {
         ReplicaScene r2 = votedFor(L1, 7).on(requestVote(8, L2));
-        assertThat(r2.answer(Response.Granted.class).commitIndex()).isEqualTo(Index.of(1));
+        assertThat(r2.response(Response.Granted.class).commitIndex()).isEqualTo(Index.of(1));
     }
 
     private static Message.Probe probe(Roster roster) {
@@ -200,7 +201,7 @@ class ReplicaVoteTest {
         assertThat(r2.events()).isEmpty();
         assertThat(r2.state()).isEqualTo(state);
         assertThat(r2.volatileState()).isEqualTo(volatileState);
-        assertThat(r2.answer())
+        assertThat(r2.response())
                 .isEqualTo(
                         new Response.ProbeAnswer(
                                 asVoter(R2),
@@ -218,14 +219,14 @@ class ReplicaVoteTest {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1"));
         r2.on(probe(Roster.of("h", "r1", "r2", "r3")));
         assertThat(r2.events()).isEmpty();
-        assertThat(r2.answer(Response.Refused.class).reason())
+        assertThat(r2.response(Response.Refused.class).reason())
                 .contains("g[r1,r2,r3]")
                 .contains("h[r1,r2,r3]");
-        assertThat(r2.answer().leader()).isEqualTo(L2);
+        assertThat(r2.response().leader()).isEqualTo(L2);
     }
 
     private static Optional<LeaderId> heardBy(ReplicaScene scene) {
-        return scene.on(probe(Replicas.ROSTER)).answer(Response.ProbeAnswer.class).hears();
+        return scene.on(probe(Replicas.ROSTER)).response(Response.ProbeAnswer.class).hears();
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.log.StateAhead;
+import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState.Decision;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,8 @@ class DecidingStateTest {
     private static final SessionLimits LIMITS = new SessionLimits(1_000, 2, 3, 1_000);
     private static final EntryId SESSION = EntryId.of(1, 1);
 
-    private StateAhead state = new DecidingState<>(DecidingStateTest::append, "", Sessions.NONE);
+    private SpeculativeState state =
+            new DecidingState<>(DecidingStateTest::append, "", Sessions.NONE);
     private long index;
 
     private static Decision<String> append(String state, Entry command, int version, int format) {
@@ -33,7 +34,7 @@ class DecidingStateTest {
     private Content.Decided decide(String command, Optional<InSession> session) {
         EntryId id = EntryId.of(1, ++index);
         Content content = new Content.Command(Payload.utf8(command), session);
-        StateAhead.Decided decided = state.decide(Entry.of(id, 10, content), 1, 0);
+        SpeculativeState.Decided decided = state.decide(Entry.of(id, 10, content), 1, 0);
         assertThat(decided.entry().id()).isEqualTo(id);
         assertThat(decided.entry().stampMillis()).isEqualTo(10);
         state = decided.after();

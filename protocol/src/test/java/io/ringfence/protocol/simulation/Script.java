@@ -39,7 +39,7 @@ final class Script {
     private final TreeSet<String> names = new TreeSet<>();
     private final ScriptShelf shelf = new ScriptShelf();
     private final List<String> output = new ArrayList<>();
-    private World world;
+    private SimCluster world;
     private boolean quiet;
     private long chance;
 
@@ -118,8 +118,8 @@ final class Script {
             case "recover" -> nodes(w[1]).forEach(world::start);
             case "crash" -> nodes(w[1]).forEach(world::crash);
             case "restart" -> world.restart(node(w[1]), " (restarted)");
-            case "stumble" -> nodes(w[1]).forEach(world::stumble);
-            case "poison" -> world.homeFails(node(w[1]), new Failure.Permanent("broken"));
+            case "stumble" -> nodes(w[1]).forEach(world::failJournal);
+            case "poison" -> world.localReplicaFails(node(w[1]), new Failure.Permanent("broken"));
             case "fill" -> nodes(w[1]).forEach(n -> n.full = true);
             case "hang" -> node(w[1]).hangs = true;
             case "unhang" -> node(w[1]).hangs = false;
@@ -134,12 +134,12 @@ final class Script {
                                     Integer.parseInt(w[2]),
                                     w.length > 3 ? w[3] : "newest");
             case "fail" -> world.faults().fail(node(w[1]));
-            case "give-back" -> world.faults().giveBack(node(w[1]));
+            case "give-back" -> world.faults().restoreOldDisk(node(w[1]));
             case "damage" -> node(w[1]).damaged = true;
             case "work" -> work(w);
             case "flow" -> flow();
             case "store" -> print(w[1] + " stores" + node(w[1]).store.describe());
-            case "found-anew" -> world.foundAnew(node(w[1]));
+            case "found-anew" -> world.makeRecoverySource(node(w[1]));
             case "lost" -> lost(w);
             case "present" -> world.atLeader(node(w[1]), ScriptGiven.present(w[2]));
             case "resigned" -> world.atLeader(node(w[1]), ScriptGiven.resigned(w));
@@ -147,7 +147,7 @@ final class Script {
             case "unplaced" -> world.place(SimPlacement.NOBODY);
             case "lead" -> lead(w);
             case "name" -> aliases.put(node(w[2]).leader.id().name(), w[1]);
-            case "unlead" -> world.unlead(node(w[1]));
+            case "unlead" -> world.stopLeader(node(w[1]));
             case "tick" -> tick(w);
             case "cut" -> cut(w[1]);
             case "heal" -> world.healNetwork();
@@ -178,7 +178,7 @@ final class Script {
     /** {@code replicas N [hasty] [snapshots=5/2]}; {@code mutant NAME N …}: all rules but one. */
     private void create(SafetyRules rules, String[] w, int count) {
         SimSettings settings = SimSettings.parse(w, count + 1);
-        world = new World(rules, Integer.parseInt(w[count]), settings);
+        world = new SimCluster(rules, Integer.parseInt(w[count]), settings);
         for (SimNode n : world.nodes().values()) world.start(n);
         world.trace(this::print);
     }
@@ -281,7 +281,7 @@ final class Script {
         for (int i = 0; next >= 0 && i < 10_000; i++) {
             world.deliver(world.take(next));
             next = ScriptShelf.first(world, w);
-            if (next < 0 && everything && sayMore()) next = ScriptShelf.first(world, w);
+            if (next < 0 && everything && flushCommitIndexes()) next = ScriptShelf.first(world, w);
         }
     }
 
@@ -303,7 +303,7 @@ final class Script {
         if (position >= 0) world.deliver(world.take(position));
     }
 
-    private static String packet(World.Packet p) {
+    private static String packet(SimCluster.Packet p) {
         String to = p.toLeader() ? "the leader at " + p.to() : p.to().name();
         return p.from() + " to " + to + ": " + MessageLines.message(p.message());
     }
@@ -328,7 +328,7 @@ final class Script {
         for (int i = 0; i < 1_000; i++) {
             boolean moved = !world.network().isEmpty();
             while (!world.network().isEmpty()) world.deliver(world.take(0));
-            moved |= sayMore();
+            moved |= flushCommitIndexes();
             if (!workAll() && !moved) return;
         }
     }
@@ -355,7 +355,7 @@ final class Script {
         for (SimNode n : world.nodes().values()) {
             n.crash = SimNode.Crash.NONE;
             if (!n.up) world.start(n);
-            if (n.leading) world.unlead(n);
+            if (n.leading) world.stopLeader(n);
         }
         world.lead(localReplica);
         settle();
@@ -368,7 +368,7 @@ final class Script {
         settle();
         if (!served) throw new PropertyViolation("progress after the heal", "no leader serves");
         for (SimNode n : world.nodes().values()) {
-            boolean another = world.successors().isOutdated(n);
+            boolean another = world.quorumCheck().isOutdated(n);
             if (another) throw new PropertyViolation("all voters are named", n + " is not");
         }
     }
@@ -400,10 +400,10 @@ final class Script {
     }
 
     /** Lets leaders send their pending commit indexes; returns false if there are none. */
-    private boolean sayMore() {
+    private boolean flushCommitIndexes() {
         boolean said = false;
         for (SimNode n : world.nodes().values()) {
-            if (!n.up || !n.leading || !LeaderRules.hasMoreToSay(n.leader)) continue;
+            if (!n.up || !n.leading || !LeaderRules.needsFlush(n.leader)) continue;
             LeaderState.Clock now = n.leader.clock();
             world.atLeader(n, new Local.Tick(now.nowMillis(), now.wallMillis(), now.chance()));
             said = true;

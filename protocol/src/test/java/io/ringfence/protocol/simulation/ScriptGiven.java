@@ -56,7 +56,7 @@ final class ScriptGiven {
     }
 
     /** {@code roster=g:r1,r2,r3}: a node's configuration of the group. */
-    static Roster roster(World world, String[] w) {
+    static Roster roster(SimCluster world, String[] w) {
         Optional<String> text = value(w, "roster");
         if (text.isEmpty()) return world.roster();
         String[] halves = text.get().split(":");
@@ -66,7 +66,7 @@ final class ScriptGiven {
     /**
      * The bootstrap record that all given replicas share, except those with {@code group=other}.
      */
-    private static Founding founding(World world, String[] w) {
+    private static Founding founding(SimCluster world, String[] w) {
         SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>();
         for (ReplicaId id : world.roster().voters()) {
             voters.put(id, Incarnation.first(id + "i1"));
@@ -79,7 +79,7 @@ final class ScriptGiven {
      * {@code given r1 term=5 vote=L1 log=1/1:x,5/2:y commit=1}: r1 starts with that on its disk, as
      * an initial voter.
      */
-    static void write(World world, SimNode n, String[] w) {
+    static void write(SimCluster world, SimNode n, String[] w) {
         n.journal.clear();
         n.journal.add(new Event.Started(Incarnation.first(n.id + "i1")));
         n.journal.add(new Event.GroupFounded(founding(world, w)));
@@ -191,12 +191,12 @@ final class ScriptGiven {
      * {@code say L1 r1 Append term=1 stream=1 after=1/1 entries=1/2:y commit=0}: sends that message
      * to r1 from a leader L1 that runs on none of the nodes.
      */
-    static void say(World world, String[] w) {
+    static void say(SimCluster world, String[] w) {
         ReplicaId to = ReplicaId.of(w[2]);
         world.inject(to, to, message(world, leader(to, w[1]), w));
     }
 
-    private static Message message(World world, LeaderId by, String[] w) {
+    private static Message message(SimCluster world, LeaderId by, String[] w) {
         Term term = Term.of(number(w, "term", 0));
         StreamId stream = new StreamId(number(w, "stream", 1));
         EntryId after = value(w, "after").map(ScriptGiven::id).orElse(EntryId.ZERO);
@@ -215,8 +215,8 @@ final class ScriptGiven {
             }
             case "FetchLog" -> {
                 EntryId last = value(w, "last").map(ScriptGiven::id).orElse(EntryId.ZERO);
-                Incarnation life = Incarnation.first(w[2] + "i1");
-                return new Message.FetchLog(term, by, life, last, after, 100, 10_000);
+                Incarnation incarnation = Incarnation.first(w[2] + "i1");
+                return new Message.FetchLog(term, by, incarnation, last, after, 100, 10_000);
             }
             case "Append" -> {
                 return new Message.Append(

@@ -23,19 +23,19 @@ final class ScriptShelf {
                     "LogFetched",
                     "FetchMismatch");
 
-    private final Map<String, List<World.Packet>> held = new TreeMap<>();
+    private final Map<String, List<SimCluster.Packet>> held = new TreeMap<>();
 
     /**
      * The position of the first packet that matches the arguments {@code [from X] [to Y] [kind K]
      * [among X,Y]}; -1 if none does.
      */
-    static int first(World world, String[] w) {
-        List<World.Packet> all = world.network();
+    static int first(SimCluster world, String[] w) {
+        List<SimCluster.Packet> all = world.network();
         for (int i = 0; i < all.size(); i++) if (fits(all.get(i), w)) return i;
         return -1;
     }
 
-    private static boolean fits(World.Packet p, String[] w) {
+    private static boolean fits(SimCluster.Packet p, String[] w) {
         boolean fits = true;
         for (int k = 1; k + 1 < w.length; k += 2) {
             List<String> wanted = List.of(w[k + 1].split(","));
@@ -59,24 +59,24 @@ final class ScriptShelf {
     }
 
     /** {@code hold NAME …}: takes the matching packets off the network, to arrive late or never. */
-    void hold(World world, String[] w) {
+    void hold(SimCluster world, String[] w) {
         String[] filter = Arrays.copyOfRange(w, 1, w.length);
-        List<World.Packet> taken = held.computeIfAbsent(w[1], name -> new ArrayList<>());
+        List<SimCluster.Packet> taken = held.computeIfAbsent(w[1], name -> new ArrayList<>());
         for (int i = first(world, filter); i >= 0; i = first(world, filter)) {
             taken.add(world.take(i));
         }
     }
 
     /** {@code copy NAME …}: keeps a copy of the matching packets, to arrive twice. */
-    void copy(World world, String[] w) {
+    void copy(SimCluster world, String[] w) {
         String[] filter = Arrays.copyOfRange(w, 1, w.length);
-        List<World.Packet> taken = held.computeIfAbsent(w[1], name -> new ArrayList<>());
-        for (World.Packet p : world.network()) if (fits(p, filter)) taken.add(p);
+        List<SimCluster.Packet> taken = held.computeIfAbsent(w[1], name -> new ArrayList<>());
+        for (SimCluster.Packet p : world.network()) if (fits(p, filter)) taken.add(p);
     }
 
     /** {@code release NAME}: delivers the packets that were kept under that name. */
-    void release(World world, String[] w) {
-        List<World.Packet> taken = held.remove(w[1]);
+    void release(SimCluster world, String[] w) {
+        List<SimCluster.Packet> taken = held.remove(w[1]);
         if (taken != null) taken.forEach(world::deliver);
     }
 }

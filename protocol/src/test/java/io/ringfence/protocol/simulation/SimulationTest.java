@@ -44,7 +44,7 @@ class SimulationTest {
         long steps = 0;
         long committed = 0;
         long done = 0;
-        long anew = 0;
+        long recoveries = 0;
         long timestamps = 0;
         long[] snapshots = new long[4];
         long[] sessions = new long[4];
@@ -54,7 +54,7 @@ class SimulationTest {
             steps += result.ruleSteps();
             committed += result.committed();
             done += result.done();
-            anew += result.anew();
+            recoveries += result.recoveries();
             timestamps += result.timestamps();
             for (int i = 0; i < 4; i++) snapshots[i] += result.snapshots()[i];
             for (int i = 0; i < 4; i++) sessions[i] += result.sessions()[i];
@@ -77,7 +77,7 @@ class SimulationTest {
                 snapshots[1],
                 snapshots[2],
                 snapshots[3],
-                anew,
+                recoveries,
                 timestamps,
                 sessions[0],
                 sessions[1],
@@ -91,7 +91,7 @@ class SimulationTest {
         for (long each : sessions) assertThat(each).isGreaterThan((last - first + 1) / 10);
         assertThat(snapshots[1]).isGreaterThan((last - first + 1) / 2);
         assertThat(snapshots[3]).isGreaterThan((last - first + 1) / 50);
-        assertThat(anew).isGreaterThan((last - first + 1) / 10);
+        assertThat(recoveries).isGreaterThan((last - first + 1) / 10);
     }
 
     @Test
@@ -244,9 +244,9 @@ class SimulationTest {
         long only = Long.getLong("seed", 0);
         long first = only > 0 ? only : 1;
         long last = only > 0 ? only : SEEDS;
-        Map<SimTroubles.Trouble, List<Long>> gaps = new EnumMap<>(SimTroubles.Trouble.class);
+        Map<SimFailover.Fault, List<Long>> gaps = new EnumMap<>(SimFailover.Fault.class);
         for (long seed = first; seed <= last; seed++) {
-            SimTroubles world = new SimTroubles(SafetyRules.ALL, seed);
+            SimFailover world = new SimFailover(SafetyRules.ALL, seed);
             try {
                 world.run()
                         .forEach(
@@ -271,11 +271,11 @@ class SimulationTest {
                             times.get(times.size() * 99 / 100),
                             times.get(times.size() - 1));
                 });
-        if (only == 0 && MANY) assertThat(gaps).containsOnlyKeys(SimTroubles.Trouble.values());
+        if (only == 0 && MANY) assertThat(gaps).containsOnlyKeys(SimFailover.Fault.values());
     }
 
     private static Path write(SafetyRules rules, String create, long seed) throws IOException {
-        SimTroubles world = new SimTroubles(rules, seed);
+        SimFailover world = new SimFailover(rules, seed);
         return write(world.turns(), world::run, 0, create, seed);
     }
 
@@ -283,7 +283,7 @@ class SimulationTest {
     @DisplayName("E7 a decision that is answered before its commit is found")
     void anEarlyAnswerIsFound() {
         Simulation simulation = Simulation.deciding(SafetyRules.ALL, 1);
-        simulation.world().clients().hearAtOnce();
+        simulation.world().clients().respondBeforeCommit();
         assertThatThrownBy(simulation::run)
                 .isInstanceOf(PropertyViolation.class)
                 .hasMessageContaining("what is answered is committed");

@@ -33,7 +33,7 @@ final class CallbackQueue implements Executor {
     private static final long RUNNABLE_MILLIS = 500;
 
     /** The limit right after a callback that blocked, because the next one often blocks too. */
-    private static final long WAITING_AGAIN_MILLIS = 1;
+    private static final long WAITING_AFTER_BLOCK_MILLIS = 1;
 
     private final Queue<Runnable> completions = new ConcurrentLinkedQueue<>();
     private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
@@ -119,7 +119,7 @@ final class CallbackQueue implements Executor {
                     thread.getState() != Thread.State.RUNNABLE || millis >= RUNNABLE_MILLIS;
             if (blocks && !replaced) {
                 replaced = true;
-                worker = new Worker(THREADS, WAITING_AGAIN_MILLIS);
+                worker = new Worker(THREADS, WAITING_AFTER_BLOCK_MILLIS);
                 worker.wake();
             }
             log.running(thread, call, millis);

@@ -50,19 +50,19 @@ public final class Callbacks {
     }
 
     /** Like {@link #completeOnTimeout}, but cheaper, and less punctual. */
-    <T> void completeAfter(CompletableFuture<T> stage, T late, long nanos) {
-        timeouts.add(stage, late, nanos);
+    <T> void completeAfter(CompletableFuture<T> stage, T timeoutValue, long nanos) {
+        timeouts.add(stage, timeoutValue, nanos);
     }
 
     /** Like {@link CompletableFuture#completeOnTimeout}, but on a callback thread. */
     public <T> CompletableFuture<T> completeOnTimeout(
-            CompletableFuture<T> stage, T late, long nanos) {
+            CompletableFuture<T> stage, T timeoutValue, long nanos) {
         if (stage.isDone()) return stage;
         stage.handle((result, failure) -> false)
                 .completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS)
                 .thenAccept(
-                        over -> {
-                            if (over) others.execute(() -> stage.complete(late));
+                        timedOut -> {
+                            if (timedOut) others.execute(() -> stage.complete(timeoutValue));
                         });
         return stage;
     }

@@ -27,26 +27,27 @@ import java.util.concurrent.TimeUnit;
  * that it was certainly not applied, or if it belongs to a session.
  */
 public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
-    private static final Duration OPENING = Duration.ofMinutes(1);
+    private static final Duration OPEN_SESSION_TIMEOUT = Duration.ofMinutes(1);
 
     /** How often an active service checks where the leader is. */
-    private static final long LOOK_MILLIS = 2_000;
+    private static final long LEADER_POLL_MILLIS = 2_000;
 
     /** How long a node that is suspected to be dead has to respond. */
-    private static final Duration SIGN_OF_LIFE = Duration.ofMillis(500);
+    private static final Duration LIVENESS_TIMEOUT = Duration.ofMillis(500);
 
     private static final String ENDED = "the process of the node that had the request has ended";
     private static final String UNREACHABLE = "the node that had the request is unreachable";
 
     public sealed interface Command {}
 
-    public record Take(ClientRequest request) implements Command {}
+    public record Send(ClientRequest request) implements Command {}
 
     /** A message from a node's gateway. */
-    private record Told(ClientWire.ToService word) implements Command {}
+    private record GatewayMessage(ClientWire.ToService message) implements Command {}
 
     /** The result of a liveness check on a node that was reported as dead or unreachable. */
-    private record Judged(String address, String reason, Optional<ClientWire.ToService> sign)
+    private record LivenessResult(
+            String address, String reason, Optional<ClientWire.ToService> response)
             implements Command {}
 
     /** Requests that arrived before this message are sent together. */
@@ -56,7 +57,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     private record Forget(ActorRef<?> gateway) implements Command {}
 
-    private record Wake() implements Command {}
+    private record Tick() implements Command {}
 
     private final String group;
     private final HostingNodes nodes;
@@ -64,16 +65,16 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private final int requestsMax;
     private final Duration tick;
     private final PendingRequests<ActorRef<ClientWire.ToNode>> pendingRequests;
-    private final ActorRef<ClientWire.ToService> ears;
+    private final ActorRef<ClientWire.ToService> gatewayAdapter;
     private Optional<ActorRef<ClientWire.ToNode>> gateway = Optional.empty();
-    private boolean takesBundles;
+    private boolean acceptsBatches;
 
     /** The nodes that were reported as dead or unreachable, and whose liveness check is pending. */
-    private final Set<String> doubted = new HashSet<>();
+    private final Set<String> suspected = new HashSet<>();
 
-    private boolean gathering;
-    private boolean asked;
-    private long lookedAtMillis;
+    private boolean dispatchScheduled;
+    private boolean activeSinceConnect;
+    private long lastConnectMillis;
 
     /**
      * @param settings the section {@code ringfence.client}
@@ -99,44 +100,45 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         this.tick = settings.getDuration("tick");
         String idle = "no node that hosts the group " + group + " is known yet";
         this.pendingRequests = new PendingRequests<>(new SecureRandom().nextLong(), idle);
-        this.ears = context.messageAdapter(ClientWire.ToService.class, Told::new);
-        timers.startTimerWithFixedDelay(new Wake(), tick);
+        this.gatewayAdapter =
+                context.messageAdapter(ClientWire.ToService.class, GatewayMessage::new);
+        timers.startTimerWithFixedDelay(new Tick(), tick);
         connect();
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Take.class, this::onTake)
+                .onMessage(Send.class, this::onSend)
                 .onMessage(Dispatch.class, m -> dispatch())
-                .onMessage(Told.class, this::onTold)
-                .onMessage(Judged.class, this::onJudged)
-                .onMessage(Wake.class, m -> onWake())
+                .onMessage(GatewayMessage.class, this::onGatewayMessage)
+                .onMessage(LivenessResult.class, this::onLivenessResult)
+                .onMessage(Tick.class, m -> onTick())
                 .onMessage(GatewayTerminated.class, this::onGatewayTerminated)
                 .onMessage(Forget.class, this::onForget)
-                .onSignal(PostStop.class, m -> onEnd())
+                .onSignal(PostStop.class, m -> onPostStop())
                 .build();
     }
 
-    private Behavior<Command> onTake(Take m) {
+    private Behavior<Command> onSend(Send m) {
         if (pendingRequests.size() >= requestsMax) {
             Rejection overloaded = new Rejection.Overloaded(tick.toMillis());
             m.request().outcome().accept(new Outcome.Rejected<>(overloaded));
             return this;
         }
         pendingRequests.add(m.request(), nowMillis());
-        asked = true;
-        if (!gathering) getContext().getSelf().tell(new Dispatch());
-        gathering = true;
+        activeSinceConnect = true;
+        if (!dispatchScheduled) getContext().getSelf().tell(new Dispatch());
+        dispatchScheduled = true;
         return this;
     }
 
     private Behavior<Command> dispatch() {
-        gathering = false;
+        dispatchScheduled = false;
         if (gateway.isEmpty()) return this;
-        for (var bundle :
-                RequestBatches.of(pendingRequests.handAllTo(gateway.get()), takesBundles)) {
-            List<ClientWire.Request> requests = bundle.stream().map(this::request).toList();
+        for (var batch :
+                RequestBatches.of(pendingRequests.assignAllTo(gateway.get()), acceptsBatches)) {
+            List<ClientWire.Request> requests = batch.stream().map(this::request).toList();
             boolean one = requests.size() == 1;
             gateway.get().tell(one ? requests.get(0) : new ClientWire.Batch(requests, true));
         }
@@ -148,35 +150,49 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         ClientRequest request = pending.request();
         if (request.session().isPresent()) {
             return new ClientWire.SessionRequest(
-                    pending.id(), request.session().get(), request.payload(), withinMillis, ears);
+                    pending.id(),
+                    request.session().get(),
+                    request.payload(),
+                    withinMillis,
+                    gatewayAdapter);
         }
         if (request.kind() == ClientRequest.Kind.OPEN_SESSION) {
             // Capped, so that a node does not keep the request of a stopped service. It is resent.
-            long patience = Math.min(withinMillis, OPENING.toMillis());
-            return new ClientWire.OpenSessionRequest(pending.id(), patience, ears);
+            long timeoutMillis = Math.min(withinMillis, OPEN_SESSION_TIMEOUT.toMillis());
+            return new ClientWire.OpenSessionRequest(pending.id(), timeoutMillis, gatewayAdapter);
         }
         if (request.kind() == ClientRequest.Kind.WATCH) {
-            return new ClientWire.WatchRequest(pending.id(), request.payload(), withinMillis, ears);
+            return new ClientWire.WatchRequest(
+                    pending.id(), request.payload(), withinMillis, gatewayAdapter);
         }
         if (!request.consistency().equals(Consistency.LINEARIZABLE)) {
             return new ClientWire.ReadRequest(
-                    pending.id(), request.consistency(), request.payload(), withinMillis, ears);
+                    pending.id(),
+                    request.consistency(),
+                    request.payload(),
+                    withinMillis,
+                    gatewayAdapter);
         }
         boolean closes = request.kind() == ClientRequest.Kind.CLOSE_SESSION;
         return new ClientWire.PlainRequest(
-                pending.id(), request.changes(), closes, request.payload(), withinMillis, ears);
+                pending.id(),
+                request.isWrite(),
+                closes,
+                request.payload(),
+                withinMillis,
+                gatewayAdapter);
     }
 
-    private Behavior<Command> onTold(Told m) {
-        if (m.word() instanceof ClientWire.Answered answered) {
-            onAnswered(answered);
-        } else if (m.word() instanceof ClientWire.AnsweredAll all) {
-            all.answers().forEach(this::onAnswered);
-        } else if (m.word() instanceof ClientWire.Connected connected) {
-            nodes.answered(connected.gateway());
-            onOpened(connected);
-        } else if (m.word() instanceof ClientWire.ProcessEnded ended) {
-            doubt(ended.address(), ENDED);
+    private Behavior<Command> onGatewayMessage(GatewayMessage m) {
+        if (m.message() instanceof ClientWire.Response response) {
+            onResponse(response);
+        } else if (m.message() instanceof ClientWire.ResponseBatch all) {
+            all.responses().forEach(this::onResponse);
+        } else if (m.message() instanceof ClientWire.Connected connected) {
+            nodes.markConnected(connected.gateway());
+            onConnected(connected);
+        } else if (m.message() instanceof ClientWire.ProcessEnded ended) {
+            suspect(ended.address(), ENDED);
         }
         return dispatch();
     }
@@ -185,77 +201,80 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
      * Sends repeatable requests to another node at once. The others wait for a liveness check of
      * the suspected node, because only its link to the reporting node may have failed.
      */
-    private void doubt(String address, String reason) {
-        if (!doubted.add(address)) return;
-        nodes.ended(address);
+    private void suspect(String address, String reason) {
+        if (!suspected.add(address)) return;
+        nodes.markDisconnected(address);
         Asks.ask(
                 getContext(),
                 nodes.gatewayAt(address),
-                SIGN_OF_LIFE,
+                LIVENESS_TIMEOUT,
                 replyTo -> new ClientWire.Connect(replyTo, false),
-                (ClientWire.ToService answer, Throwable late) ->
-                        new Judged(address, reason, Optional.ofNullable(answer)));
-        holdersAt(address).forEach(holder -> pendingRequests.takeBackFrom(holder, reason));
+                (ClientWire.ToService reply, Throwable failure) ->
+                        new LivenessResult(address, reason, Optional.ofNullable(reply)));
+        receiversAt(address).forEach(receiver -> pendingRequests.takeBackFrom(receiver, reason));
         if (gateway.filter(ref -> nodes.addressOf(ref).equals(address)).isEmpty()) return;
         gateway = Optional.empty();
         connect();
     }
 
-    private Behavior<Command> onJudged(Judged m) {
-        doubted.remove(m.address());
-        Set<ActorRef<ClientWire.ToNode>> lost = holdersAt(m.address());
-        if (m.sign().isPresent() && m.sign().get() instanceof ClientWire.Connected alive) {
+    private Behavior<Command> onLivenessResult(LivenessResult m) {
+        suspected.remove(m.address());
+        Set<ActorRef<ClientWire.ToNode>> lost = receiversAt(m.address());
+        if (m.response().isPresent() && m.response().get() instanceof ClientWire.Connected alive) {
             lost.remove(alive.gateway());
-            onOpened(alive);
+            onConnected(alive);
         }
-        lost.forEach(holder -> pendingRequests.gone(holder, m.reason()));
+        lost.forEach(receiver -> pendingRequests.gone(receiver, m.reason()));
         return dispatch();
     }
 
-    private Set<ActorRef<ClientWire.ToNode>> holdersAt(String address) {
-        Set<ActorRef<ClientWire.ToNode>> holders = pendingRequests.holders();
-        holders.removeIf(holder -> !nodes.addressOf(holder).equals(address));
-        return holders;
+    private Set<ActorRef<ClientWire.ToNode>> receiversAt(String address) {
+        Set<ActorRef<ClientWire.ToNode>> receivers = pendingRequests.receivers();
+        receivers.removeIf(receiver -> !nodes.addressOf(receiver).equals(address));
+        return receivers;
     }
 
     /** Switches to the gateway if there is none, or if it leads. Sent requests are not moved. */
-    private void onOpened(ClientWire.Connected connected) {
+    private void onConnected(ClientWire.Connected connected) {
         boolean known = gateway.equals(Optional.of(connected.gateway()));
         if (known || !(gateway.isEmpty() || connected.leads())) return;
         // Ignore a message sent before the gateway terminated, or before its node was downed.
         if (pendingRequests.hasEnded(connected.gateway())) return;
-        if (doubted.contains(nodes.addressOf(connected.gateway()))) return;
+        if (suspected.contains(nodes.addressOf(connected.gateway()))) return;
         if (!nodes.isReachable(connected.gateway())) return;
         gateway = Optional.of(connected.gateway());
-        takesBundles = connected.takesBundles();
+        acceptsBatches = connected.acceptsBatches();
         gateways.watch(connected.gateway());
         getContext().getLog().info("using group {} at {}", group, connected.gateway());
     }
 
-    private void onAnswered(ClientWire.Answered answered) {
+    private void onResponse(ClientWire.Response response) {
         // The node may be about to stop, or its replica has stopped. The request goes to the next
         // gateway, which may be the leader's if that has responded meanwhile.
-        if (PendingRequests.isNotServing(answered.outcome())
-                && pendingRequests.holderOf(answered.id()).equals(gateway)) {
+        if (PendingRequests.isNotServing(response.outcome())
+                && pendingRequests.receiverOf(response.id()).equals(gateway)) {
             gateway = Optional.empty();
         }
-        pendingRequests.settle(answered.id(), answered.outcome());
+        pendingRequests.settle(response.id(), response.outcome());
     }
 
-    private Behavior<Command> onWake() {
+    private Behavior<Command> onTick() {
         pendingRequests.expire(nowMillis());
-        long sinceMillis = nowMillis() - lookedAtMillis;
-        boolean meets = nodes.beginsToMeet(sinceMillis);
+        long sinceMillis = nowMillis() - lastConnectMillis;
+        boolean connectDue = nodes.isConnectDue(sinceMillis);
         // A paused node stays a member for a long time. Do not wait until it is downed.
         for (String address : nodes.unreachable()) {
-            if (!holdersAt(address).isEmpty()) doubt(address, UNREACHABLE);
+            if (!receiversAt(address).isEmpty()) suspect(address, UNREACHABLE);
         }
         // A leaving node still responds to the requests it has. New requests go elsewhere.
         if (gateway.filter(nodes::isReachable).isEmpty()) {
-            gateway.ifPresent(away -> pendingRequests.takeBack("the node " + away + " is away"));
+            gateway.ifPresent(
+                    unreachableGateway ->
+                            pendingRequests.takeBack(
+                                    "the node " + unreachableGateway + " is away"));
             gateway = Optional.empty();
             connect();
-        } else if (meets || (asked && sinceMillis >= LOOK_MILLIS)) {
+        } else if (connectDue || (activeSinceConnect && sinceMillis >= LEADER_POLL_MILLIS)) {
             connect();
         }
         return dispatch();
@@ -263,10 +282,10 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     /** Contacts every node that may host the group. The first is used until the leader responds. */
     private void connect() {
-        asked = false;
-        lookedAtMillis = nowMillis();
+        activeSinceConnect = false;
+        lastConnectMillis = nowMillis();
         for (String address : nodes.addresses()) {
-            nodes.gatewayAt(address).tell(new ClientWire.Connect(ears, true));
+            nodes.gatewayAt(address).tell(new ClientWire.Connect(gatewayAdapter, true));
         }
     }
 
@@ -274,7 +293,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         pendingRequests.ended(m.gateway());
         getContext()
                 .scheduleOnce(
-                        PendingRequests.LAST_WORDS,
+                        PendingRequests.LATE_MESSAGE_WINDOW,
                         getContext().getSelf(),
                         new Forget(m.gateway()));
         pendingRequests.gone(m.gateway(), "the node that had the request is gone");
@@ -287,7 +306,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         return this;
     }
 
-    private Behavior<Command> onEnd() {
+    private Behavior<Command> onPostStop() {
         pendingRequests.giveUp("this node stops");
         return this;
     }

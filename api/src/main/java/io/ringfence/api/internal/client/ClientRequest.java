@@ -79,17 +79,17 @@ public record ClientRequest(
     }
 
     /** The same request with another receiver of the outcome. */
-    public ClientRequest to(Consumer<Outcome<Payload>> another) {
+    public ClientRequest withOutcomeConsumer(Consumer<Outcome<Payload>> another) {
         return new ClientRequest(kind, payload, session, consistency, within, another);
     }
 
     /** Whether it is a membership request, which older versions do not support. */
-    public boolean isOfMembers() {
+    public boolean isMembershipRequest() {
         return kind == Kind.MEMBERS || kind == Kind.CHANGE_MEMBERS;
     }
 
     /** Whether it is a write, whose outcome is unknown if its receiver terminates. */
-    public boolean changes() {
+    public boolean isWrite() {
         return switch (kind) {
             case QUERY, WATCH, CONFIRM, CLOSE_SESSION, MEMBERS -> false;
             case COMMAND, OPEN_SESSION, MARK, PROMOTE, STEP_DOWN, CHANGE_MEMBERS, ACKNOWLEDGE ->
@@ -102,7 +102,7 @@ public record ClientRequest(
      * that is opened twice stays unused until it expires.
      */
     public boolean repeatable() {
-        return !changes() || repeatableWrite();
+        return !isWrite() || repeatableWrite();
     }
 
     /** Whether a request that changes something can be repeated. */

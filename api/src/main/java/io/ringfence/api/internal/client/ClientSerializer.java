@@ -12,7 +12,7 @@ import io.ringfence.api.internal.proto.ClientProto;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.api.internal.wire.Manifests;
 import io.ringfence.api.internal.wire.OutcomeFormat;
-import io.ringfence.api.internal.wire.PlainBundles;
+import io.ringfence.api.internal.wire.PlainBatches;
 import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.api.internal.wire.RefText;
 import io.ringfence.api.internal.wire.SessionFormat;
@@ -41,8 +41,8 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     entry(ClientWire.OpenSessionRequest.class, "C1:AskedForSession"),
                     entry(ClientWire.WatchRequest.class, "C1:AskedToWatch"),
                     entry(ClientWire.Batch.class, "C1:Bundle"),
-                    entry(ClientWire.Answered.class, "C1:Answered"),
-                    entry(ClientWire.AnsweredAll.class, "C1:AnsweredAll"));
+                    entry(ClientWire.Response.class, "C1:Answered"),
+                    entry(ClientWire.ResponseBatch.class, "C1:AnsweredAll"));
 
     private final RefText refs;
 
@@ -66,14 +66,14 @@ public final class ClientSerializer extends SerializerWithStringManifest {
         if (message instanceof ClientWire.Connect m) {
             return ClientProto.Knock.newBuilder()
                     .setReplyTo(refs.text(m.replyTo()))
-                    .setTakesNews(m.takesNews())
+                    .setTakesNews(m.acceptsNotifications())
                     .build()
                     .toByteArray();
         }
         if (message instanceof ClientWire.Connected m) {
             return ClientProto.Opened.newBuilder()
                     .setDoor(refs.text(m.gateway()))
-                    .setTakesBundles(m.takesBundles())
+                    .setTakesBundles(m.acceptsBatches())
                     .setLeads(m.leads())
                     .build()
                     .toByteArray();
@@ -86,34 +86,37 @@ public final class ClientSerializer extends SerializerWithStringManifest {
         }
         if (message instanceof ClientWire.Request m) return bytes(m);
         if (message instanceof ClientWire.Batch m) {
-            return PlainBundles.encode(m, refs)
-                    .orElseGet(() -> RequestBatches.encode(m.requests(), m.takesAnswers(), this));
+            return PlainBatches.encode(m, refs)
+                    .orElseGet(
+                            () ->
+                                    RequestBatches.encode(
+                                            m.requests(), m.acceptsResponseBatch(), this));
         }
-        if (message instanceof ClientWire.Answered m) return record(m).toByteArray();
-        if (message instanceof ClientWire.AnsweredAll m) {
-            return PlainBundles.encode(m).orElseGet(() -> record(m).toByteArray());
+        if (message instanceof ClientWire.Response m) return record(m).toByteArray();
+        if (message instanceof ClientWire.ResponseBatch m) {
+            return PlainBatches.encode(m).orElseGet(() -> record(m).toByteArray());
         }
         throw new IllegalArgumentException("no bytes for a " + message.getClass().getName());
     }
 
-    static ClientProto.AnsweredAll record(ClientWire.AnsweredAll m) {
+    static ClientProto.AnsweredAll record(ClientWire.ResponseBatch m) {
         ClientProto.AnsweredAll.Builder all = ClientProto.AnsweredAll.newBuilder();
-        m.answers().forEach(one -> all.addAnswers(record(one)));
+        m.responses().forEach(one -> all.addAnswers(record(one)));
         return all.build();
     }
 
-    private static ClientProto.Answered record(ClientWire.Answered m) {
+    private static ClientProto.Answered record(ClientWire.Response m) {
         return ClientProto.Answered.newBuilder()
                 .setId(m.id())
                 .setOutcome(OutcomeFormat.record(m.outcome()))
                 .build();
     }
 
-    private byte[] bytes(ClientWire.Request asked) {
-        if (asked instanceof ClientWire.PlainRequest m) {
+    private byte[] bytes(ClientWire.Request request) {
+        if (request instanceof ClientWire.PlainRequest m) {
             return ClientProto.Asked.newBuilder()
                     .setId(m.id())
-                    .setChanges(m.changes())
+                    .setChanges(m.isWrite())
                     .setCloses(m.closes())
                     .setPayload(ProtoValues.bytes(m.payload()))
                     .setWithinMillis(m.withinMillis())
@@ -121,7 +124,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     .build()
                     .toByteArray();
         }
-        if (asked instanceof ClientWire.ReadRequest m) {
+        if (request instanceof ClientWire.ReadRequest m) {
             return ClientProto.AskedToRead.newBuilder()
                     .setId(m.id())
                     .setConsistency(m.consistency().kind().name())
@@ -133,7 +136,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     .build()
                     .toByteArray();
         }
-        if (asked instanceof ClientWire.SessionRequest m) {
+        if (request instanceof ClientWire.SessionRequest m) {
             return ClientProto.AskedInSession.newBuilder()
                     .setId(m.id())
                     .setSession(SessionFormat.record(m.session()))
@@ -143,7 +146,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     .build()
                     .toByteArray();
         }
-        if (asked instanceof ClientWire.OpenSessionRequest m) {
+        if (request instanceof ClientWire.OpenSessionRequest m) {
             return ClientProto.AskedForSession.newBuilder()
                     .setId(m.id())
                     .setWithinMillis(m.withinMillis())
@@ -151,7 +154,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     .build()
                     .toByteArray();
         }
-        if (asked instanceof ClientWire.WatchRequest m) {
+        if (request instanceof ClientWire.WatchRequest m) {
             return ClientProto.AskedToWatch.newBuilder()
                     .setId(m.id())
                     .setWatch(ProtoValues.bytes(m.watch()))
@@ -160,7 +163,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     .build()
                     .toByteArray();
         }
-        throw new AssertionError("no bytes for " + asked);
+        throw new AssertionError("no bytes for " + request);
     }
 
     /** Throws {@link IllegalArgumentException} if malformed; Akka logs and drops the message. */
@@ -175,27 +178,27 @@ public final class ClientSerializer extends SerializerWithStringManifest {
     }
 
     private Optional<ClientWire> plain(byte[] bytes, String manifest) {
-        if (manifest.equals("C1:Bundle")) return PlainBundles.decodeBatch(bytes, refs);
+        if (manifest.equals("C1:Bundle")) return PlainBatches.decodeBatch(bytes, refs);
         return manifest.equals("C1:AnsweredAll")
-                ? PlainBundles.decodeAnswers(bytes)
+                ? PlainBatches.decodeResponses(bytes)
                 : Optional.empty();
     }
 
     private Object message(byte[] bytes, String manifest) throws InvalidProtocolBufferException {
         return switch (manifest) {
             case "C1:Knock" -> connect(ClientProto.Knock.parseFrom(bytes));
-            case "C1:Opened" -> opened(ClientProto.Opened.parseFrom(bytes));
+            case "C1:Opened" -> connected(ClientProto.Opened.parseFrom(bytes));
             case "C1:ProcessEnded" -> ended(ClientProto.ProcessEnded.parseFrom(bytes));
-            case "C1:Asked" -> asked(ClientProto.Asked.parseFrom(bytes));
-            case "C1:AskedToRead" -> asked(ClientProto.AskedToRead.parseFrom(bytes));
-            case "C1:AskedInSession" -> asked(ClientProto.AskedInSession.parseFrom(bytes));
-            case "C1:AskedForSession" -> asked(ClientProto.AskedForSession.parseFrom(bytes));
-            case "C1:AskedToWatch" -> asked(ClientProto.AskedToWatch.parseFrom(bytes));
+            case "C1:Asked" -> request(ClientProto.Asked.parseFrom(bytes));
+            case "C1:AskedToRead" -> request(ClientProto.AskedToRead.parseFrom(bytes));
+            case "C1:AskedInSession" -> request(ClientProto.AskedInSession.parseFrom(bytes));
+            case "C1:AskedForSession" -> request(ClientProto.AskedForSession.parseFrom(bytes));
+            case "C1:AskedToWatch" -> request(ClientProto.AskedToWatch.parseFrom(bytes));
             case "C1:Bundle" ->
                     RequestBatches.decode(
                             bytes, this, ClientWire.Request.class, ClientWire.Batch::new);
-            case "C1:Answered" -> answered(ClientProto.Answered.parseFrom(bytes));
-            case "C1:AnsweredAll" -> answered(ClientProto.AnsweredAll.parseFrom(bytes));
+            case "C1:Answered" -> response(ClientProto.Answered.parseFrom(bytes));
+            case "C1:AnsweredAll" -> response(ClientProto.AnsweredAll.parseFrom(bytes));
             default -> throw new IllegalArgumentException("this version reads C1 only");
         };
     }
@@ -205,7 +208,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
         return new ClientWire.Connect(refs.ref(r.getReplyTo()), r.getTakesNews());
     }
 
-    private ClientWire.Connected opened(ClientProto.Opened r) {
+    private ClientWire.Connected connected(ClientProto.Opened r) {
         ProtoValues.present(r.hasDoor());
         return new ClientWire.Connected(refs.ref(r.getDoor()), r.getTakesBundles(), r.getLeads());
     }
@@ -215,7 +218,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
         return new ClientWire.ProcessEnded(r.getAddress());
     }
 
-    private ClientWire.PlainRequest asked(ClientProto.Asked r) {
+    private ClientWire.PlainRequest request(ClientProto.Asked r) {
         ProtoValues.present(r.hasId() && r.hasChanges() && r.hasPayload());
         ProtoValues.present(r.hasWithinMillis() && r.hasReplyTo());
         return new ClientWire.PlainRequest(
@@ -227,7 +230,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                 refs.ref(r.getReplyTo()));
     }
 
-    private ClientWire.ReadRequest asked(ClientProto.AskedToRead r) {
+    private ClientWire.ReadRequest request(ClientProto.AskedToRead r) {
         ProtoValues.present(r.hasId() && r.hasConsistency() && r.hasEpoch() && r.hasIndex());
         ProtoValues.present(r.hasQuery() && r.hasWithinMillis() && r.hasReplyTo());
         Consistency consistency =
@@ -243,7 +246,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                 refs.ref(r.getReplyTo()));
     }
 
-    private ClientWire.SessionRequest asked(ClientProto.AskedInSession r) {
+    private ClientWire.SessionRequest request(ClientProto.AskedInSession r) {
         ProtoValues.present(r.hasId() && r.hasSession() && r.hasPayload());
         ProtoValues.present(r.hasWithinMillis() && r.hasReplyTo());
         return new ClientWire.SessionRequest(
@@ -254,13 +257,13 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                 refs.ref(r.getReplyTo()));
     }
 
-    private ClientWire.OpenSessionRequest asked(ClientProto.AskedForSession r) {
+    private ClientWire.OpenSessionRequest request(ClientProto.AskedForSession r) {
         ProtoValues.present(r.hasId() && r.hasWithinMillis() && r.hasReplyTo());
         return new ClientWire.OpenSessionRequest(
                 r.getId(), r.getWithinMillis(), refs.ref(r.getReplyTo()));
     }
 
-    private ClientWire.WatchRequest asked(ClientProto.AskedToWatch r) {
+    private ClientWire.WatchRequest request(ClientProto.AskedToWatch r) {
         ProtoValues.present(r.hasId() && r.hasWatch() && r.hasWithinMillis() && r.hasReplyTo());
         return new ClientWire.WatchRequest(
                 r.getId(),
@@ -269,14 +272,14 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                 refs.ref(r.getReplyTo()));
     }
 
-    private static ClientWire.Answered answered(ClientProto.Answered r) {
+    private static ClientWire.Response response(ClientProto.Answered r) {
         ProtoValues.present(r.hasId() && r.hasOutcome());
-        return new ClientWire.Answered(r.getId(), OutcomeFormat.outcome(r.getOutcome()));
+        return new ClientWire.Response(r.getId(), OutcomeFormat.outcome(r.getOutcome()));
     }
 
-    private static ClientWire.AnsweredAll answered(ClientProto.AnsweredAll r) {
+    private static ClientWire.ResponseBatch response(ClientProto.AnsweredAll r) {
         ProtoValues.present(r.getAnswersCount() > 0);
-        return new ClientWire.AnsweredAll(
-                r.getAnswersList().stream().map(ClientSerializer::answered).toList());
+        return new ClientWire.ResponseBatch(
+                r.getAnswersList().stream().map(ClientSerializer::response).toList());
     }
 }

@@ -40,9 +40,9 @@ public final class DeathWatch {
 
     private final ActorRef<Object> watcher;
 
-    private record Begin(ActorRef<?> watched) {}
+    private record StartWatch(ActorRef<?> watched) {}
 
-    private record End(ActorRef<?> watched) {}
+    private record StopWatch(ActorRef<?> watched) {}
 
     private record Repeat(ActorRef<?> watched) {}
 
@@ -52,26 +52,26 @@ public final class DeathWatch {
 
     /**
      * @param owner the watching actor, whose watches are dropped when it restarts
-     * @param ended creates the message for the owner
+     * @param toMessage creates the message for the owner
      */
-    public static <M> DeathWatch of(ActorContext<M> owner, Function<ActorRef<?>, M> ended) {
-        return of(owner, ended, CHECK_INTERVAL);
+    public static <M> DeathWatch of(ActorContext<M> owner, Function<ActorRef<?>, M> toMessage) {
+        return of(owner, toMessage, CHECK_INTERVAL);
     }
 
     static <M> DeathWatch of(
-            ActorContext<M> owner, Function<ActorRef<?>, M> ended, Duration checkInterval) {
+            ActorContext<M> owner, Function<ActorRef<?>, M> toMessage, Duration checkInterval) {
         ActorRef<M> self = owner.getSelf();
-        Consumer<ActorRef<?>> listener = watched -> self.tell(ended.apply(watched));
+        Consumer<ActorRef<?>> listener = watched -> self.tell(toMessage.apply(watched));
         return new DeathWatch(owner.spawnAnonymous(Watcher.create(listener, checkInterval)));
     }
 
     /** The actor may already have stopped. Watching it twice has no further effect. */
     public void watch(ActorRef<?> watched) {
-        watcher.tell(new Begin(watched));
+        watcher.tell(new StartWatch(watched));
     }
 
     public void unwatch(ActorRef<?> watched) {
-        watcher.tell(new End(watched));
+        watcher.tell(new StopWatch(watched));
     }
 
     private static final class Watcher extends AbstractBehavior<Object> {
@@ -87,7 +87,7 @@ public final class DeathWatch {
         private final Set<ActorRef<?>> unconfirmed = new HashSet<>();
 
         /** Actors that Akka reported as terminated, and that have not responded since. */
-        private final Set<ActorRef<?>> unanswered = new HashSet<>();
+        private final Set<ActorRef<?>> suspected = new HashSet<>();
 
         static Behavior<Object> create(Consumer<ActorRef<?>> listener, Duration checkInterval) {
             return Behaviors.setup(
@@ -111,8 +111,8 @@ public final class DeathWatch {
         @Override
         public Receive<Object> createReceive() {
             return newReceiveBuilder()
-                    .onMessage(Begin.class, this::onBegin)
-                    .onMessage(End.class, this::onEnd)
+                    .onMessage(StartWatch.class, this::onStartWatch)
+                    .onMessage(StopWatch.class, this::onStopWatch)
                     .onMessage(Repeat.class, m -> start(m.watched()))
                     .onMessage(CurrentClusterState.class, this::onState)
                     .onMessage(ActorIdentity.class, this::onIdentity)
@@ -120,7 +120,7 @@ public final class DeathWatch {
                     .build();
         }
 
-        private Behavior<Object> onBegin(Begin m) {
+        private Behavior<Object> onStartWatch(StartWatch m) {
             return all.add(m.watched()) ? start(m.watched()) : this;
         }
 
@@ -154,7 +154,7 @@ public final class DeathWatch {
             return false;
         }
 
-        private Behavior<Object> onEnd(End m) {
+        private Behavior<Object> onStopWatch(StopWatch m) {
             forget(m.watched());
             return this;
         }
@@ -162,10 +162,11 @@ public final class DeathWatch {
         private Behavior<Object> onTerminated(Terminated m) {
             ActorRef<?> watched = m.getRef();
             Address address = watched.path().address();
-            if (address.hasLocalScope()) return ended(watched);
-            if (unanswered.contains(watched) && !isAtMember(address)) return ended(watched);
+            if (address.hasLocalScope()) return reportTerminated(watched);
+            if (suspected.contains(watched) && !isAtMember(address))
+                { return reportTerminated(watched); }
             unconfirmed.remove(watched);
-            unanswered.add(watched);
+            suspected.add(watched);
             poll(watched);
             return this;
         }
@@ -194,13 +195,13 @@ public final class DeathWatch {
         private Behavior<Object> onIdentity(ActorIdentity m) {
             ActorRef<?> watched = (ActorRef<?>) m.correlationId();
             if (m.getActorRef().isPresent()) {
-                unanswered.remove(watched);
+                suspected.remove(watched);
                 return this;
             }
-            return all.contains(watched) ? ended(watched) : this;
+            return all.contains(watched) ? reportTerminated(watched) : this;
         }
 
-        private Behavior<Object> ended(ActorRef<?> watched) {
+        private Behavior<Object> reportTerminated(ActorRef<?> watched) {
             forget(watched);
             listener.accept(watched);
             return this;
@@ -211,7 +212,7 @@ public final class DeathWatch {
             timers.cancel(watched);
             all.remove(watched);
             unconfirmed.remove(watched);
-            unanswered.remove(watched);
+            suspected.remove(watched);
         }
     }
 }

@@ -22,9 +22,9 @@ final class HostingNodes {
             Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
 
     /** The initial backoff before a node that did not respond is contacted again. */
-    private static final long PAUSE_MILLIS = 2_000;
+    private static final long BACKOFF_MILLIS = 2_000;
 
-    private static final long PAUSE_MAX_MILLIS = 64_000;
+    private static final long BACKOFF_MAX_MILLIS = 64_000;
 
     private final ActorSystem<?> system;
     private final ActorRefResolver resolver;
@@ -32,10 +32,10 @@ final class HostingNodes {
     private final String group;
 
     /** The addresses of the nodes that responded. */
-    private final Set<String> knownAt = new HashSet<>();
+    private final Set<String> connected = new HashSet<>();
 
     private Set<String> seen = Set.of();
-    private long pauseMillis = PAUSE_MILLIS;
+    private long backoffMillis = BACKOFF_MILLIS;
 
     HostingNodes(ActorSystem<?> system, String group) {
         this.system = system;
@@ -96,13 +96,13 @@ final class HostingNodes {
         return here || addresses().contains(addressOf(ref));
     }
 
-    void answered(ActorRef<ClientWire.ToNode> gateway) {
-        knownAt.add(addressOf(gateway));
+    void markConnected(ActorRef<ClientWire.ToNode> gateway) {
+        connected.add(addressOf(gateway));
     }
 
     /** Forgets the node, because another process may start at its address. */
-    void ended(String address) {
-        knownAt.remove(address);
+    void markDisconnected(String address) {
+        connected.remove(address);
     }
 
     /**
@@ -111,13 +111,13 @@ final class HostingNodes {
      *
      * @param sinceMillis the time since all nodes were last contacted
      */
-    boolean beginsToMeet(long sinceMillis) {
+    boolean isConnectDue(long sinceMillis) {
         Set<String> now = addresses();
-        knownAt.retainAll(now);
-        if (!now.equals(seen)) pauseMillis = PAUSE_MILLIS;
+        connected.retainAll(now);
+        if (!now.equals(seen)) backoffMillis = BACKOFF_MILLIS;
         seen = now;
-        if (knownAt.containsAll(now) || sinceMillis < pauseMillis) return false;
-        pauseMillis = Math.min(2 * pauseMillis, PAUSE_MAX_MILLIS);
+        if (connected.containsAll(now) || sinceMillis < backoffMillis) return false;
+        backoffMillis = Math.min(2 * backoffMillis, BACKOFF_MAX_MILLIS);
         return true;
     }
 }

@@ -18,7 +18,7 @@ final class OpenSessions {
     /** Only this many of the newest sessions are closed. It is a group's default session limit. */
     private static final int KNOWN_MAX = 1_000;
 
-    private static final Duration CLOSING = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final BiFunction<EntryId, Duration, CompletionStage<?>> closing;
     private final ActorSystem<?> system;
@@ -31,7 +31,7 @@ final class OpenSessions {
     }
 
     synchronized void add(EntryId session) {
-        if (!used) closeAtTheEnd();
+        if (!used) closeAtShutdown();
         used = true;
         open.add(session);
         if (open.size() > KNOWN_MAX) open.remove(open.iterator().next());
@@ -41,7 +41,7 @@ final class OpenSessions {
         open.remove(session);
     }
 
-    private void closeAtTheEnd() {
+    private void closeAtShutdown() {
         CoordinatedShutdown.get(system)
                 .addTask(
                         CoordinatedShutdown.PhaseServiceStop(),
@@ -56,7 +56,7 @@ final class OpenSessions {
         }
         CompletableFuture<?>[] closed =
                 left.stream()
-                        .map(session -> closing.apply(session, CLOSING).toCompletableFuture())
+                        .map(session -> closing.apply(session, CLOSE_TIMEOUT).toCompletableFuture())
                         .toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(closed).thenApply(all -> Done.getInstance());
     }

@@ -29,19 +29,19 @@ public final class PendingRequests<T> {
     private static final long RESEND_MILLIS = 2_000;
 
     /** The base of the backoff before a resend, after a response that was not final. */
-    private static final long PAUSE_MILLIS = 50;
+    private static final long BACKOFF_MILLIS = 50;
 
     private static final int DOUBLINGS_MAX = 5;
 
     /** How long the messages of a terminated receiver may still be in flight. */
-    public static final Duration LAST_WORDS = Duration.ofSeconds(2);
+    public static final Duration LATE_MESSAGE_WINDOW = Duration.ofSeconds(2);
 
     /**
      * @param at the current receiver; empty while the request waits
      * @param reason why the request waits
      * @param due when the request is resent
      * @param sent how often the request was sent
-     * @param doubtful whether the request may have been applied already
+     * @param maybeApplied whether the request may have been applied already
      */
     public record PendingRequest<T>(
             long id,
@@ -51,7 +51,7 @@ public final class PendingRequests<T> {
             String reason,
             long due,
             int sent,
-            boolean doubtful) {
+            boolean maybeApplied) {
         private PendingRequest<T> at(T target, long nowMillis) {
             long again = nowMillis + (RESEND_MILLIS << Math.min(sent, DOUBLINGS_MAX));
             return new PendingRequest<>(
@@ -62,16 +62,16 @@ public final class PendingRequests<T> {
                     reason,
                     again,
                     sent + 1,
-                    doubtful);
+                    maybeApplied);
         }
 
-        private PendingRequest<T> back(String why) {
+        private PendingRequest<T> requeued(String why) {
             return new PendingRequest<>(
-                    id, request, deadlineMillis, Optional.empty(), why, due, sent, doubtful);
+                    id, request, deadlineMillis, Optional.empty(), why, due, sent, maybeApplied);
         }
 
         /** The previous receiver may still act on the request. */
-        private PendingRequest<T> backInDoubt(String why, long due) {
+        private PendingRequest<T> requeuedInDoubt(String why, long due) {
             return new PendingRequest<>(
                     id,
                     request,
@@ -80,7 +80,7 @@ public final class PendingRequests<T> {
                     why,
                     due,
                     sent,
-                    request.changes());
+                    request.isWrite());
         }
     }
 
@@ -88,7 +88,7 @@ public final class PendingRequests<T> {
     private List<PendingRequest<T>> fresh = new ArrayList<>();
 
     private final TreeMap<Long, PendingRequest<T>> waiting = new TreeMap<>();
-    private final Map<Long, PendingRequest<T>> handed = new LinkedHashMap<>();
+    private final Map<Long, PendingRequest<T>> inFlight = new LinkedHashMap<>();
 
     /** Requests in backoff. They move to {@link #waiting} when they are due. */
     private final TreeMap<Long, PendingRequest<T>> paused = new TreeMap<>();
@@ -96,21 +96,21 @@ public final class PendingRequests<T> {
     /** Receivers that terminated recently. */
     private final Set<Object> ended = new HashSet<>();
 
-    private final String idle;
+    private final String unsentReason;
     private long last;
     private long nowMillis;
 
     /**
      * @param first a random number, so that late responses to an earlier instance match no request
-     * @param idle the reason given for a request that was never sent
+     * @param unsentReason the reason given for a request that was never sent
      */
-    public PendingRequests(long first, String idle) {
+    public PendingRequests(long first, String unsentReason) {
         this.last = first >>> 2;
-        this.idle = idle;
+        this.unsentReason = unsentReason;
     }
 
     public int size() {
-        return fresh.size() + waiting.size() + handed.size() + paused.size();
+        return fresh.size() + waiting.size() + inFlight.size() + paused.size();
     }
 
     public void add(ClientRequest request, long nowMillis) {
@@ -119,32 +119,39 @@ public final class PendingRequests<T> {
         long deadline = nowMillis + request.within().toMillis();
         fresh.add(
                 new PendingRequest<>(
-                        id, request, deadline, Optional.empty(), idle, nowMillis, 0, false));
+                        id,
+                        request,
+                        deadline,
+                        Optional.empty(),
+                        unsentReason,
+                        nowMillis,
+                        0,
+                        false));
     }
 
     /**
      * Assigns all waiting requests to the receiver, and returns them in arrival order. Returns none
      * if the receiver has terminated.
      */
-    public List<PendingRequest<T>> handAllTo(T target) {
+    public List<PendingRequest<T>> assignAllTo(T target) {
         if (hasEnded(target) || (fresh.isEmpty() && waiting.isEmpty())) return List.of();
         List<PendingRequest<T>> all = fresh;
         fresh = new ArrayList<>();
         all.addAll(0, waiting.values());
         waiting.clear();
         for (PendingRequest<T> pending : all) {
-            handed.put(pending.id(), pending.at(target, nowMillis));
+            inFlight.put(pending.id(), pending.at(target, nowMillis));
         }
         return all;
     }
 
     /** Handles a response. A request that was rejected for lack of a leader waits for the next. */
     public void settle(long id, Outcome<Payload> outcome) {
-        PendingRequest<T> pending = handed.remove(id);
+        PendingRequest<T> pending = inFlight.remove(id);
         if (pending == null) settleLate(id, outcome);
-        else if (isNotServing(outcome)) waiting.put(id, pending.back(reasonOf(outcome)));
-        else if (goesOn(pending, outcome)) pause(pending, reasonOf(outcome));
-        else end(pending, outcome);
+        else if (isNotServing(outcome)) waiting.put(id, pending.requeued(reasonOf(outcome)));
+        else if (needsResend(pending, outcome)) pause(pending, reasonOf(outcome));
+        else complete(pending, outcome);
     }
 
     /** After a request was taken back, only {@code Done} for a session command completes it. */
@@ -154,23 +161,23 @@ public final class PendingRequests<T> {
         if (pending == null || !(outcome instanceof Outcome.Done<Payload>)) return;
         if (pending.request().session().isEmpty()) return;
         where.remove(id);
-        end(pending, outcome);
+        complete(pending, outcome);
     }
 
     /** Whether a repeatable write has to be resent after this outcome. */
-    private static boolean goesOn(PendingRequest<?> pending, Outcome<Payload> outcome) {
+    private static boolean needsResend(PendingRequest<?> pending, Outcome<Payload> outcome) {
         if (!pending.request().repeatableWrite()) return false;
         if (outcome instanceof Outcome.Unknown<Payload>) return true;
         boolean full =
                 outcome instanceof Outcome.Rejected<Payload> o
                         && (o.rejection() instanceof Rejection.Overloaded
                                 || o.rejection() instanceof Rejection.SessionsFull);
-        return full && pending.doubtful();
+        return full && pending.maybeApplied();
     }
 
     private void pause(PendingRequest<T> pending, String reason) {
-        long due = nowMillis + (PAUSE_MILLIS << Math.min(pending.sent(), DOUBLINGS_MAX));
-        paused.put(pending.id(), pending.backInDoubt(reason, due));
+        long due = nowMillis + (BACKOFF_MILLIS << Math.min(pending.sent(), DOUBLINGS_MAX));
+        paused.put(pending.id(), pending.requeuedInDoubt(reason, due));
     }
 
     static boolean isNotServing(Outcome<Payload> outcome) {
@@ -191,7 +198,10 @@ public final class PendingRequests<T> {
         ended.add(target);
     }
 
-    /** Call {@link #LAST_WORDS} after {@link #ended}. A receiver that still sends then is alive. */
+    /**
+     * Call {@link #LATE_MESSAGE_WINDOW} after {@link #ended}. A receiver that still sends then is
+     * alive.
+     */
     public void forget(Object target) {
         ended.remove(target);
     }
@@ -203,71 +213,71 @@ public final class PendingRequests<T> {
 
     /** The receiver will never respond. Its requests are retried if repeatable, else unknown. */
     public void gone(Object target, String reason) {
-        for (PendingRequest<T> pending : handedTo(target)) {
-            handed.remove(pending.id());
-            if (pending.request().repeatable()) waitAgain(pending, reason);
-            else end(pending, new Outcome.Unknown<>(reason));
+        for (PendingRequest<T> pending : inFlightTo(target)) {
+            inFlight.remove(pending.id());
+            if (pending.request().repeatable()) requeue(pending, reason);
+            else complete(pending, new Outcome.Unknown<>(reason));
         }
     }
 
-    private void waitAgain(PendingRequest<T> pending, String reason) {
-        waiting.put(pending.id(), pending.backInDoubt(reason, nowMillis));
+    private void requeue(PendingRequest<T> pending, String reason) {
+        waiting.put(pending.id(), pending.requeuedInDoubt(reason, nowMillis));
     }
 
-    public Optional<T> holderOf(long id) {
-        return Optional.ofNullable(handed.get(id)).flatMap(PendingRequest::at);
+    public Optional<T> receiverOf(long id) {
+        return Optional.ofNullable(inFlight.get(id)).flatMap(PendingRequest::at);
     }
 
     /** The receivers with requests in flight. */
-    public Set<T> holders() {
-        Set<T> holders = new LinkedHashSet<>();
-        for (PendingRequest<T> pending : handed.values()) holders.add(pending.at().get());
-        return holders;
+    public Set<T> receivers() {
+        Set<T> receivers = new LinkedHashSet<>();
+        for (PendingRequest<T> pending : inFlight.values()) receivers.add(pending.at().get());
+        return receivers;
     }
 
-    private List<PendingRequest<T>> handedTo(Object target) {
-        return handed.values().stream().filter(e -> e.at().get().equals(target)).toList();
+    private List<PendingRequest<T>> inFlightTo(Object target) {
+        return inFlight.values().stream().filter(e -> e.at().get().equals(target)).toList();
     }
 
     /** Takes back all repeatable requests in flight, so that they can go to another receiver. */
     public void takeBack(String reason) {
-        takeBack(List.copyOf(handed.values()), reason);
+        takeBack(List.copyOf(inFlight.values()), reason);
     }
 
     /** Takes back the repeatable requests of one receiver. */
     public void takeBackFrom(Object target, String reason) {
-        takeBack(handedTo(target), reason);
+        takeBack(inFlightTo(target), reason);
     }
 
     private void takeBack(List<PendingRequest<T>> all, String reason) {
         for (PendingRequest<T> pending : all) {
             if (!pending.request().repeatable()) continue;
-            handed.remove(pending.id());
-            waitAgain(pending, reason);
+            inFlight.remove(pending.id());
+            requeue(pending, reason);
         }
     }
 
     public void expire(long nowMillis) {
         this.nowMillis = nowMillis;
-        waitWithFresh();
+        moveFreshToWaiting();
         for (PendingRequest<T> late : overdue()) {
             long id = late.id();
             PendingRequest<T> unsent = waiting.remove(id);
             if (unsent == null) unsent = paused.remove(id);
-            if (unsent != null) end(unsent, giveUp(unsent, unsent.reason()));
-            else expireHanded(handed.remove(id));
+            if (unsent != null) complete(unsent, giveUp(unsent, unsent.reason()));
+            else expireInFlight(inFlight.remove(id));
         }
         resend();
     }
 
-    private void waitWithFresh() {
+    private void moveFreshToWaiting() {
         for (PendingRequest<T> pending : fresh) waiting.put(pending.id(), pending);
         fresh.clear();
     }
 
     /** Scanning at each tick costs less than keeping all requests sorted by deadline. */
     private List<PendingRequest<T>> overdue() {
-        return Stream.of(waiting, paused, handed)
+        return Stream.of(waiting, paused, inFlight)
                 .flatMap(some -> some.values().stream())
                 .filter(pending -> pending.deadlineMillis() <= nowMillis)
                 .sorted(
@@ -276,14 +286,14 @@ public final class PendingRequests<T> {
                 .toList();
     }
 
-    private void expireHanded(PendingRequest<T> pending) {
+    private void expireInFlight(PendingRequest<T> pending) {
         String reason = "no answer within " + pending.request().within().toMillis() + " ms";
-        end(pending, withoutResponse(pending, reason));
+        complete(pending, withoutResponse(pending, reason));
     }
 
     /** The outcome of a request in flight that gets no response. */
     private static Outcome<Payload> withoutResponse(PendingRequest<?> pending, String reason) {
-        return pending.request().changes() ? new Outcome.Unknown<>(reason) : notServing(reason);
+        return pending.request().isWrite() ? new Outcome.Unknown<>(reason) : notServing(reason);
     }
 
     /** Requeues the requests whose backoff is over, and repeatable writes that got no response. */
@@ -293,42 +303,42 @@ public final class PendingRequests<T> {
             paused.remove(pending.id());
             waiting.put(pending.id(), pending);
         }
-        List<PendingRequest<T>> silent =
-                handed.values().stream()
+        List<PendingRequest<T>> timedOut =
+                inFlight.values().stream()
                         .filter(e -> e.due() <= nowMillis && e.request().repeatableWrite())
                         .toList();
-        for (PendingRequest<T> pending : silent) {
-            handed.remove(pending.id());
-            waitAgain(pending, "no answer");
+        for (PendingRequest<T> pending : timedOut) {
+            inFlight.remove(pending.id());
+            requeue(pending, "no answer");
         }
     }
 
     /** The outcome of a request that is not in flight. */
     private static Outcome<Payload> giveUp(PendingRequest<?> pending, String reason) {
-        return pending.doubtful() ? new Outcome.Unknown<>(reason) : notServing(reason);
+        return pending.maybeApplied() ? new Outcome.Unknown<>(reason) : notServing(reason);
     }
 
     /** Completes all requests, at shutdown. */
     public void giveUp(String reason) {
-        waitWithFresh();
+        moveFreshToWaiting();
         for (TreeMap<Long, PendingRequest<T>> unsent : List.of(waiting, paused)) {
             for (PendingRequest<T> pending : List.copyOf(unsent.values())) {
-                end(pending, giveUp(pending, reason));
+                complete(pending, giveUp(pending, reason));
             }
             unsent.clear();
         }
-        for (PendingRequest<T> pending : List.copyOf(handed.values())) {
-            end(pending, withoutResponse(pending, reason));
+        for (PendingRequest<T> pending : List.copyOf(inFlight.values())) {
+            complete(pending, withoutResponse(pending, reason));
         }
-        handed.clear();
+        inFlight.clear();
     }
 
     private static Outcome<Payload> notServing(String reason) {
         return new Outcome.Rejected<>(new Rejection.NotServing(reason));
     }
 
-    private void end(PendingRequest<T> pending, Outcome<Payload> outcome) {
-        pending.request().outcome().accept(certain(pending, outcome));
+    private void complete(PendingRequest<T> pending, Outcome<Payload> outcome) {
+        pending.request().outcome().accept(finalOutcome(pending, outcome));
     }
 
     /**
@@ -336,8 +346,9 @@ public final class PendingRequests<T> {
      * final: the session remembers it, and gives it to every copy. Any other rejection concerns the
      * last copy alone.
      */
-    private static Outcome<Payload> certain(PendingRequest<?> pending, Outcome<Payload> outcome) {
-        if (!pending.doubtful()
+    private static Outcome<Payload> finalOutcome(
+            PendingRequest<?> pending, Outcome<Payload> outcome) {
+        if (!pending.maybeApplied()
                 || !(outcome instanceof Outcome.Rejected<Payload> rejected)
                 || rejected.rejection() instanceof Rejection.Failed) {
             return outcome;

@@ -32,18 +32,18 @@ public final class RequestBatches {
     /**
      * Splits the requests into batches, in order. An oversized request gets its own batch.
      *
-     * @param taken whether the receiver supports batches. Older versions do not
+     * @param acceptsBatches whether the receiver supports batches. Older versions do not
      */
     public static <T> List<List<PendingRequest<T>>> of(
-            List<PendingRequest<T>> waiting, boolean taken) {
-        return taken
+            List<PendingRequest<T>> waiting, boolean acceptsBatches) {
+        return acceptsBatches
                 ? split(waiting, pending -> size(pending.request()))
                 : waiting.stream().map(List::of).toList();
     }
 
     /** A membership request goes alone, because older versions would drop its whole batch. */
     private static int size(ClientRequest request) {
-        return request.isOfMembers() ? BYTES_MAX + 1 : request.payload().size();
+        return request.isMembershipRequest() ? BYTES_MAX + 1 : request.payload().size();
     }
 
     /** Splits the items, in order, into parts that each fit one message. Sizes are in bytes. */
@@ -72,12 +72,14 @@ public final class RequestBatches {
     }
 
     /**
-     * @param takesAnswers whether the sender accepts several responses in one message
+     * @param acceptsResponseBatch whether the sender accepts several responses in one message
      */
     public static byte[] encode(
-            List<?> requests, boolean takesAnswers, SerializerWithStringManifest serializer) {
+            List<?> requests,
+            boolean acceptsResponseBatch,
+            SerializerWithStringManifest serializer) {
         ClientProto.Bundle.Builder bundle = ClientProto.Bundle.newBuilder();
-        bundle.setTakesAnswers(takesAnswers);
+        bundle.setTakesAnswers(acceptsResponseBatch);
         for (Object request : requests) {
             bundle.addRequestsBuilder()
                     .setManifest(serializer.manifest(request))
@@ -87,15 +89,15 @@ public final class RequestBatches {
     }
 
     /**
-     * @param making creates the batch from the requests and from whether the sender accepts several
-     *     responses in one message
+     * @param factory creates the batch from the requests and from whether the sender accepts
+     *     several responses in one message
      * @throws IllegalArgumentException if a request is malformed
      */
     public static <T, B> B decode(
             byte[] bytes,
             SerializerWithStringManifest serializer,
             Class<T> kind,
-            BiFunction<List<T>, Boolean, B> making)
+            BiFunction<List<T>, Boolean, B> factory)
             throws InvalidProtocolBufferException {
         ClientProto.Bundle bundle = ClientProto.Bundle.parseFrom(bytes);
         List<T> requests = new ArrayList<>(bundle.getRequestsCount());
@@ -107,7 +109,7 @@ public final class RequestBatches {
             requests.add(kind.cast(read(serializer, one)));
         }
         if (requests.isEmpty()) throw new IllegalArgumentException("an empty bundle");
-        return making.apply(requests, bundle.getTakesAnswers());
+        return factory.apply(requests, bundle.getTakesAnswers());
     }
 
     private static Object read(

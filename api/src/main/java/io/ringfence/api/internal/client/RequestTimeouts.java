@@ -17,9 +17,9 @@ final class RequestTimeouts {
 
     private static final int PURGED_FROM = 64;
 
-    private record Timed<T>(CompletableFuture<T> stage, T late, long endNanos) {
+    private record Timed<T>(CompletableFuture<T> stage, T timeoutValue, long endNanos) {
         void expire() {
-            stage.complete(late);
+            stage.complete(timeoutValue);
         }
     }
 
@@ -36,8 +36,8 @@ final class RequestTimeouts {
         this.callbacks = callbacks;
     }
 
-    <T> void add(CompletableFuture<T> stage, T late, long withinNanos) {
-        Timed<T> timed = new Timed<>(stage, late, nanos.getAsLong() + withinNanos);
+    <T> void add(CompletableFuture<T> stage, T timeoutValue, long withinNanos) {
+        Timed<T> timed = new Timed<>(stage, timeoutValue, nanos.getAsLong() + withinNanos);
         synchronized (this) {
             if (open.size() >= purgeAt) purge();
             open.add(timed);

@@ -35,26 +35,26 @@ public final class Requester<C, R> {
 
     private final Codec<C, R> codec;
     private final int commandBytesMax;
-    private final Consumer<ClientRequest> taker;
-    private final CompletableFuture<?> end;
+    private final Consumer<ClientRequest> receiver;
+    private final CompletableFuture<?> terminated;
     private final OpenSessions sessions;
     private final Callbacks callbacks;
 
     /**
      * @param commandBytesMax the limit for an encoded command or query
      * @param system the system of the actor that receives the requests
-     * @param taker gives each request one outcome, unless its actor system terminates
+     * @param receiver gives each request one outcome, unless its actor system terminates
      */
     public Requester(
             Callbacks callbacks,
             Codec<C, R> codec,
             int commandBytesMax,
             ActorSystem<?> system,
-            Consumer<ClientRequest> taker) {
+            Consumer<ClientRequest> receiver) {
         this.codec = codec;
         this.commandBytesMax = commandBytesMax;
-        this.end = system.getWhenTerminated().toCompletableFuture();
-        this.taker = taker;
+        this.terminated = system.getWhenTerminated().toCompletableFuture();
+        this.receiver = receiver;
         this.callbacks = callbacks;
         this.sessions = new OpenSessions(system, this::closeSession);
     }
@@ -86,7 +86,7 @@ public final class Requester<C, R> {
     }
 
     private CompletionStage<Outcome<R>> request(
-            C request, Function<Payload, ClientRequest> asking) {
+            C request, Function<Payload, ClientRequest> toRequest) {
         Payload payload;
         try {
             payload = Payload.wrap(codec.encodeCommand(request));
@@ -96,16 +96,16 @@ public final class Requester<C, R> {
         if (payload.size() > commandBytesMax) {
             return rejected(new Rejection.TooLarge(payload.size(), commandBytesMax));
         }
-        return ask(asking.apply(payload)).thenApply(this::decoded);
+        return send(toRequest.apply(payload)).thenApply(this::decoded);
     }
 
     public CompletionStage<Outcome<OpenedSession>> openSession(Duration within) {
-        return order(ClientRequest.Kind.OPEN_SESSION, Payload.EMPTY, within)
+        return requestRaw(ClientRequest.Kind.OPEN_SESSION, Payload.EMPTY, within)
                 .thenApply(o -> mapped(o, Requester::opened));
     }
 
     public CompletionStage<Outcome<EntryId>> closeSession(EntryId session, Duration within) {
-        return order(ClientRequest.Kind.CLOSE_SESSION, SessionFormat.encode(session), within)
+        return requestRaw(ClientRequest.Kind.CLOSE_SESSION, SessionFormat.encode(session), within)
                 .thenApply(Requester::entry);
     }
 
@@ -114,24 +114,24 @@ public final class Requester<C, R> {
     }
 
     /** Sends an administrative request whose result is an entry id. */
-    public CompletionStage<Outcome<EntryId>> order(ClientRequest.Kind kind, Duration within) {
-        return order(kind, Payload.EMPTY, within).thenApply(Requester::entry);
+    public CompletionStage<Outcome<EntryId>> requestRaw(ClientRequest.Kind kind, Duration within) {
+        return requestRaw(kind, Payload.EMPTY, within).thenApply(Requester::entry);
     }
 
     /** Sends a request whose payload and result do not pass through the codec. */
-    public CompletionStage<Outcome<Payload>> order(
+    public CompletionStage<Outcome<Payload>> requestRaw(
             ClientRequest.Kind kind, Payload payload, Duration within) {
-        return ask(new ClientRequest(kind, payload, bounded(within), outcome -> {}));
+        return send(new ClientRequest(kind, payload, bounded(within), outcome -> {}));
     }
 
     /** Long-polls a node. {@link WatchFormat} encodes the payload. */
     CompletionStage<Outcome<Payload>> watch(Payload watch, Duration within) {
-        return order(ClientRequest.Kind.WATCH, watch, within);
+        return requestRaw(ClientRequest.Kind.WATCH, watch, within);
     }
 
     /** Whether the actor system has terminated. */
-    boolean hasEnded() {
-        return end.isDone();
+    boolean isTerminated() {
+        return terminated.isDone();
     }
 
     Codec<C, R> codec() {
@@ -139,14 +139,15 @@ public final class Requester<C, R> {
     }
 
     /**
-     * @param wanted has a {@link #bounded} timeout. Its outcome consumer is replaced
+     * @param request has a {@link #bounded} timeout. Its outcome consumer is replaced
      */
-    private CompletableFuture<Outcome<Payload>> ask(ClientRequest wanted) {
-        if (end.isDone()) return CompletableFuture.completedFuture(notTaken());
+    private CompletableFuture<Outcome<Payload>> send(ClientRequest request) {
+        if (terminated.isDone()) return CompletableFuture.completedFuture(rejectedAtShutdown());
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
-        taker.accept(wanted.to(told -> callbacks.complete(outcome, told)));
-        long limit = wanted.within().toNanos() + GRACE.toNanos();
-        callbacks.completeAfter(outcome, wanted.changes() ? LATE_WRITE : LATE_READ, limit);
+        receiver.accept(
+                request.withOutcomeConsumer(response -> callbacks.complete(outcome, response)));
+        long limit = request.within().toNanos() + GRACE.toNanos();
+        callbacks.completeAfter(outcome, request.isWrite() ? LATE_WRITE : LATE_READ, limit);
         return outcome;
     }
 
@@ -186,7 +187,7 @@ public final class Requester<C, R> {
         return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
     }
 
-    private static <R> Outcome<R> notTaken() {
+    private static <R> Outcome<R> rejectedAtShutdown() {
         return new Outcome.Rejected<>(new Rejection.NotServing(ENDED));
     }
 

@@ -10,7 +10,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.WatchFormat;
-import io.ringfence.api.internal.wire.WatchFormat.OfServing;
+import io.ringfence.api.internal.wire.WatchFormat.ServingWatch;
 import io.ringfence.api.internal.wire.WatchFormat.ServingStates;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
@@ -26,9 +26,9 @@ import java.time.Duration;
 public final class ServingWatcher extends AbstractBehavior<ServingWatcher.Command> {
     public sealed interface Command {}
 
-    private record Heard(Outcome<Payload> outcome) implements Command {}
+    private record PollResult(Outcome<Payload> outcome) implements Command {}
 
-    private record AskAgain() implements Command {}
+    private record PollAgain() implements Command {}
 
     /** How long a node waits for a change. The first state comes at once. */
     private static final Duration WAIT = Duration.ofSeconds(2);
@@ -38,8 +38,8 @@ public final class ServingWatcher extends AbstractBehavior<ServingWatcher.Comman
     private final TimerScheduler<Command> timers;
     private final Requester<?, ?> requester;
     private final ActorRef<ServingState> subscriber;
-    private OfServing asked = new OfServing(0, 0);
-    private ServingState told;
+    private ServingWatch cursor = new ServingWatch(0, 0);
+    private ServingState lastPublished;
     private Term epoch = Term.ZERO;
 
     public static Behavior<Command> create(
@@ -62,50 +62,50 @@ public final class ServingWatcher extends AbstractBehavior<ServingWatcher.Comman
         this.requester = requester;
         this.subscriber = subscriber;
         context.watch(subscriber);
-        ask();
+        poll();
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Heard.class, this::onHeard)
-                .onMessage(AskAgain.class, m -> ask())
+                .onMessage(PollResult.class, this::onPollResult)
+                .onMessage(PollAgain.class, m -> poll())
                 .onSignal(Terminated.class, m -> Behaviors.stopped())
                 .build();
     }
 
-    private Behavior<Command> ask() {
+    private Behavior<Command> poll() {
         ActorRef<Command> self = getContext().getSelf();
-        Duration within = told == null ? Watches.GRACE : WAIT.plus(Watches.GRACE);
+        Duration within = lastPublished == null ? Watches.GRACE : WAIT.plus(Watches.GRACE);
         requester
-                .watch(WatchFormat.encode(asked), within)
-                .thenAccept(outcome -> self.tell(new Heard(outcome)));
+                .watch(WatchFormat.encode(cursor), within)
+                .thenAccept(outcome -> self.tell(new PollResult(outcome)));
         return this;
     }
 
-    private Behavior<Command> onHeard(Heard m) {
+    private Behavior<Command> onPollResult(PollResult m) {
         Outcome<ServingStates> outcome =
                 Requester.mapped(m.outcome(), done -> WatchFormat.servingStates(done.result()));
         if (outcome instanceof Outcome.Done<ServingStates> done) {
-            asked = new OfServing(done.result().teller(), done.result().last());
-            done.result().states().forEach(this::tell);
-            return ask();
+            cursor = new ServingWatch(done.result().sourceId(), done.result().last());
+            done.result().states().forEach(this::publish);
+            return poll();
         }
         if (outcome instanceof Outcome.Rejected<ServingStates> o
                 && o.rejection() instanceof Rejection.NotServing r) {
-            tell(new ServingState.NotServing(r.reason()));
+            publish(new ServingState.NotServing(r.reason()));
         }
-        timers.startSingleTimer(new AskAgain(), PAUSE);
+        timers.startSingleTimer(new PollAgain(), PAUSE);
         return this;
     }
 
-    private void tell(ServingState state) {
-        if (state.equals(told)) return;
+    private void publish(ServingState state) {
+        if (state.equals(lastPublished)) return;
         if (state instanceof ServingState.Serving serving) {
             if (serving.epoch().isBefore(epoch)) return;
             epoch = serving.epoch();
         }
-        told = state;
+        lastPublished = state;
         subscriber.tell(state);
     }
 }

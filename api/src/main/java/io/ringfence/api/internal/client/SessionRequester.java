@@ -15,14 +15,14 @@ import java.util.concurrent.CompletionStage;
 /** Numbers the commands of one session, and acknowledges those that have an outcome. */
 public final class SessionRequester<C, R> implements GroupSession<C, R> {
     /** Opening continues when its first caller has given up, and the next one uses the session. */
-    private static final Duration OPENING = Duration.ofDays(1);
+    private static final Duration OPEN_TIMEOUT = Duration.ofDays(1);
 
     private static final long RETRY_MILLIS = 50;
 
     private final Requester<C, R> requester;
     private final TreeSet<Long> outstanding = new TreeSet<>();
     private CompletableFuture<Outcome<OpenedSession>> opening;
-    private Optional<Rejection> over = Optional.empty();
+    private Optional<Rejection> closedWith = Optional.empty();
     private long last;
 
     public SessionRequester(Requester<C, R> requester) {
@@ -51,15 +51,15 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
     public CompletionStage<Outcome<EntryId>> close(Duration within) {
         Duration limit = Requester.bounded(within);
         long startedNanos = System.nanoTime();
-        CompletableFuture<Outcome<OpenedSession>> begun;
+        CompletableFuture<Outcome<OpenedSession>> started;
         synchronized (this) {
-            over = Optional.of(new Rejection.BadRequest("the session was closed"));
-            begun = opening;
+            closedWith = Optional.of(new Rejection.BadRequest("the session was closed"));
+            started = opening;
         }
-        if (begun == null) return nothingToClose();
+        if (started == null) return nothingToClose();
         return requester
                 .callbacks()
-                .completeOnTimeout(begun.copy(), null, limit.toNanos())
+                .completeOnTimeout(started.copy(), null, limit.toNanos())
                 .thenCompose(
                         open ->
                                 open instanceof Outcome.Done<OpenedSession> o
@@ -87,7 +87,7 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
                         && opening.isDone()
                         && !(opening.join() instanceof Outcome.Done<OpenedSession>);
         if (opening == null || failed) {
-            opening = requester.openSession(OPENING).toCompletableFuture();
+            opening = requester.openSession(OPEN_TIMEOUT).toCompletableFuture();
             opening.thenAccept(this::opened);
         }
         return opening;
@@ -111,14 +111,14 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
     private CompletionStage<Outcome<R>> send(OpenedSession open, C command, Duration within) {
         Optional<InSession> numbered;
         synchronized (this) {
-            if (over.isPresent()) return rejected(over.get());
+            if (closedWith.isPresent()) return rejected(closedWith.get());
             numbered = number(open);
         }
         if (numbered.isEmpty()) return rejected(new Rejection.Overloaded(RETRY_MILLIS));
         InSession session = numbered.get();
         return requester
                 .request(session, command, within)
-                .thenApply(outcome -> told(session, outcome));
+                .thenApply(outcome -> onOutcome(session, outcome));
     }
 
     /** Empty when as many are outstanding as the replicas remember. */
@@ -129,11 +129,11 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
         return Optional.of(new InSession(open.id(), last, lowest));
     }
 
-    private synchronized Outcome<R> told(InSession session, Outcome<R> outcome) {
+    private synchronized Outcome<R> onOutcome(InSession session, Outcome<R> outcome) {
         outstanding.remove(session.sequence());
         if (outcome instanceof Outcome.Rejected<R> rejected
                 && rejected.rejection() instanceof Rejection.SessionExpired) {
-            over = Optional.of(rejected.rejection());
+            closedWith = Optional.of(rejected.rejection());
             requester.sessions().remove(session.session());
         }
         return outcome;

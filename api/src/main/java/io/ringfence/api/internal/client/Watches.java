@@ -36,7 +36,7 @@ public final class Watches<C, R> {
 
     private static final Duration WAIT = Duration.ofSeconds(5);
     private static final long PAUSE_MILLIS = 100;
-    private static final Executor HERE = Runnable::run;
+    private static final Executor DIRECT = Runnable::run;
 
     private final Requester<C, R> requester;
     private final BooleanSupplier stopped;
@@ -66,7 +66,7 @@ public final class Watches<C, R> {
             return CompletableFuture.completedFuture(new Outcome.Rejected<>(bad));
         }
         Duration wait = within.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : Requester.bounded(within);
-        Payload watch = WatchFormat.encode(new WatchFormat.OfChanges(encoded, from));
+        Payload watch = WatchFormat.encode(new WatchFormat.ChangesWatch(encoded, from));
         return requester.watch(watch, wait.plus(GRACE)).thenApply(this::decoded);
     }
 
@@ -74,41 +74,42 @@ public final class Watches<C, R> {
         return Requester.mapped(outcome, done -> decoded(WatchFormat.changes(done.result())));
     }
 
-    private Changes<R> decoded(Changes<Payload> told) {
+    private Changes<R> decoded(Changes<Payload> received) {
         Codec<C, R> codec = requester.codec();
         List<Change<R>> changes =
-                told.changes().stream()
+                received.changes().stream()
                         .map(c -> new Change<>(c.at(), codec.decodeReply(c.what().toByteArray())))
                         .toList();
-        return new Changes<>(changes, told.next());
+        return new Changes<>(changes, received.next());
     }
 
     /** See {@link io.ringfence.api.GroupClient#watch}. */
     public Source<Change<R>, NotUsed> watch(C query, Index from) {
-        return Source.unfoldAsync(from, next -> goOn(query, next)).mapConcat(changes -> changes);
+        return Source.unfoldAsync(from, next -> poll(query, next)).mapConcat(changes -> changes);
     }
 
     /** Empty once the actor system has terminated. */
-    private CompletionStage<Optional<Pair<Index, List<Change<R>>>>> goOn(C query, Index from) {
+    private CompletionStage<Optional<Pair<Index, List<Change<R>>>>> poll(C query, Index from) {
         return changes(query, from, WAIT)
                 .thenCompose(
                         outcome -> {
                             if (outcome instanceof Outcome.Done<Changes<R>> done) {
-                                Changes<R> told = done.result();
+                                Changes<R> received = done.result();
                                 return CompletableFuture.completedFuture(
-                                        Optional.of(Pair.create(told.next(), told.changes())));
+                                        Optional.of(
+                                                Pair.create(received.next(), received.changes())));
                             }
-                            if (requester.hasEnded()) {
+                            if (requester.isTerminated()) {
                                 return CompletableFuture.completedFuture(Optional.empty());
                             }
-                            return isOver(outcome)
+                            return isPermanent(outcome)
                                     ? CompletableFuture.failedFuture(ended(outcome))
                                     : later(Optional.of(Pair.create(from, List.of())));
                         });
     }
 
     /** Whether the failure is permanent at every node that this client can use. */
-    private boolean isOver(Outcome<?> outcome) {
+    private boolean isPermanent(Outcome<?> outcome) {
         if (!(outcome instanceof Outcome.Rejected<?> o)) return false;
         if (o.rejection() instanceof Rejection.NotServing) return stopped.getAsBoolean();
         return !(o.rejection() instanceof Rejection.Overloaded);
@@ -121,6 +122,6 @@ public final class Watches<C, R> {
     private static <T> CompletionStage<T> later(T value) {
         return CompletableFuture.supplyAsync(
                 () -> value,
-                CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, HERE));
+                CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, DIRECT));
     }
 }

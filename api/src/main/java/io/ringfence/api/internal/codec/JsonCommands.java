@@ -46,7 +46,7 @@ public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply) impleme
 
     @Override
     public byte[] encodeReply(R value, int version) {
-        return written(reply.by(version), value);
+        return written(reply.forVersion(version), value);
     }
 
     @Override

@@ -46,13 +46,13 @@ final class JsonShape {
                     add(config.constructType(each));
                 }
             } else {
-                addComponents(type);
+                addFields(type);
             }
             text.append('}');
         }
     }
 
-    private void addComponents(JavaType type) {
+    private void addFields(JavaType type) {
         for (BeanPropertyDefinition each : config.introspect(type).findProperties()) {
             text.append(each.getName()).append(':');
             add(each.getPrimaryType());

@@ -53,7 +53,7 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
 
     @Override
     public Iterator<byte[]> encode(S value, int version) {
-        JsonType<S> type = state.by(version);
+        JsonType<S> type = state.forVersion(version);
         if (type.isFirstFormat()) return List.of(type.write(value)).iterator();
         return new RecordPipe(
                 out -> {
@@ -68,7 +68,7 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
      * the testkit, which encodes small states many thousand times.
      */
     public Iterator<byte[]> encodeSmall(S value, int version) {
-        JsonType<S> type = state.by(version);
+        JsonType<S> type = state.forVersion(version);
         if (type.isFirstFormat()) return encode(value, version);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         type.write(value, out, null);
@@ -95,7 +95,7 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
     public void verify(S value, Iterator<byte[]> records) {
         Reference<LargeContainers> last = encoded.getAndSet(null);
         LargeContainers large = last == null ? null : last.get();
-        if (large == null || !large.areOf(value)) {
+        if (large == null || !large.belongTo(value)) {
             boolean keepsOrder = !state.isFirstFormat();
             large = new LargeContainers(value, keepsOrder, OutputStream.nullOutputStream());
             state.in(DataFormat.CURRENT).write(value, large, large);

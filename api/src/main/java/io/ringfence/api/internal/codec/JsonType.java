@@ -61,7 +61,7 @@ public final class JsonType<T> {
     }
 
     /** This type for a state machine version. Version 0 implies the first data format. */
-    JsonType<T> by(int version) {
+    JsonType<T> forVersion(int version) {
         return version == 0 ? new JsonType<>(mappers, JsonForm.WHOLE, declared, true) : this;
     }
 

@@ -115,7 +115,7 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
     }
 
     @SuppressWarnings("ReferenceEquality") // the containers are those of that very object
-    boolean areOf(Object value) {
+    boolean belongTo(Object value) {
         return value == state;
     }
 

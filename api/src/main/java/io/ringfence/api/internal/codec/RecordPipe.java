@@ -94,10 +94,10 @@ final class RecordPipe implements Iterator<byte[]> {
         public void run() {
             try {
                 writing.accept(this);
-                if (record.size() > 0) hand(new Item(record.toByteArray(), null));
-                hand(new Item(null, null));
+                if (record.size() > 0) handOver(new Item(record.toByteArray(), null));
+                handOver(new Item(null, null));
             } catch (RuntimeException | Error e) {
-                hand(new Item(null, e));
+                handOver(new Item(null, e));
             }
         }
 
@@ -113,7 +113,7 @@ final class RecordPipe implements Iterator<byte[]> {
                 record.write(bytes, offset + done, part);
                 done += part;
                 if (record.size() < RECORD_BYTES) continue;
-                if (!hand(new Item(record.toByteArray(), null))) {
+                if (!handOver(new Item(record.toByteArray(), null))) {
                     throw new IOException("the snapshot was abandoned");
                 }
                 record.reset();
@@ -121,7 +121,7 @@ final class RecordPipe implements Iterator<byte[]> {
         }
 
         /** False if the reader is gone. There is no timeout, however slow the reader is. */
-        private boolean hand(Item item) {
+        private boolean handOver(Item item) {
             while (!reader.refersTo(null)) {
                 try {
                     if (items.offer(item, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS)) return true;

@@ -19,20 +19,20 @@ public sealed interface ClientWire {
     /**
      * A service's handshake. Only a node that hosts the group responds.
      *
-     * @param takesNews whether the node should remember the service, and send it {@link
+     * @param acceptsNotifications whether the node should remember the service, and send it {@link
      *     ProcessEnded}, and {@link Connected} again when the leader serves on that node. Older
      *     versions do not accept these notifications
      */
-    record Connect(ActorRef<ToService> replyTo, boolean takesNews) implements ToNode {}
+    record Connect(ActorRef<ToService> replyTo, boolean acceptsNotifications) implements ToNode {}
 
     /**
      * The gateway accepts requests.
      *
-     * @param takesBundles false for an older version
+     * @param acceptsBatches false for an older version
      * @param leads whether the leader is on that node, so that requests need no forwarding. Missing
      *     in older versions
      */
-    record Connected(ActorRef<ToNode> gateway, boolean takesBundles, boolean leads)
+    record Connected(ActorRef<ToNode> gateway, boolean acceptsBatches, boolean leads)
             implements ToService {}
 
     /**
@@ -52,13 +52,13 @@ public sealed interface ClientWire {
     /**
      * A command outside a session, or a query.
      *
-     * @param changes whether it is a command
+     * @param isWrite whether it is a command
      * @param closes whether it instead closes the session that the payload names. Older versions
      *     treat it as a query that has no effect
      */
     record PlainRequest(
             long id,
-            boolean changes,
+            boolean isWrite,
             boolean closes,
             Payload payload,
             long withinMillis,
@@ -92,15 +92,16 @@ public sealed interface ClientWire {
     /**
      * Requests that were waiting at the same time, in their order.
      *
-     * @param takesAnswers whether the service accepts {@link AnsweredAll}; older versions do not
+     * @param acceptsResponseBatch whether the service accepts {@link ResponseBatch}; older versions
+     *     do not
      */
-    record Batch(List<Request> requests, boolean takesAnswers) implements ToNode {}
+    record Batch(List<Request> requests, boolean acceptsResponseBatch) implements ToNode {}
 
     /** The outcome of a request. */
-    record Answered(long id, Outcome<Payload> outcome) implements ToService {}
+    record Response(long id, Outcome<Payload> outcome) implements ToService {}
 
     /** The outcomes of several requests. */
-    record AnsweredAll(List<Answered> answers) implements ToService {}
+    record ResponseBatch(List<Response> responses) implements ToService {}
 
     /** The path of a group's gateway, which is the same on every node. */
     static String pathOf(String group) {

@@ -20,27 +20,27 @@ public final class WatchFormat {
      *
      * @param hereOnly whether the node must not fetch missing changes from its peers
      */
-    public record OfChanges(Payload query, Index from, boolean hereOnly) implements Watch {
-        public OfChanges(Payload query, Index from) {
+    public record ChangesWatch(Payload query, Index from, boolean hereOnly) implements Watch {
+        public ChangesWatch(Payload query, Index from) {
             this(query, from, false);
         }
 
         /** This watch as it is forwarded to a peer. */
-        public OfChanges relayed() {
-            return new OfChanges(query, from, true);
+        public ChangesWatch relayed() {
+            return new ChangesWatch(query, from, true);
         }
     }
 
     /**
      * Watches whether the group is serving.
      *
-     * @param teller the id of the node that sent the earlier states; 0 at first
+     * @param sourceId the id of the node that sent the earlier states; 0 at first
      * @param seen the sequence number of the last state received
      */
-    public record OfServing(long teller, long seen) implements Watch {}
+    public record ServingWatch(long sourceId, long seen) implements Watch {}
 
     /** The next serving states. {@code last} is the sequence number of the last one. */
-    public record ServingStates(long teller, long last, List<ServingState> states) {
+    public record ServingStates(long sourceId, long last, List<ServingState> states) {
         public ServingStates {
             states = List.copyOf(states);
         }
@@ -62,13 +62,13 @@ public final class WatchFormat {
 
     public static Payload encode(Watch watch) {
         ClientProto.Watch.Builder record = ClientProto.Watch.newBuilder();
-        if (watch instanceof OfChanges w) {
+        if (watch instanceof ChangesWatch w) {
             record.getChangesBuilder()
                     .setQuery(ProtoValues.bytes(w.query()))
                     .setFrom(w.from().value())
                     .setHereOnly(w.hereOnly());
-        } else if (watch instanceof OfServing w) {
-            record.getServingBuilder().setTeller(w.teller()).setSeen(w.seen());
+        } else if (watch instanceof ServingWatch w) {
+            record.getServingBuilder().setTeller(w.sourceId()).setSeen(w.seen());
         } else {
             throw new AssertionError("no bytes for " + watch);
         }
@@ -82,7 +82,7 @@ public final class WatchFormat {
             case CHANGES -> {
                 ClientProto.Watch.Changes changes = record.getChanges();
                 ProtoValues.present(changes.hasQuery() && changes.hasFrom());
-                return new OfChanges(
+                return new ChangesWatch(
                         ProtoValues.payload(changes.getQuery()),
                         Index.of(changes.getFrom()),
                         changes.getHereOnly());
@@ -90,7 +90,7 @@ public final class WatchFormat {
             case SERVING -> {
                 ClientProto.Watch.Serving serving = record.getServing();
                 ProtoValues.present(serving.hasTeller() && serving.hasSeen());
-                return new OfServing(serving.getTeller(), serving.getSeen());
+                return new ServingWatch(serving.getTeller(), serving.getSeen());
             }
             default -> throw new IllegalArgumentException("a watch of no known kind");
         }
@@ -124,7 +124,7 @@ public final class WatchFormat {
     public static Payload encode(ServingStates states) {
         ClientProto.ServingStates.Builder record =
                 ClientProto.ServingStates.newBuilder()
-                        .setTeller(states.teller())
+                        .setTeller(states.sourceId())
                         .setLast(states.last());
         states.states().forEach(state -> record.addStates(record(state)));
         return Payload.wrap(record.build().toByteArray());

@@ -92,13 +92,13 @@ class ClientSerializerTest {
             samples.add(new ClientWire.ReadRequest(4, consistency, payload, 9, service.getRef()));
         }
         Outcome<Payload> old = new Outcome.Done<>(payload, EntryId.of(3, 4), 1_500);
-        samples.add(new ClientWire.Answered(5, old));
-        List<ClientWire.Answered> all = new ArrayList<>();
+        samples.add(new ClientWire.Response(5, old));
+        List<ClientWire.Response> all = new ArrayList<>();
         for (Outcome<Payload> outcome : outcomes()) {
-            all.add(new ClientWire.Answered(Long.MIN_VALUE, outcome));
+            all.add(new ClientWire.Response(Long.MIN_VALUE, outcome));
         }
         samples.addAll(all);
-        samples.add(new ClientWire.AnsweredAll(all));
+        samples.add(new ClientWire.ResponseBatch(all));
         return samples;
     }
 
@@ -183,7 +183,7 @@ class ClientSerializerTest {
         SplittableRandom chance = new SplittableRandom(1);
         for (int round = 0; round < 200; round++) {
             List<ClientWire.Request> requests = new ArrayList<>();
-            List<ClientWire.Answered> answers = new ArrayList<>();
+            List<ClientWire.Response> answers = new ArrayList<>();
             for (int i = chance.nextInt(20); i >= 0; i--) {
                 byte[] bytes = new byte[chance.nextInt(1 << chance.nextInt(16))];
                 chance.nextBytes(bytes);
@@ -199,13 +199,13 @@ class ClientSerializerTest {
                                 service.getRef()));
                 EntryId at = EntryId.of(1 + chance.nextInt(300), 1 + chance.nextLong(1L << 60));
                 answers.add(
-                        new ClientWire.Answered(
+                        new ClientWire.Response(
                                 chance.nextLong(), new Outcome.Done<>(payload, at, rare ? 5 : 0)));
             }
             assertBytes(
                     new ClientWire.Batch(requests, true),
                     RequestBatches.encode(requests, true, SERIALIZER));
-            ClientWire.AnsweredAll all = new ClientWire.AnsweredAll(answers);
+            ClientWire.ResponseBatch all = new ClientWire.ResponseBatch(answers);
             assertBytes(all, ClientSerializer.record(all).toByteArray());
         }
     }

@@ -188,7 +188,7 @@ class DeathWatchTest {
                 new ClientRequest(
                         ClientRequest.Kind.COMMAND, Payload.EMPTY, TIMEOUT, outcome::complete);
         here.systemActorOf(ClientActor.create("g", settings), "service", Props.empty())
-                .tell(new ClientActor.Take(write));
+                .tell(new ClientActor.Send(write));
         assertThat(outcome.join()).isEqualTo(DONE);
     }
 
@@ -206,7 +206,7 @@ class DeathWatchTest {
                                 context.scheduleOnce(
                                         SILENCE,
                                         m.replyTo(),
-                                        new ClientWire.Answered(m.id(), DONE));
+                                        new ClientWire.Response(m.id(), DONE));
                             }
                             return Behaviors.same();
                         });

@@ -25,7 +25,7 @@ class PendingRequestsTest {
 
     private final PendingRequests<String> pendingRequests =
             new PendingRequests<>(0, "nobody serves yet");
-    private final List<Outcome<Payload>> told = new ArrayList<>();
+    private final List<Outcome<Payload>> outcomes = new ArrayList<>();
 
     private void add(boolean changes) {
         Duration within = Duration.ofMillis(100);
@@ -34,7 +34,7 @@ class PendingRequestsTest {
                         changes ? ClientRequest.Kind.COMMAND : ClientRequest.Kind.QUERY,
                         Payload.EMPTY,
                         within,
-                        told::add),
+                        outcomes::add),
                 1_000);
     }
 
@@ -45,20 +45,20 @@ class PendingRequestsTest {
     @Test
     void aCommandIsSentToOneLeaderOnly() {
         add(true);
-        assertThat(pendingRequests.handAllTo("L1")).hasSize(1);
+        assertThat(pendingRequests.assignAllTo("L1")).hasSize(1);
         pendingRequests.takeBack("another was heard of");
-        assertThat(pendingRequests.handAllTo("L2")).isEmpty();
+        assertThat(pendingRequests.assignAllTo("L2")).isEmpty();
     }
 
     @Test
     void aCommandThatWasCertainlyNotAppliedIsRetried() {
         add(true);
-        long id = pendingRequests.handAllTo("L1").get(0).id();
+        long id = pendingRequests.assignAllTo("L1").get(0).id();
         pendingRequests.settle(id, notServing("stepping down"));
-        assertThat(told).isEmpty();
-        assertThat(pendingRequests.handAllTo("L2")).hasSize(1);
+        assertThat(outcomes).isEmpty();
+        assertThat(pendingRequests.assignAllTo("L2")).hasSize(1);
         pendingRequests.settle(id, DONE);
-        assertThat(told).containsExactly(DONE);
+        assertThat(outcomes).containsExactly(DONE);
         assertThat(pendingRequests.size()).isZero();
     }
 
@@ -66,26 +66,26 @@ class PendingRequestsTest {
     @DisplayName("C7 a watch moves to another node when its node is gone or unreachable")
     void aWatchMovesToAnotherNode() {
         pendingRequests.add(
-                new ClientRequest(ClientRequest.Kind.WATCH, Payload.EMPTY, WITHIN, told::add),
+                new ClientRequest(ClientRequest.Kind.WATCH, Payload.EMPTY, WITHIN, outcomes::add),
                 1_000);
-        assertThat(pendingRequests.handAllTo("r1")).hasSize(1);
+        assertThat(pendingRequests.assignAllTo("r1")).hasSize(1);
         pendingRequests.gone("r1", GONE);
-        assertThat(pendingRequests.handAllTo("r2")).hasSize(1);
+        assertThat(pendingRequests.assignAllTo("r2")).hasSize(1);
         pendingRequests.takeBack("r2 is away");
-        assertThat(pendingRequests.handAllTo("r3")).hasSize(1);
-        assertThat(told).isEmpty();
+        assertThat(pendingRequests.assignAllTo("r3")).hasSize(1);
+        assertThat(outcomes).isEmpty();
     }
 
     @Test
     void aCommandInFlightToALostLeaderIsUnknown() {
         add(true);
         add(false);
-        List<PendingRequests.PendingRequest<String>> handed = pendingRequests.handAllTo("L1");
+        List<PendingRequests.PendingRequest<String>> handed = pendingRequests.assignAllTo("L1");
         pendingRequests.gone("L2", GONE);
-        assertThat(told).isEmpty();
+        assertThat(outcomes).isEmpty();
         pendingRequests.gone("L1", GONE);
-        assertThat(told).containsExactly(new Outcome.Unknown<>(GONE));
-        assertThat(pendingRequests.handAllTo("L2"))
+        assertThat(outcomes).containsExactly(new Outcome.Unknown<>(GONE));
+        assertThat(pendingRequests.assignAllTo("L2"))
                 .extracting(pending -> pending.id())
                 .containsExactly(handed.get(1).id());
     }
@@ -94,69 +94,70 @@ class PendingRequestsTest {
     void nothingIsSentToATerminatedLeader() {
         add(true);
         pendingRequests.ended("L1");
-        assertThat(pendingRequests.handAllTo("L1")).isEmpty();
-        assertThat(pendingRequests.handAllTo("L2")).hasSize(1);
+        assertThat(pendingRequests.assignAllTo("L1")).isEmpty();
+        assertThat(pendingRequests.assignAllTo("L2")).hasSize(1);
     }
 
     @Test
     void aResponseSentBeforeTerminationIsDelivered() {
         add(true);
-        long id = pendingRequests.handAllTo("L1").get(0).id();
+        long id = pendingRequests.assignAllTo("L1").get(0).id();
         pendingRequests.ended("L1");
         pendingRequests.settle(id, DONE);
-        assertThat(told).containsExactly(DONE);
+        assertThat(outcomes).containsExactly(DONE);
     }
 
     @Test
     void aResponseAfterTheOutcomeIsIgnored() {
         add(true);
-        long id = pendingRequests.handAllTo("L1").get(0).id();
+        long id = pendingRequests.assignAllTo("L1").get(0).id();
         pendingRequests.gone("L1", GONE);
         pendingRequests.settle(id, DONE);
-        assertThat(told).hasSize(1);
+        assertThat(outcomes).hasSize(1);
     }
 
     @Test
     void atItsDeadlineAnUnsentCommandIsRejected() {
         add(true);
         pendingRequests.expire(1_099);
-        assertThat(told).isEmpty();
+        assertThat(outcomes).isEmpty();
         pendingRequests.expire(1_100);
-        assertThat(told).containsExactly(notServing("nobody serves yet"));
+        assertThat(outcomes).containsExactly(notServing("nobody serves yet"));
         assertThat(pendingRequests.size()).isZero();
     }
 
     @Test
     void atItsDeadlineACommandInFlightIsUnknown() {
         add(true);
-        pendingRequests.handAllTo("L1");
+        pendingRequests.assignAllTo("L1");
         pendingRequests.expire(1_100);
-        assertThat(told).containsExactly(new Outcome.Unknown<>("no answer within 100 ms"));
+        assertThat(outcomes).containsExactly(new Outcome.Unknown<>("no answer within 100 ms"));
     }
 
     @Test
     void atItsDeadlineAQueryIsRejected() {
         add(false);
-        pendingRequests.handAllTo("L1");
+        pendingRequests.assignAllTo("L1");
         pendingRequests.expire(1_100);
-        assertThat(told).containsExactly(notServing("no answer within 100 ms"));
+        assertThat(outcomes).containsExactly(notServing("no answer within 100 ms"));
     }
 
     @Test
     void atShutdownEveryRequestGetsAnOutcome() {
         add(true);
-        pendingRequests.handAllTo("L1");
+        pendingRequests.assignAllTo("L1");
         add(true);
         pendingRequests.giveUp("the end");
-        assertThat(told).containsExactly(notServing("the end"), new Outcome.Unknown<>("the end"));
+        assertThat(outcomes)
+                .containsExactly(notServing("the end"), new Outcome.Unknown<>("the end"));
         assertThat(pendingRequests.size()).isZero();
     }
 
     private long addInSession() {
         InSession session = new InSession(EntryId.of(1, 1), 1, 1);
         pendingRequests.add(
-                ClientRequest.inSession(session, Payload.EMPTY, WITHIN, told::add), 1_000);
-        return pendingRequests.handAllTo("L1").get(0).id();
+                ClientRequest.inSession(session, Payload.EMPTY, WITHIN, outcomes::add), 1_000);
+        return pendingRequests.assignAllTo("L1").get(0).id();
     }
 
     @Test
@@ -164,12 +165,12 @@ class PendingRequestsTest {
     void aSessionCommandIsResentToTheNextLeader() {
         long id = addInSession();
         pendingRequests.gone("L1", GONE);
-        assertThat(told).isEmpty();
-        assertThat(pendingRequests.handAllTo("L2"))
+        assertThat(outcomes).isEmpty();
+        assertThat(pendingRequests.assignAllTo("L2"))
                 .extracting(pending -> pending.id())
                 .containsExactly(id);
         pendingRequests.settle(id, DONE);
-        assertThat(told).containsExactly(DONE);
+        assertThat(outcomes).containsExactly(DONE);
         assertThat(pendingRequests.size()).isZero();
     }
 
@@ -178,24 +179,24 @@ class PendingRequestsTest {
     void aSessionCommandWithAnUnknownOutcomeIsResent() {
         long id = addInSession();
         pendingRequests.settle(id, new Outcome.Unknown<>("stepped down"));
-        assertThat(pendingRequests.handAllTo("L1")).isEmpty();
+        assertThat(pendingRequests.assignAllTo("L1")).isEmpty();
         pendingRequests.expire(1_100);
-        assertThat(pendingRequests.handAllTo("L1")).hasSize(1);
+        assertThat(pendingRequests.assignAllTo("L1")).hasSize(1);
         pendingRequests.settle(id, DONE);
-        assertThat(told).containsExactly(DONE);
+        assertThat(outcomes).containsExactly(DONE);
     }
 
     @Test
     void aSessionCommandWithoutAResponseIsResent() {
         addInSession();
         pendingRequests.expire(2_999);
-        assertThat(pendingRequests.handAllTo("L1")).isEmpty();
+        assertThat(pendingRequests.assignAllTo("L1")).isEmpty();
         pendingRequests.expire(3_000);
-        assertThat(pendingRequests.handAllTo("L1")).hasSize(1);
+        assertThat(pendingRequests.assignAllTo("L1")).hasSize(1);
         pendingRequests.expire(6_999);
-        assertThat(pendingRequests.handAllTo("L1")).isEmpty();
+        assertThat(pendingRequests.assignAllTo("L1")).isEmpty();
         pendingRequests.expire(7_000);
-        assertThat(pendingRequests.handAllTo("L1")).hasSize(1);
+        assertThat(pendingRequests.assignAllTo("L1")).hasSize(1);
     }
 
     @Test
@@ -203,10 +204,10 @@ class PendingRequestsTest {
         long id = addInSession();
         pendingRequests.takeBack("another was heard of");
         pendingRequests.settle(id, notServing("of the first sending"));
-        assertThat(told).isEmpty();
+        assertThat(outcomes).isEmpty();
         pendingRequests.settle(id, DONE);
-        assertThat(told).containsExactly(DONE);
-        assertThat(pendingRequests.handAllTo("L2")).isEmpty();
+        assertThat(outcomes).containsExactly(DONE);
+        assertThat(pendingRequests.assignAllTo("L2")).isEmpty();
     }
 
     @Test
@@ -224,11 +225,11 @@ class PendingRequestsTest {
         for (Outcome<Payload> refusal : refusals) {
             long id = addInSession();
             pendingRequests.gone("L1", GONE);
-            pendingRequests.handAllTo("L2");
+            pendingRequests.assignAllTo("L2");
             pendingRequests.settle(id, refusal);
             pendingRequests.expire(61_000);
-            assertThat(told).as(refusal.toString()).hasSize(1);
-            assertThat(told.remove(0)).isInstanceOf(Outcome.Unknown.class);
+            assertThat(outcomes).as(refusal.toString()).hasSize(1);
+            assertThat(outcomes.remove(0)).isInstanceOf(Outcome.Unknown.class);
         }
         assertThat(pendingRequests.size()).isZero();
     }
@@ -239,14 +240,14 @@ class PendingRequestsTest {
         Outcome<Payload> expired =
                 new Outcome.Rejected<>(new Rejection.SessionExpired(EntryId.of(1, 1)));
         pendingRequests.settle(addInSession(), expired);
-        assertThat(told).containsExactly(expired);
+        assertThat(outcomes).containsExactly(expired);
     }
 
     @Test
     void aSessionCommandThatWasNeverSentIsRejectedAtItsDeadline() {
         pendingRequests.settle(addInSession(), notServing("stepping down"));
         pendingRequests.expire(61_000);
-        assertThat(told).containsExactly(notServing("stepping down"));
+        assertThat(outcomes).containsExactly(notServing("stepping down"));
     }
 
     /** The session stores that rejection, and returns it for every retry of the command. */
@@ -255,9 +256,9 @@ class PendingRequestsTest {
         Outcome<Payload> failed = new Outcome.Rejected<>(new Rejection.Failed("sold out"));
         long id = addInSession();
         pendingRequests.gone("L1", GONE);
-        pendingRequests.handAllTo("L2");
+        pendingRequests.assignAllTo("L2");
         pendingRequests.settle(id, failed);
-        assertThat(told).containsExactly(failed);
+        assertThat(outcomes).containsExactly(failed);
     }
 
     @Test
@@ -265,8 +266,8 @@ class PendingRequestsTest {
         Outcome<Payload> large = new Outcome.Rejected<>(new Rejection.TooLarge(300_000, 262_144));
         long id = addInSession();
         pendingRequests.settle(id, notServing("stepping down"));
-        pendingRequests.handAllTo("L2");
+        pendingRequests.assignAllTo("L2");
         pendingRequests.settle(id, large);
-        assertThat(told).containsExactly(large);
+        assertThat(outcomes).containsExactly(large);
     }
 }

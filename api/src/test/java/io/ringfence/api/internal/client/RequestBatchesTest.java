@@ -25,7 +25,7 @@ class RequestBatchesTest {
                             outcome -> {}),
                     0);
         }
-        return pendingRequests.handAllTo("L1");
+        return pendingRequests.assignAllTo("L1");
     }
 
     private static List<Integer> sizes(List<List<PendingRequest<String>>> bundles) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
-import io.ringfence.api.internal.wire.WatchFormat.OfChanges;
-import io.ringfence.api.internal.wire.WatchFormat.OfServing;
+import io.ringfence.api.internal.wire.WatchFormat.ChangesWatch;
+import io.ringfence.api.internal.wire.WatchFormat.ServingWatch;
 import io.ringfence.api.internal.wire.WatchFormat.ServingStates;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /** Watch requests and responses stay readable for nodes and services of every version. */
 class WatchFormatTest {
-    private static final OfChanges OF_CHANGES = new OfChanges(Payload.utf8("x"), Index.of(7));
-    private static final OfServing OF_SERVING = new OfServing(5, 2);
+    private static final ChangesWatch OF_CHANGES = new ChangesWatch(Payload.utf8("x"), Index.of(7));
+    private static final ServingWatch OF_SERVING = new ServingWatch(5, 2);
     private static final Changes<Payload> CHANGES =
             new Changes<>(List.of(new Change<>(EntryId.of(3, 7), Payload.utf8("y"))), Index.of(9));
     private static final ServingStates STATES =
@@ -59,7 +59,7 @@ class WatchFormatTest {
     @Test
     void watchesAndResponsesRoundTrip() {
         assertThat(WatchFormat.watch(WatchFormat.encode(OF_CHANGES))).isEqualTo(OF_CHANGES);
-        OfChanges relayed = OF_CHANGES.relayed();
+        ChangesWatch relayed = OF_CHANGES.relayed();
         assertThat(WatchFormat.watch(WatchFormat.encode(relayed))).isEqualTo(relayed);
         assertThat(WatchFormat.watch(WatchFormat.encode(OF_SERVING))).isEqualTo(OF_SERVING);
         assertThat(WatchFormat.changes(WatchFormat.encode(CHANGES))).isEqualTo(CHANGES);

@@ -44,14 +44,14 @@ import picocli.CommandLine.Parameters;
                     + " restore."
         })
 public final class BackupCommand extends ClientCommand {
-    private static final Duration SILENCE = Duration.ofSeconds(60);
-    private static final long WRITING_NANOS = TimeUnit.MINUTES.toNanos(30);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
+    private static final long WRITE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(30);
     private static final int BUFFER_BYTES = 1 << 16;
-    private static final long MARKING_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final int NOT_YET = 503;
+    private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int UNAVAILABLE = 503;
 
     /** The statuses that are retried: no leader is serving, or the leader is overloaded. */
-    private static final List<Integer> PASSING = List.of(429, NOT_YET, 504);
+    private static final List<Integer> RETRYABLE = List.of(429, UNAVAILABLE, 504);
 
     private static final int MEGABYTE = 1_000_000;
 
@@ -66,8 +66,8 @@ public final class BackupCommand extends ClientCommand {
         Destination to = new Destination(file);
         try {
             // Opens the destination first, so that a wrong path causes no snapshot.
-            BackupHeader saved = to.write(out -> save(mark(), out));
-            tell(saved, to.isStandardOutput() ? console.err() : console.out());
+            BackupHeader saved = to.write(out -> save(requestSnapshot(), out));
+            printSummary(saved, to.isStandardOutput() ? console.err() : console.out());
             return Exit.OK;
         } catch (IOException | StartupException e) {
             throw new CommandFailure(Exit.REJECTED, "no backup: " + e.getMessage());
@@ -75,30 +75,31 @@ public final class BackupCommand extends ClientCommand {
     }
 
     /** Requests a snapshot, and returns its index. A retry is harmless. */
-    private long mark() throws InterruptedException {
-        long begun = System.nanoTime();
+    private long requestSnapshot() throws InterruptedException {
+        long startNanos = System.nanoTime();
         while (true) {
-            HttpResponse answer = client().answer(client().request("/v1/snapshot").as("POST"));
-            boolean late = System.nanoTime() - begun > MARKING_NANOS;
-            if (late || !PASSING.contains(answer.status())) {
-                return Json.of(client().good(answer)).path("index").asLong();
+            HttpResponse response =
+                    client().sendUnchecked(client().request("/v1/snapshot").as("POST"));
+            boolean late = System.nanoTime() - startNanos > REQUEST_TIMEOUT_NANOS;
+            if (late || !RETRYABLE.contains(response.status())) {
+                return Json.of(client().requireOk(response)).path("index").asLong();
             }
-            console.err().println(NodeCalls.detail(answer) + "; trying again");
+            console.err().println(NodeCalls.detail(response) + "; trying again");
             TimeUnit.SECONDS.sleep(1);
         }
     }
 
     private BackupHeader save(long index, OutputStream out)
             throws IOException, InterruptedException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (true) {
             HttpRequest request = client().request("/v1/backup?index=" + index);
-            try (HttpStream answer = client().open(request)) {
-                Optional<HttpResponse> refusal = answer.refusal();
-                if (refusal.isEmpty()) return save(answer.body(SILENCE), out);
+            try (HttpStream response = client().open(request)) {
+                Optional<HttpResponse> refusal = response.errorResponse();
+                if (refusal.isEmpty()) return save(response.body(IDLE_TIMEOUT), out);
                 String detail = NodeCalls.detail(refusal.get());
-                boolean late = System.nanoTime() - begun > WRITING_NANOS;
-                if (refusal.get().status() != NOT_YET || late) {
+                boolean late = System.nanoTime() - startNanos > WRITE_TIMEOUT_NANOS;
+                if (refusal.get().status() != UNAVAILABLE || late) {
                     throw new CommandFailure(Exit.REJECTED, "no backup: " + detail);
                 }
                 console.err().println(detail);
@@ -138,7 +139,7 @@ public final class BackupCommand extends ClientCommand {
         }
     }
 
-    private void tell(BackupHeader saved, PrintStream stream) {
+    private void printSummary(BackupHeader saved, PrintStream stream) {
         EntryId at = saved.snapshot().at();
         if (!options.json) {
             stream.printf(
@@ -170,11 +171,11 @@ public final class BackupCommand extends ClientCommand {
                     return writing.to(out);
                 }
             }
-            Path file = DurableFile.behindLinks(named.toAbsolutePath());
+            Path file = DurableFile.resolveLinks(named.toAbsolutePath());
             Path part = part(file);
             try {
                 T written = writeAll(part, writing);
-                if (Files.exists(file)) share(part, file);
+                if (Files.exists(file)) copyPermissions(part, file);
                 DurableFile.move(part, file);
                 return written;
             } finally {
@@ -213,7 +214,7 @@ public final class BackupCommand extends ClientCommand {
         }
 
         /** Copies the owner, group and permissions of the old file to the new one. */
-        private static void share(Path part, Path older) throws IOException {
+        private static void copyPermissions(Path part, Path older) throws IOException {
             var access = Files.getFileAttributeView(part, PosixFileAttributeView.class);
             if (access == null) return;
             PosixFileAttributes was = Files.readAttributes(older, PosixFileAttributes.class);

@@ -26,8 +26,8 @@ public final class GroupCommands {
     public static final class Health extends ClientCommand {
         @Override
         public Integer call() {
-            JsonNode health = ask(client().request("/health/ready"));
-            return tell(
+            JsonNode health = sendForJson(client().request("/health/ready"));
+            return printResult(
                     health,
                     "%s is healthy, in epoch %d"
                             .formatted(client().url(), health.path("epoch").asLong()));
@@ -42,28 +42,28 @@ public final class GroupCommands {
                         + " one of them fails."
             })
     public static final class Snapshot extends ClientCommand {
-        private static final Duration WRITING = Duration.ofMinutes(30);
+        private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(30);
         private static final long POLL_MILLIS = 200;
         private static final long UNRESPONSIVE_MILLIS = 5_000;
 
         @Override
         public Integer call() throws InterruptedException {
-            JsonNode at = ask(client().request("/v1/snapshot").as("POST"));
+            JsonNode at = sendForJson(client().request("/v1/snapshot").as("POST"));
             long index = at.path("index").asLong();
             await(index);
-            return tell(
+            return printResult(
                     at,
                     "snapshot at epoch %d, index %d".formatted(at.path("epoch").asLong(), index));
         }
 
         private void await(long index) throws InterruptedException {
-            long begun = System.nanoTime();
-            while (!isTaken(ask(client().request("/v1/cluster")), index)) {
-                if (System.nanoTime() - begun > WRITING.toNanos()) {
+            long startNanos = System.nanoTime();
+            while (!isTaken(sendForJson(client().request("/v1/cluster")), index)) {
+                if (System.nanoTime() - startNanos > WRITE_TIMEOUT.toNanos()) {
                     throw new CommandFailure(
                             Exit.UNKNOWN,
                             "the snapshot at index %d is incomplete after %d minutes: run status"
-                                    .formatted(index, WRITING.toMinutes()));
+                                    .formatted(index, WRITE_TIMEOUT.toMinutes()));
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
@@ -120,16 +120,17 @@ public final class GroupCommands {
         @Override
         public Integer call() {
             CommandFailure.requireBetween("--count", count, 1, TimestampCommand.COUNT_MAX);
-            JsonNode taken = ask(client().request("/v1/timestamps?count=" + count).as("POST"));
-            return tell(taken, taken.path("first").asText());
+            JsonNode taken =
+                    sendForJson(client().request("/v1/timestamps?count=" + count).as("POST"));
+            return printResult(taken, taken.path("first").asText());
         }
     }
 
     /** A command that changes the leadership, and prints the resulting leader. */
     private abstract static class Leadership extends ClientCommand {
         final int move(HttpRequest request) {
-            JsonNode now = moved(request);
-            return tell(
+            JsonNode now = requestMove(request);
+            return printResult(
                     now,
                     "%s leads in epoch %d"
                             .formatted(
@@ -138,9 +139,9 @@ public final class GroupCommands {
         }
 
         /** On failure, reports a lost quorum, which may be why no other replica can lead. */
-        private JsonNode moved(HttpRequest request) {
+        private JsonNode requestMove(HttpRequest request) {
             try {
-                return ask(request);
+                return sendForJson(request);
             } catch (CommandFailure e) {
                 String reason = client().noQuorum().orElse(e.getMessage());
                 throw new CommandFailure(e.exit(), reason);

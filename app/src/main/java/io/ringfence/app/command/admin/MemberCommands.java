@@ -27,9 +27,9 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND")
 public final class MemberCommands {
     /** A command that prints the members. */
-    private abstract static class Telling extends ClientCommand {
-        final int tell(JsonNode members) {
-            return tell(members, String.join(System.lineSeparator(), lines(members)));
+    private abstract static class PrintingMembers extends ClientCommand {
+        final int printMembers(JsonNode members) {
+            return printResult(members, String.join(System.lineSeparator(), lines(members)));
         }
 
         private static List<String> lines(JsonNode members) {
@@ -70,15 +70,15 @@ public final class MemberCommands {
     @Command(
             name = "members",
             description = "Shows which replicas vote, and which only receive the log (learners).")
-    public static final class Members extends Telling {
+    public static final class Members extends PrintingMembers {
         @Override
         public Integer call() {
-            return tell(ask(client().request("/v1/members")));
+            return printMembers(sendForJson(client().request("/v1/members")));
         }
     }
 
     /** A command that changes the members. */
-    private abstract static class Changing extends Telling {
+    private abstract static class Changing extends PrintingMembers {
         @Option(
                 names = "--if",
                 paramLabel = "E/I",
@@ -94,15 +94,16 @@ public final class MemberCommands {
          */
         final int change(String action, ObjectNode body, Set<String> awaited) {
             String query = expected == null ? "" : "?if=" + NodeCalls.escaped(expected);
-            try (CatchingUp progress = new CatchingUp(console, client(), awaited)) {
-                progress.begin();
-                return tell(ask(client().json("POST", "/v1/members/" + action + query, body)));
+            try (CatchUpProgress progress = new CatchUpProgress(console, client(), awaited)) {
+                progress.start();
+                return printMembers(
+                        sendForJson(client().json("POST", "/v1/members/" + action + query, body)));
             }
         }
     }
 
     /** A membership change that takes a list of replicas. */
-    private abstract static class OfReplicas extends Changing {
+    private abstract static class ChangingReplicas extends Changing {
         @Parameters(paramLabel = "REPLICA", arity = "1..*", description = "Their ids.")
         List<String> replicas;
 
@@ -116,7 +117,7 @@ public final class MemberCommands {
     @Command(
             name = "add",
             description = "Adds replicas as learners: they receive the log, and do not vote.")
-    public static final class Add extends OfReplicas {
+    public static final class Add extends ChangingReplicas {
         @Override
         public Integer call() {
             return change("add", Set.of());
@@ -126,7 +127,7 @@ public final class MemberCommands {
     @Command(
             name = "promote",
             description = "Promotes learners to voters as soon as they have caught up.")
-    public static final class Promote extends OfReplicas {
+    public static final class Promote extends ChangingReplicas {
         @Override
         public Integer call() {
             return change("promote", Set.copyOf(replicas));
@@ -136,7 +137,7 @@ public final class MemberCommands {
     @Command(
             name = "remove",
             description = "Removes voters or learners from the group. Their nodes shut down.")
-    public static final class Remove extends OfReplicas {
+    public static final class Remove extends ChangingReplicas {
         @Override
         public Integer call() {
             return change("remove", Set.of());
@@ -169,7 +170,7 @@ public final class MemberCommands {
     }
 
     /** Reports the lag of replicas while a membership change waits for them. */
-    private static final class CatchingUp implements AutoCloseable {
+    private static final class CatchUpProgress implements AutoCloseable {
         private static final int EVERY_SECONDS = 2;
 
         /** A smaller lag is normal for a replica that has caught up. */
@@ -178,16 +179,18 @@ public final class MemberCommands {
         private final Console console;
         private final NodeCalls client;
         private final Set<String> awaited;
-        private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+        private final ScheduledExecutorService scheduler =
+                Executors.newSingleThreadScheduledExecutor();
 
-        CatchingUp(Console console, NodeCalls client, Set<String> awaited) {
+        CatchUpProgress(Console console, NodeCalls client, Set<String> awaited) {
             this.console = console;
             this.client = client;
             this.awaited = awaited;
         }
 
-        void begin() {
-            clock.scheduleAtFixedRate(this::show, EVERY_SECONDS, EVERY_SECONDS, TimeUnit.SECONDS);
+        void start() {
+            scheduler.scheduleAtFixedRate(
+                    this::show, EVERY_SECONDS, EVERY_SECONDS, TimeUnit.SECONDS);
         }
 
         private void show() {
@@ -199,27 +202,27 @@ public final class MemberCommands {
                     commit = Math.max(commit, r.path("commitIndex").asLong());
                 }
                 for (JsonNode r : replicas) show(r, commit);
-                showSilent(replicas);
+                showUnresponsive(replicas);
             } catch (CommandFailure e) {
                 console.err().println("no progress to show: " + e.getMessage());
             }
         }
 
         /** Reports awaited replicas that do not respond, because their names may be misspelled. */
-        private void showSilent(JsonNode replicas) {
-            List<String> silent = new ArrayList<>();
-            List<String> there = new ArrayList<>();
+        private void showUnresponsive(JsonNode replicas) {
+            List<String> unresponsive = new ArrayList<>();
+            List<String> reachable = new ArrayList<>();
             for (JsonNode r : replicas) {
                 String name = r.path("replica").asText();
-                if (r.path("reachable").asBoolean()) there.add(name);
-                else if (awaited.contains(name)) silent.add(name);
+                if (r.path("reachable").asBoolean()) reachable.add(name);
+                else if (awaited.contains(name)) unresponsive.add(name);
             }
-            if (silent.isEmpty()) return;
-            String others = String.join(", ", there);
+            if (unresponsive.isEmpty()) return;
+            String others = String.join(", ", reachable);
             console.err()
                     .println(
                             "no response from "
-                                    + String.join(", ", silent)
+                                    + String.join(", ", unresponsive)
                                     + ", only from "
                                     + others);
         }
@@ -230,7 +233,7 @@ public final class MemberCommands {
                     lag < LAG_MIN || !r.path("reachable").asBoolean()
                             ? Optional.empty()
                             : Optional.of("lacks %,d entries".formatted(lag));
-            StatusCommand.receives(r)
+            StatusCommand.snapshotProgress(r)
                     .or(() -> behind)
                     .ifPresent(
                             line -> console.err().println(r.path("replica").asText() + " " + line));
@@ -238,7 +241,7 @@ public final class MemberCommands {
 
         @Override
         public void close() {
-            clock.shutdownNow();
+            scheduler.shutdownNow();
         }
     }
 }

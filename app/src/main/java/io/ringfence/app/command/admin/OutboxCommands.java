@@ -42,10 +42,10 @@ public final class OutboxCommands {
     public static final class ListAll extends ClientCommand {
         @Override
         public Integer call() {
-            JsonNode answer = ask(client().request("/v1/outboxes"));
-            JsonNode outboxes = answer.path("outboxes");
+            JsonNode response = sendForJson(client().request("/v1/outboxes"));
+            JsonNode outboxes = response.path("outboxes");
             if (outboxes.isEmpty()) {
-                return tell(answer, "no outbox contains events or has a handler");
+                return printResult(response, "no outbox contains events or has a handler");
             }
             Table table =
                     new Table(
@@ -67,7 +67,7 @@ public final class OutboxCommands {
             }
             List<String> lines = new ArrayList<>(table.lines());
             lines.addAll(problems(outboxes));
-            return tell(answer, String.join(System.lineSeparator(), lines));
+            return printResult(response, String.join(System.lineSeparator(), lines));
         }
     }
 
@@ -95,8 +95,8 @@ public final class OutboxCommands {
                             + NodeCalls.escaped(name)
                             + "/skip?up-to="
                             + NodeCalls.escaped(upTo);
-            return tell(
-                    ask(client().request(path).as("POST")),
+            return printResult(
+                    sendForJson(client().request(path).as("POST")),
                     "skipped the events of " + name + " up to entry " + upTo);
         }
     }

@@ -29,11 +29,11 @@ public final class StatusCommand extends ClientCommand {
     @Override
     public Integer call() throws InterruptedException {
         if (!watch) {
-            console.out().println(shown());
+            console.out().println(render());
             return Exit.OK;
         }
         while (!console.isUnread()) {
-            String text = shownOrWhyNot();
+            String text = renderOrError();
             boolean redraw = System.console() != null && !options.json;
             console.out().println(redraw ? CLEAR_SCREEN + text : text);
             TimeUnit.SECONDS.sleep(1);
@@ -42,16 +42,16 @@ public final class StatusCommand extends ClientCommand {
     }
 
     /** Returns the error as text, so that a temporary outage does not end {@code --watch}. */
-    private String shownOrWhyNot() {
+    private String renderOrError() {
         try {
-            return shown();
+            return render();
         } catch (CommandFailure e) {
             return e.getMessage();
         }
     }
 
-    private String shown() {
-        JsonNode cluster = ask(client().request("/v1/cluster"));
+    private String render() {
+        JsonNode cluster = sendForJson(client().request("/v1/cluster"));
         return options.json
                 ? Json.text(cluster)
                 : String.join(System.lineSeparator(), lines(cluster));
@@ -84,7 +84,7 @@ public final class StatusCommand extends ClientCommand {
         String rules = cluster.path("rules").path("summary").asText("");
         if (!rules.isEmpty()) lines.add(rules);
         NodeCalls.noQuorum(cluster)
-                .filter(said -> lines.stream().noneMatch(line -> line.contains(said)))
+                .filter(message -> lines.stream().noneMatch(line -> line.contains(message)))
                 .ifPresent(lines::add);
         return lines;
     }
@@ -99,7 +99,7 @@ public final class StatusCommand extends ClientCommand {
         if (!halted.isEmpty()) remarks.add(halted);
         String failure = r.path("snapshotFailure").path("reason").asText("");
         if (!failure.isEmpty()) remarks.add(Table.plain(failure));
-        receives(r).ifPresent(remarks::add);
+        snapshotProgress(r).ifPresent(remarks::add);
         if (isLeader(r) && isReachable(r) && r.has("timers")) {
             remarks.add(timers(r.path("timers")));
             remarks.addAll(OutboxCommands.problems(r.path("outboxes")));
@@ -115,7 +115,7 @@ public final class StatusCommand extends ClientCommand {
     }
 
     /** The progress of a replica's snapshot transfer; empty if there is none. */
-    static Optional<String> receives(JsonNode r) {
+    static Optional<String> snapshotProgress(JsonNode r) {
         JsonNode resync = r.path("resync");
         if (!resync.isObject()) return Optional.empty();
         return Optional.of(

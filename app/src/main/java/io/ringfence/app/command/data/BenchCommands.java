@@ -116,11 +116,11 @@ public final class BenchCommands {
             check("--seconds", seconds, 1, 86_400);
             check("--value-bytes", valueBytes, 0, 1 << 20);
             check("--keys", keys, 1, 100_000_000);
-            ask(client().request("/v1/status"));
+            sendForJson(client().request("/v1/status"));
             Load load =
                     new Load(
                             client(),
-                            new Load.Shape(outstanding, valueBytes, keys, readPercent),
+                            new Load.Parameters(outstanding, valueBytes, keys, readPercent),
                             this::get);
             Runtime.getRuntime().addShutdownHook(new Thread(load::interrupt, "bench-stop"));
             try {

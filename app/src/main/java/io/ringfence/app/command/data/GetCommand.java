@@ -97,10 +97,11 @@ public final class GetCommand extends ClientCommand {
 
     /** Prints a page of keys, and returns whether the output is closed. */
     private boolean print(List<String> keys) {
-        List<HttpResponse> values = client().answers(keys.stream().map(this::read).toList());
+        List<HttpResponse> values =
+                client().sendAllUnchecked(keys.stream().map(this::read).toList());
         for (int i = 0; i < keys.size(); i++) {
             if (KeyCommands.isGone(values.get(i))) continue;
-            HttpResponse value = client().good(values.get(i));
+            HttpResponse value = client().requireOk(values.get(i));
             if (options.json) {
                 console.out().println(Json.text(json(keys.get(i), value)));
                 continue;

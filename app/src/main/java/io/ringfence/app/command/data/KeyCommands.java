@@ -53,25 +53,25 @@ public final class KeyCommands {
         /**
          * Prints the page, and the option with which to continue after it.
          *
-         * @param most the largest limit that the route at {@code path} accepts
+         * @param limitMax the largest limit that the route at {@code path} accepts
          * @param name the JSON field with an item's name
          * @param row adds an item to the table
          */
         int show(
                 ClientCommand command,
                 String path,
-                int most,
+                int limitMax,
                 Table table,
                 String name,
                 Consumer<JsonNode> row) {
-            CommandFailure.requireBetween("--limit", limit, 1, most);
+            CommandFailure.requireBetween("--limit", limit, 1, limitMax);
             String query =
                     "?prefix=" + NodeCalls.escaped(prefix) + "&after=" + NodeCalls.escaped(after);
             JsonNode listing =
-                    command.ask(command.client().request(path + query + "&limit=" + limit));
+                    command.sendForJson(command.client().request(path + query + "&limit=" + limit));
             JsonNode items = listing.path("items");
             items.forEach(row);
-            command.tell(listing, String.join(System.lineSeparator(), table.lines()));
+            command.printResult(listing, String.join(System.lineSeparator(), table.lines()));
             if (!command.options.json && listing.path("more").asBoolean()) {
                 String last = items.path(items.size() - 1).path(name).asText();
                 command.console
@@ -122,14 +122,14 @@ public final class KeyCommands {
 
         @Override
         public Integer call() {
-            if (prefix) return deleteAll();
+            if (prefix) return deletePrefix();
             HttpRequest request = client().key(key).as("DELETE");
             if (version != null) request = request.header("If-Match", "\"" + version + "\"");
-            JsonNode deleted = ask(request);
-            return tell(deleted, written("deleted", deleted));
+            JsonNode deleted = sendForJson(request);
+            return printResult(deleted, describeWrite("deleted", deleted));
         }
 
-        private int deleteAll() {
+        private int deletePrefix() {
             if (key.isEmpty()) {
                 throw new CommandFailure(Exit.USAGE, "an empty prefix would remove every key");
             }
@@ -146,14 +146,14 @@ public final class KeyCommands {
                                 .formatted(e.getMessage(), deleted.get());
                 throw new CommandFailure(e.exit(), line);
             }
-            return tell(
+            return printResult(
                     Json.object().put("deleted", deleted.get()),
                     "deleted " + deleted + (deleted.get() == 1 ? " key" : " keys"));
         }
     }
 
     /** Describes the result of a write in one line. */
-    static String written(String verb, JsonNode written) {
+    static String describeWrite(String verb, JsonNode written) {
         return "%s %s, version %d (epoch %d, index %d)"
                 .formatted(
                         verb,
@@ -188,7 +188,7 @@ public final class KeyCommands {
     }
 
     /** Whether another client deleted the key after it was listed. */
-    static boolean isGone(HttpResponse answer) {
-        return answer.status() == NOT_FOUND;
+    static boolean isGone(HttpResponse response) {
+        return response.status() == NOT_FOUND;
     }
 }

@@ -54,13 +54,16 @@ public final class KeyFiles {
 
         /** Prints a page of keys, and returns whether the output is closed. */
         private boolean print(List<String> keys) {
-            List<HttpResponse> answers =
-                    client().answers(keys.stream().map(client()::key).toList());
+            List<HttpResponse> responses =
+                    client().sendAllUnchecked(keys.stream().map(client()::key).toList());
             for (int i = 0; i < keys.size(); i++) {
-                HttpResponse answer = answers.get(i);
-                if (KeyCommands.isGone(answer)) continue;
+                HttpResponse response = responses.get(i);
+                if (KeyCommands.isGone(response)) continue;
                 ObjectNode line = Json.object().put("key", keys.get(i));
-                console.out().println(Json.text(Json.putValue(line, client().good(answer).body())));
+                console.out()
+                        .println(
+                                Json.text(
+                                        Json.putValue(line, client().requireOk(response).body())));
             }
             return console.isUnread();
         }
@@ -74,7 +77,7 @@ public final class KeyFiles {
                 "Existing keys are overwritten. The command can be repeated after a failure."
             })
     public static final class Import extends ClientCommand {
-        private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(2);
+        private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
         @Parameters(
                 paramLabel = "FILE",
@@ -84,7 +87,7 @@ public final class KeyFiles {
         private String file;
 
         private KeyWriter keys;
-        private long toldNanos = System.nanoTime();
+        private long lastProgressNanos = System.nanoTime();
 
         @Override
         public Integer call() {
@@ -97,7 +100,8 @@ public final class KeyFiles {
             } catch (CommandFailure e) {
                 throw failure(e);
             }
-            return tell(Json.object().put("imported", keys.written()), "imported " + written());
+            return printResult(
+                    Json.object().put("imported", keys.written()), "imported " + written());
         }
 
         private CommandFailure failure(CommandFailure cause) {
@@ -135,16 +139,16 @@ public final class KeyFiles {
                 number++;
                 if (line.isBlank()) continue;
                 add(text(line, number), number);
-                if (System.nanoTime() - toldNanos < TELL_NANOS) continue;
-                toldNanos = System.nanoTime();
+                if (System.nanoTime() - lastProgressNanos < PROGRESS_NANOS) continue;
+                lastProgressNanos = System.nanoTime();
                 console.err().println(written() + " so far");
             }
-            keys.finish();
+            keys.flush();
         }
 
         private void add(String line, long number) {
             if (line.stripLeading().startsWith("[")) {
-                throw wrong(
+                throw invalidLine(
                         number,
                         "import takes one object on each line, not an array; jq -c '.[]' converts"
                                 + " one");
@@ -161,14 +165,14 @@ public final class KeyFiles {
                     return;
                 }
             } catch (JsonProcessingException e) {
-                throw wrong(number, e.getOriginalMessage());
+                throw invalidLine(number, e.getOriginalMessage());
             } catch (IOException | IllegalArgumentException e) {
-                throw wrong(number, e.getMessage());
+                throw invalidLine(number, e.getMessage());
             }
-            throw wrong(number, "it is not like {\"key\":\"a\",\"value\":\"text\"}");
+            throw invalidLine(number, "it is not like {\"key\":\"a\",\"value\":\"text\"}");
         }
 
-        private static CommandFailure wrong(long number, String reason) {
+        private static CommandFailure invalidLine(long number, String reason) {
             return new CommandFailure(Exit.USAGE, "line " + number + " cannot be read: " + reason);
         }
     }

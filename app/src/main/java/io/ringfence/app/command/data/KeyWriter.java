@@ -15,15 +15,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Writes and deletes many keys, with one transaction per batch. */
 final class KeyWriter {
-    private static final int TOGETHER = 100;
+    private static final int BATCH_KEYS = 100;
 
     /** Well below a group's limit for one command. */
-    private static final int TOGETHER_BYTES = 64 << 10;
+    private static final int BATCH_BYTES = 64 << 10;
 
     private final NodeCalls client;
-    private final Map<String, byte[]> next = new LinkedHashMap<>();
-    private int nextBytes;
-    private long begun;
+    private final Map<String, byte[]> batch = new LinkedHashMap<>();
+    private int batchBytes;
+    private long added;
     private long written;
 
     KeyWriter(NodeCalls client) {
@@ -36,24 +36,24 @@ final class KeyWriter {
      * @throws CommandFailure when one of the keys cannot be written
      */
     void put(String key, byte[] value) {
-        next.put(key, value);
-        nextBytes += value.length;
-        begun++;
-        if (next.size() == TOGETHER || nextBytes >= TOGETHER_BYTES) finish();
+        batch.put(key, value);
+        batchBytes += value.length;
+        added++;
+        if (batch.size() == BATCH_KEYS || batchBytes >= BATCH_BYTES) flush();
     }
 
     /** Writes the current batch. */
-    void finish() {
-        if (next.isEmpty()) return;
+    void flush() {
+        if (batch.isEmpty()) return;
         ObjectNode all = Json.object();
         ArrayNode puts = all.putArray("then");
-        next.forEach((key, value) -> puts.addObject().put("put", key).put("valueBase64", value));
-        if (together(client, all).isEmpty()) {
-            next.forEach((key, value) -> client.send(client.put(key, value)));
+        batch.forEach((key, value) -> puts.addObject().put("put", key).put("valueBase64", value));
+        if (tryTransaction(client, all).isEmpty()) {
+            batch.forEach((key, value) -> client.send(client.put(key, value)));
         }
-        next.clear();
-        nextBytes = 0;
-        written = begun;
+        batch.clear();
+        batchBytes = 0;
+        written = added;
     }
 
     /** The number of keys that are known to be written. */
@@ -77,24 +77,25 @@ final class KeyWriter {
         ObjectNode all = Json.object();
         ArrayNode deletes = all.putArray("then");
         for (String key : keys) deletes.addObject().put("delete", key);
-        Optional<JsonNode> results = together(client, all);
+        Optional<JsonNode> results = tryTransaction(client, all);
         long found = 0;
         if (results.isPresent()) {
             for (JsonNode each : results.get()) if (each.path("found").asBoolean()) found++;
             return found;
         }
         for (String key : keys) {
-            HttpResponse answer = client.answer(client.key(key).as("DELETE"));
-            if (KeyCommands.isGone(answer)) continue;
-            client.good(answer);
+            HttpResponse response = client.sendUnchecked(client.key(key).as("DELETE"));
+            if (KeyCommands.isGone(response)) continue;
+            client.requireOk(response);
             found++;
         }
         return found;
     }
 
     /** Empty if the transaction fails, possibly because of one key or the size of the batch. */
-    private static Optional<JsonNode> together(NodeCalls client, ObjectNode transaction) {
-        HttpResponse answer = client.answer(client.json("POST", "/v1/transactions", transaction));
-        return answer.isOk() ? Optional.of(Json.of(answer).path("results")) : Optional.empty();
+    private static Optional<JsonNode> tryTransaction(NodeCalls client, ObjectNode transaction) {
+        HttpResponse response =
+                client.sendUnchecked(client.json("POST", "/v1/transactions", transaction));
+        return response.isOk() ? Optional.of(Json.of(response).path("results")) : Optional.empty();
     }
 }

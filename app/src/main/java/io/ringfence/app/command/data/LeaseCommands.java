@@ -63,8 +63,8 @@ public final class LeaseCommands {
             }
         }
 
-        private static Token of(JsonNode answer) {
-            JsonNode token = answer.path("token");
+        private static Token of(JsonNode response) {
+            JsonNode token = response.path("token");
             return new Token(token.path("epoch").asLong(), token.path("index").asLong());
         }
 
@@ -76,10 +76,10 @@ public final class LeaseCommands {
 
     /** A command that writes, and prints the resulting lease. */
     private abstract static class Writing extends ClientCommand {
-        final int tell(String name, JsonNode lease) {
+        final int printLease(String name, JsonNode lease) {
             long expiresInMillis = lease.path("expiresInMillis").asLong();
             String end = expiresInMillis > 0 ? "expires in " + expiresInMillis + " ms" : "released";
-            return tell(
+            return printResult(
                     lease, "%s, token %s, %s".formatted(Table.plain(name), Token.of(lease), end));
         }
     }
@@ -114,12 +114,12 @@ public final class LeaseCommands {
         @Override
         public Integer call() {
             ObjectNode body = Json.object().put("holder", holder).put("ttlMillis", ttlMillis(ttl));
-            return tell(name, ask(client().json("POST", path(name), body)));
+            return printLease(name, sendForJson(client().json("POST", path(name), body)));
         }
     }
 
     /** A command that needs the holder's token. */
-    private abstract static class OfHolder extends Writing {
+    private abstract static class WithToken extends Writing {
         @Parameters(paramLabel = "NAME")
         private String name;
 
@@ -131,14 +131,14 @@ public final class LeaseCommands {
                 description = "The token that acquire printed.")
         private Token token;
 
-        final ObjectNode proof() {
+        final ObjectNode tokenBody() {
             ObjectNode body = Json.object();
             body.putObject("token").put("epoch", token.epoch()).put("index", token.index());
             return body;
         }
 
         final int send(String method, String below, ObjectNode body) {
-            return tell(name, ask(client().json(method, path(name) + below, body)));
+            return printLease(name, sendForJson(client().json(method, path(name) + below, body)));
         }
     }
 
@@ -149,7 +149,7 @@ public final class LeaseCommands {
                 "Exit code 1 when it has expired or another client holds it. In that case, acquire"
                         + " it again."
             })
-    public static final class Renew extends OfHolder {
+    public static final class Renew extends WithToken {
         @Option(
                 names = "--ttl",
                 paramLabel = "T",
@@ -158,7 +158,7 @@ public final class LeaseCommands {
 
         @Override
         public Integer call() {
-            ObjectNode body = proof();
+            ObjectNode body = tokenBody();
             if (ttl != null) body.put("ttlMillis", ttlMillis(ttl));
             return send("PUT", "", body);
         }
@@ -170,10 +170,10 @@ public final class LeaseCommands {
                 "Releases a lease, so that others can have it at once.",
                 "Exit code 1 when the token is not the newest one."
             })
-    public static final class Release extends OfHolder {
+    public static final class Release extends WithToken {
         @Override
         public Integer call() {
-            return send("DELETE", "", proof());
+            return send("DELETE", "", tokenBody());
         }
     }
 
@@ -184,10 +184,10 @@ public final class LeaseCommands {
                 "Exit code 1 when it does not. Like all lease commands, this is a write to the"
                         + " group."
             })
-    public static final class Check extends OfHolder {
+    public static final class Check extends WithToken {
         @Override
         public Integer call() {
-            return send("POST", "/check", proof());
+            return send("POST", "/check", tokenBody());
         }
     }
 
@@ -203,8 +203,8 @@ public final class LeaseCommands {
 
         @Override
         public Integer call() {
-            JsonNode lease = ask(client().request(path(name)));
-            return tell(
+            JsonNode lease = sendForJson(client().request(path(name)));
+            return printResult(
                     lease,
                     "%s, held by %s, token %s, expires in %d ms"
                             .formatted(

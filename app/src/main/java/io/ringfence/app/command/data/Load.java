@@ -31,7 +31,7 @@ final class Load {
      * @param keys the number of keys, which are used round-robin
      * @param readPercent the share of reads, which are evenly spread
      */
-    record Shape(int outstanding, int valueBytes, int keys, int readPercent) {
+    record Parameters(int outstanding, int valueBytes, int keys, int readPercent) {
         private boolean isRead(long request) {
             return (request + 1) * readPercent / ALL > request * readPercent / ALL;
         }
@@ -62,7 +62,7 @@ final class Load {
     private static final class Counts {
         private static final int DIGITS = 3;
 
-        private final AtomicLong begun = new AtomicLong();
+        private final AtomicLong started = new AtomicLong();
         private final AtomicLong rejected = new AtomicLong();
         private final AtomicLong unknown = new AtomicLong();
         private final Recorder micros = new Recorder(DIGITS);
@@ -86,13 +86,13 @@ final class Load {
     }
 
     private final NodeCalls client;
-    private final Shape shape;
+    private final Parameters shape;
     private final Function<String, HttpRequest> reading;
     private final byte[] value;
     private final AtomicLong requests = new AtomicLong();
     private final Counts reads = new Counts();
     private final Counts writes = new Counts();
-    private final CountDownLatch ended;
+    private final CountDownLatch workersDone;
     private final CountDownLatch cleaned = new CountDownLatch(1);
 
     /** Random, so that the keys collide with no other benchmark and no application. */
@@ -102,11 +102,11 @@ final class Load {
     private volatile boolean stopping;
 
     /** {@code reading} creates the read request for a key. */
-    Load(NodeCalls client, Shape shape, Function<String, HttpRequest> reading) {
+    Load(NodeCalls client, Parameters shape, Function<String, HttpRequest> reading) {
         this.client = client;
         this.reading = reading;
         this.shape = shape;
-        this.ended = new CountDownLatch(shape.outstanding());
+        this.workersDone = new CountDownLatch(shape.outstanding());
         this.value = new byte[shape.valueBytes()];
         new Random().nextBytes(value);
     }
@@ -123,7 +123,7 @@ final class Load {
             writer.put(prefix + key, value);
             written.accept(writer.written());
         }
-        writer.finish();
+        writer.flush();
         written.accept(writer.written());
     }
 
@@ -137,13 +137,13 @@ final class Load {
 
     /** Waits for the period. Returns false if the load was interrupted meanwhile. */
     boolean run(Duration period) throws InterruptedException {
-        return !ended.await(period.toMillis(), TimeUnit.MILLISECONDS);
+        return !workersDone.await(period.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Starts no more requests, and waits for those in flight; each has a deadline. */
     void stop() throws InterruptedException {
         stopping = true;
-        ended.await();
+        workersDone.await();
     }
 
     String prefix() {
@@ -193,7 +193,7 @@ final class Load {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            ended.countDown();
+            workersDone.countDown();
         }
     }
 
@@ -201,18 +201,18 @@ final class Load {
     private boolean next() {
         boolean read = shape.isRead(requests.getAndIncrement());
         Counts counts = read ? reads : writes;
-        String key = prefix + counts.begun.getAndIncrement() % shape.keys();
+        String key = prefix + counts.started.getAndIncrement() % shape.keys();
         HttpRequest request = read ? reading.apply(key) : client.put(key, value);
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
-            HttpResponse answer = client.exchange(request);
-            if (answer.isOk()) {
-                long took = System.nanoTime() - begun;
+            HttpResponse response = client.exchange(request);
+            if (response.isOk()) {
+                long took = System.nanoTime() - startNanos;
                 counts.micros.recordValue(TimeUnit.NANOSECONDS.toMicros(took));
                 return true;
             }
             boolean rejected =
-                    Json.problem(answer.body()).path("outcome").asText().equals("rejected");
+                    Json.problem(response.body()).path("outcome").asText().equals("rejected");
             (rejected ? counts.rejected : counts.unknown).incrementAndGet();
         } catch (IOException e) {
             (e instanceof NotSent ? counts.rejected : counts.unknown).incrementAndGet();

@@ -49,7 +49,7 @@ public final class LockCommand extends ClientCommand {
     /** The exit code of shells for a command that is not found. */
     private static final int NO_SUCH_COMMAND = 127;
 
-    private static final Duration ASK_AGAIN = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /** How long shutdown waits for the command to exit and the lease to be released. */
     private static final long STOP_MILLIS = 20_000;
@@ -86,23 +86,23 @@ public final class LockCommand extends ClientCommand {
                             + " run.")
     private String holder;
 
-    private final CompletableFuture<Void> stopAsked = new CompletableFuture<>();
+    private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     @Override
     public Integer call() throws InterruptedException {
-        Duration lasting = Duration.ofMillis(LeaseCommands.ttlMillis(ttl));
-        if (lasting.compareTo(TTL_MIN) < 0) {
+        Duration leaseTtl = Duration.ofMillis(LeaseCommands.ttlMillis(ttl));
+        if (leaseTtl.compareTo(TTL_MIN) < 0) {
             throw new CommandFailure(Exit.USAGE, "--ttl has to be 1s at least, but was " + ttl);
         }
         command.forEach(LockCommand::requireEncodable);
         Optional<Duration> waitMax = Optional.ofNullable(wait).map(Durations::parse);
         // This request gives the best message for a connection error.
-        ask(client().request("/v1/status"));
+        sendForJson(client().request("/v1/status"));
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "lock-stop"));
         try {
-            return runHeld(acquired(lasting, waitMax), lasting);
+            return runHeld(acquire(leaseTtl, waitMax), leaseTtl);
         } finally {
             ended.complete(null);
         }
@@ -119,33 +119,33 @@ public final class LockCommand extends ClientCommand {
 
     /** The shutdown hook. Delays the exit of this process until the command has exited. */
     private void stop() {
-        stopAsked.complete(null);
+        stopRequested.complete(null);
         ended.completeOnTimeout(null, STOP_MILLIS, TimeUnit.MILLISECONDS).join();
     }
 
     /** Waits for the lease for at most {@code waitMax}, or forever if that is empty. */
-    private HeldLease acquired(Duration lasting, Optional<Duration> waitMax)
+    private HeldLease acquire(Duration leaseTtl, Optional<Duration> waitMax)
             throws InterruptedException {
         RegistryClient group = RegistryClient.connect(options.settings());
         String own = uniqueHolder();
-        long begunNanos = System.nanoTime();
-        boolean told = false;
+        long startNanos = System.nanoTime();
+        boolean waiting = false;
         while (true) {
-            Outcome<HeldLease> outcome = group.hold(name, own, lasting, () -> lost.complete(null));
+            Outcome<HeldLease> outcome = group.hold(name, own, leaseTtl, () -> lost.complete(null));
             if (outcome instanceof Outcome.Done<HeldLease> held) return held.result();
-            Optional<Rejection.Held> taken = taken(outcome);
+            Optional<Rejection.Held> heldByOther = heldRejection(outcome);
             // Once the wait has started, a temporary outage does not end it.
-            if (!told && taken.isEmpty()) throw failure(outcome);
-            Duration waited = Duration.ofNanos(System.nanoTime() - begunNanos);
-            Duration left = waitMax.map(p -> p.minus(waited)).orElse(ASK_AGAIN);
+            if (!waiting && heldByOther.isEmpty()) throw failure(outcome);
+            Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+            Duration left = waitMax.map(p -> p.minus(waited)).orElse(RETRY_INTERVAL);
             if (left.isNegative() || left.isZero()) throw failure(outcome);
-            if (!told) {
+            if (!waiting) {
                 console.err().println("waiting: " + Table.plain(failure(outcome).getMessage()));
             }
-            told = true;
-            Duration free = taken.map(Rejection.Held::expiresIn).orElse(ASK_AGAIN);
-            Duration pause = shorter(shorter(free, left).plusMillis(1), ASK_AGAIN);
-            if (RunningCommand.isDone(stopAsked, pause)) {
+            waiting = true;
+            Duration free = heldByOther.map(Rejection.Held::expiresIn).orElse(RETRY_INTERVAL);
+            Duration pause = shorter(shorter(free, left).plusMillis(1), RETRY_INTERVAL);
+            if (RunningCommand.awaitDone(stopRequested, pause)) {
                 throw new CommandFailure(Exit.REJECTED, "stopped while waiting");
             }
         }
@@ -155,16 +155,16 @@ public final class LockCommand extends ClientCommand {
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    private static Optional<Rejection.Held> taken(Outcome<?> outcome) {
-        return outcome instanceof Outcome.Rejected<?> refused
-                        && refused.rejection() instanceof Rejection.Held held
+    private static Optional<Rejection.Held> heldRejection(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Rejected<?> rejected
+                        && rejected.rejection() instanceof Rejection.Held held
                 ? Optional.of(held)
                 : Optional.empty();
     }
 
     private static CommandFailure failure(Outcome<?> outcome) {
-        return outcome instanceof Outcome.Rejected<?> refused
-                ? new CommandFailure(Exit.REJECTED, refused.rejection().reason())
+        return outcome instanceof Outcome.Rejected<?> rejected
+                ? new CommandFailure(Exit.REJECTED, rejected.rejection().reason())
                 : new CommandFailure(Exit.UNKNOWN, ((Outcome.Unknown<?>) outcome).reason());
     }
 
@@ -184,8 +184,8 @@ public final class LockCommand extends ClientCommand {
         }
     }
 
-    private int runHeld(HeldLease lease, Duration lasting) throws InterruptedException {
-        RunningCommand running = new RunningCommand(console, lease, lasting, lost, stopAsked);
+    private int runHeld(HeldLease lease, Duration leaseTtl) throws InterruptedException {
+        RunningCommand running = new RunningCommand(console, lease, leaseTtl, lost, stopRequested);
         List<ProcessHandle> left;
         try {
             left = running.run(command);

@@ -90,7 +90,7 @@ public final class PutCommand extends ClientCommand {
             request = request.header("If-Match", "\"" + condition.version + "\"");
         }
         if (condition.absent) request = request.header("If-None-Match", "*");
-        JsonNode stored = ask(request);
-        return tell(stored, KeyCommands.written("stored", stored));
+        JsonNode stored = sendForJson(request);
+        return printResult(stored, KeyCommands.describeWrite("stored", stored));
     }
 }

@@ -21,45 +21,45 @@ import java.util.stream.Collectors;
  */
 final class RunningCommand {
     /** The wait for processes after SIGTERM. */
-    private static final Duration END = Duration.ofSeconds(10);
+    private static final Duration TERM_TIMEOUT = Duration.ofSeconds(10);
 
     /** The wait for processes after SIGKILL, which a busy system may deliver late. */
-    private static final Duration KILLED = Duration.ofSeconds(5);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
 
     /** The conventional exit code after Ctrl-C (SIGINT). */
     private static final int INTERRUPTED = 130;
 
-    private static final Duration LOOK = Duration.ofMillis(50);
-    private static final Duration LEFT_LOOK = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration BACKGROUND_POLL_INTERVAL = Duration.ofMillis(250);
 
     private final Console console;
     private final HeldLease lease;
 
     /** The final part of the lease, which is reserved for terminating the command. */
-    private final Duration spareMin;
+    private final Duration reserve;
 
     private final CompletableFuture<Void> lost;
-    private final CompletableFuture<Void> stopAsked;
+    private final CompletableFuture<Void> stopRequested;
     private volatile StartedProcesses started;
     private volatile boolean interrupted;
     private boolean wasLost;
 
     /**
-     * @param lasting the TTL of the lease
+     * @param ttl the TTL of the lease
      * @param lost completes when another client may hold the lease
-     * @param stopAsked completes when this process has to exit
+     * @param stopRequested completes when this process has to exit
      */
     RunningCommand(
             Console console,
             HeldLease lease,
-            Duration lasting,
+            Duration ttl,
             CompletableFuture<Void> lost,
-            CompletableFuture<Void> stopAsked) {
+            CompletableFuture<Void> stopRequested) {
         this.console = console;
         this.lease = lease;
-        this.spareMin = lasting.dividedBy(4);
+        this.reserve = ttl.dividedBy(4);
         this.lost = lost;
-        this.stopAsked = stopAsked;
+        this.stopRequested = stopRequested;
     }
 
     /** Whether the lease was lost, or has too little time left to terminate the command. */
@@ -69,7 +69,7 @@ final class RunningCommand {
     }
 
     private Duration spare() {
-        return lease.left().minus(spareMin);
+        return lease.left().minus(reserve);
     }
 
     int exitCode() throws InterruptedException {
@@ -90,9 +90,9 @@ final class RunningCommand {
         TerminalInterrupt handler = TerminalInterrupt.handledBy(this::interrupt);
         try {
             started = StartedProcesses.start(builder);
-            var over = CompletableFuture.anyOf(started.command().onExit(), stopAsked, lost);
-            while (!isLost() && !over.isDone()) isDone(over, spare());
-            return awaitLeft() ? List.of() : end();
+            var over = CompletableFuture.anyOf(started.command().onExit(), stopRequested, lost);
+            while (!isLost() && !over.isDone()) awaitDone(over, spare());
+            return awaitBackground() ? List.of() : terminate();
         } finally {
             handler.close();
         }
@@ -104,38 +104,40 @@ final class RunningCommand {
      */
     private void interrupt() {
         boolean runs = started == null || started.command().isAlive();
-        boolean told = runs && StartedProcesses.isThisInForeground();
-        if (told) interrupted = true;
+        boolean notified = runs && StartedProcesses.isThisInForeground();
+        if (notified) interrupted = true;
         else Runtime.getRuntime().exit(INTERRUPTED);
     }
 
     /** Waits for the command's background processes, and returns whether they have exited. */
-    private boolean awaitLeft() throws InterruptedException {
-        boolean told = false;
-        while (!isLost() && !stopAsked.isDone()) {
+    private boolean awaitBackground() throws InterruptedException {
+        boolean notified = false;
+        while (!isLost() && !stopRequested.isDone()) {
             List<ProcessHandle> left = started.inThisSession();
             if (left.isEmpty()) return true;
             if (interrupted) return false;
-            if (!told) console.err().println("waiting: the command left " + describe(left));
-            told = true;
-            isDone(stopAsked, LEFT_LOOK);
+            if (!notified) console.err().println("waiting: the command left " + describe(left));
+            notified = true;
+            awaitDone(stopRequested, BACKGROUND_POLL_INTERVAL);
         }
         return false;
     }
 
     /** Sends SIGTERM, and then SIGKILL after the grace period or before the lease expires. */
-    private List<ProcessHandle> end() throws InterruptedException {
+    private List<ProcessHandle> terminate() throws InterruptedException {
         List<ProcessHandle> running = started.running();
         running.forEach(ProcessHandle::destroy);
-        long endNanos = System.nanoTime() + END.toNanos();
-        while (!running.isEmpty() && isBefore(endNanos) && lease.left().compareTo(LOOK) > 0) {
-            TimeUnit.MILLISECONDS.sleep(LOOK.toMillis());
+        long endNanos = System.nanoTime() + TERM_TIMEOUT.toNanos();
+        while (!running.isEmpty()
+                && isBefore(endNanos)
+                && lease.left().compareTo(POLL_INTERVAL) > 0) {
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL.toMillis());
             running = started.running();
         }
-        long giveUpNanos = System.nanoTime() + KILLED.toNanos();
+        long giveUpNanos = System.nanoTime() + KILL_TIMEOUT.toNanos();
         while (!running.isEmpty() && isBefore(giveUpNanos)) {
             running.forEach(ProcessHandle::destroyForcibly);
-            TimeUnit.MILLISECONDS.sleep(LOOK.toMillis());
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL.toMillis());
             running = started.running();
         }
         return running;
@@ -152,7 +154,7 @@ final class RunningCommand {
     }
 
     /** Waits for the future, and returns whether it completed in time. */
-    static boolean isDone(CompletableFuture<?> future, Duration within)
+    static boolean awaitDone(CompletableFuture<?> future, Duration within)
             throws InterruptedException {
         try {
             future.get(Math.max(1, within.toMillis()), TimeUnit.MILLISECONDS);

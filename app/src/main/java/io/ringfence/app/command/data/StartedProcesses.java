@@ -63,7 +63,7 @@ final class StartedProcesses {
     }
 
     private static boolean isRunning(ProcessHandle process) {
-        boolean ended = ProcessStat.of(process.pid()).filter(ProcessStat::ended).isPresent();
+        boolean ended = ProcessStat.of(process.pid()).filter(ProcessStat::zombie).isPresent();
         return !ended && process.isAlive();
     }
 
@@ -81,10 +81,10 @@ final class StartedProcesses {
     /**
      * The fields of Linux's {@code /proc/PID/stat}.
      *
-     * @param ended whether the process is a zombie
+     * @param zombie whether the process is a zombie
      * @param foreground the foreground process group of its terminal; negative without a terminal
      */
-    record ProcessStat(boolean ended, long group, long session, long foreground) {
+    record ProcessStat(boolean zombie, long group, long session, long foreground) {
         private static final Path PROC = Path.of("/proc");
 
         /** Empty when there is no such process any more, and on other systems. */

@@ -44,7 +44,7 @@ public final class TransactionCommand extends ClientCommand {
     @Override
     public Integer call() {
         HttpResponse response =
-                client().answer(
+                client().sendUnchecked(
                                 client().request("/v1/transactions")
                                         .header("Content-Type", "application/json")
                                         .as("POST")
@@ -53,10 +53,10 @@ public final class TransactionCommand extends ClientCommand {
         if (response.status() == BAD_REQUEST) {
             throw new CommandFailure(Exit.USAGE, NodeCalls.detail(response));
         }
-        JsonNode answer = Json.of(client().good(response));
-        if (options.json) console.out().println(Json.text(answer));
-        else print(answer);
-        return answer.path("succeeded").asBoolean() ? Exit.OK : Exit.REJECTED;
+        JsonNode reply = Json.of(client().requireOk(response));
+        if (options.json) console.out().println(Json.text(reply));
+        else print(reply);
+        return reply.path("succeeded").asBoolean() ? Exit.OK : Exit.REJECTED;
     }
 
     private byte[] body() {
@@ -71,16 +71,15 @@ public final class TransactionCommand extends ClientCommand {
         }
     }
 
-    private void print(JsonNode answer) {
+    private void print(JsonNode reply) {
         String what =
-                answer.path("succeeded").asBoolean()
+                reply.path("succeeded").asBoolean()
                         ? "succeeded (epoch %d, index %d)"
                         : "a check did not hold (epoch %d, index %d)";
         console.out()
                 .println(
-                        what.formatted(
-                                answer.path("epoch").asLong(), answer.path("index").asLong()));
-        for (JsonNode result : answer.path("results")) console.out().println(line(result));
+                        what.formatted(reply.path("epoch").asLong(), reply.path("index").asLong()));
+        for (JsonNode result : reply.path("results")) console.out().println(line(result));
     }
 
     private static String line(JsonNode result) {

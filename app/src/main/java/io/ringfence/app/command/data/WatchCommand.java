@@ -42,10 +42,10 @@ import picocli.CommandLine.Parameters;
         })
 public final class WatchCommand extends ClientCommand {
     /** The interval at which the command checks whether its output is closed. */
-    private static final Duration LOOK = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    private static final Duration START = Duration.ofSeconds(5);
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
     @Parameters(paramLabel = "PREFIX", arity = "0..1", defaultValue = "", description = "Else all.")
     private String prefix;
@@ -77,10 +77,11 @@ public final class WatchCommand extends ClientCommand {
                 calls.watch(
                         prefix,
                         from == null ? OptionalLong.empty() : OptionalLong.of(from),
-                        (node, reason, problem) -> left(reason, problem));
+                        (node, reason, problem) -> onNodeFailed(reason, problem));
         try (ChangeStream stream = changes) {
             while (!console.isUnread()) {
-                for (String change : stream.next(stream.hasStarted() ? LOOK : START)) {
+                for (String change :
+                        stream.next(stream.hasStarted() ? POLL_INTERVAL : START_TIMEOUT)) {
                     console.out().println(options.json ? change : text(Json.read(change)));
                 }
             }
@@ -91,13 +92,13 @@ public final class WatchCommand extends ClientCommand {
     }
 
     /** Reports a failed node. Fails the command if every node was tried and none accepted. */
-    private void left(String reason, Optional<String> problem) throws InterruptedException {
+    private void onNodeFailed(String reason, Optional<String> problem) throws InterruptedException {
         String line = problem.map(json -> explained(json, reason)).orElse(reason);
         if (!changes.hasStarted() && --nodesUntried == 0) {
             throw new CommandFailure(Exit.REJECTED, line);
         }
         console.err().println(line + "; retrying at another node");
-        Thread.sleep(PAUSE.toMillis());
+        Thread.sleep(RETRY_PAUSE.toMillis());
     }
 
     private String explained(String problem, String otherwise) {

@@ -86,14 +86,14 @@ public final class JournalCommand {
         public Integer call() throws InterruptedException {
             Logging.useStandardError();
             try (JournalInspection inspection = open()) {
-                boolean sound = true;
+                boolean intact = true;
                 for (String persistenceId : inspection.persistenceIds()) {
                     ReplicaInspection replica = new ReplicaInspection(persistenceId, last);
-                    sound &= replica.look(inspection);
+                    intact &= replica.inspect(inspection);
                     if (json) console.out().println(Json.text(replica.json()));
                     else replica.lines().forEach(console.out()::println);
                 }
-                return sound ? Exit.OK : Exit.REJECTED;
+                return intact ? Exit.OK : Exit.REJECTED;
             } catch (InspectionFailure | StartupException e) {
                 throw new CommandFailure(Exit.REJECTED, e.getMessage());
             }
@@ -103,24 +103,25 @@ public final class JournalCommand {
         private JournalInspection open() throws InterruptedException {
             boolean directory = spec.commandLine().getParseResult().hasMatchedOption("--data-dir");
             boolean database = spec.commandLine().getParseResult().hasMatchedOption("--jdbc-url");
-            if (directory && database) throw wrong("--data-dir and --jdbc-url exclude each other");
-            Optional<Database> named = directory ? Optional.empty() : named();
+            if (directory && database)
+                { throw usageError("--data-dir and --jdbc-url exclude each other"); }
+            Optional<Database> named = directory ? Optional.empty() : externalDatabase();
             if (named.isPresent()) return JournalInspection.of(named.get());
             if (dataDirectory != null) {
                 return JournalInspection.ofDirectory(dataDirectory, settings.all());
             }
-            throw wrong("give --data-dir or --jdbc-url, to say where the journal is");
+            throw usageError("give --data-dir or --jdbc-url, to say where the journal is");
         }
 
-        private Optional<Database> named() {
+        private Optional<Database> externalDatabase() {
             try {
                 return database.database();
             } catch (IllegalArgumentException e) {
-                throw wrong(e.getMessage());
+                throw usageError(e.getMessage());
             }
         }
 
-        private ParameterException wrong(String sentence) {
+        private ParameterException usageError(String sentence) {
             return new ParameterException(spec.commandLine(), sentence);
         }
     }
@@ -130,7 +131,7 @@ public final class JournalCommand {
         private final String persistenceId;
         private final int lastMax;
         private final Deque<String> events = new ArrayDeque<>();
-        private final List<String> trouble = new ArrayList<>();
+        private final List<String> damage = new ArrayList<>();
         private final List<String> snapshots = new ArrayList<>();
         private final List<EntryId> present = new ArrayList<>();
         private ReplicaState state;
@@ -147,17 +148,17 @@ public final class JournalCommand {
         }
 
         /** Reads the journal, and returns false if anything is missing or damaged. */
-        boolean look(JournalInspection inspection) {
+        boolean inspect(JournalInspection inspection) {
             inspection.states(persistenceId, this::onState);
             inspection.events(persistenceId, this::onEvent);
             inspection.chunks(persistenceId, this::onChunks);
-            miss(state.snapshots());
-            return trouble.isEmpty();
+            checkMissing(state.snapshots());
+            return damage.isEmpty();
         }
 
         private void onState(StateFinding found) {
             if (found.state().isEmpty()) {
-                trouble.add("Akka's snapshot at " + found.sequenceNumber() + ": " + found.wrong());
+                damage.add("Akka's snapshot at " + found.sequenceNumber() + ": " + found.problem());
                 return;
             }
             state = found.state().get();
@@ -170,14 +171,14 @@ public final class JournalCommand {
                 show(found.row(), fold(found.row(), found.event()));
             } else if (finding instanceof JournalFinding.Unreadable found) {
                 rows++;
-                trouble.add("event " + found.row().sequenceNumber() + ": " + found.wrong());
-                show(found.row(), "cannot be read: " + found.wrong());
+                damage.add("event " + found.row().sequenceNumber() + ": " + found.problem());
+                show(found.row(), "cannot be read: " + found.problem());
             } else if (finding instanceof JournalFinding.Removed found) {
                 remember(
                         "%8d  to %d are compacted into a snapshot"
                                 .formatted(found.from(), found.to()));
             } else if (finding instanceof JournalFinding.Gap found) {
-                trouble.add("events " + found.from() + " to " + found.to() + " are missing");
+                damage.add("events " + found.from() + " to " + found.to() + " are missing");
             }
         }
 
@@ -192,7 +193,7 @@ public final class JournalCommand {
                 discarded += gone.get().count();
                 return line + ", " + ReplicaLines.discarded(gone.get());
             } catch (Invariants.Violation e) {
-                trouble.add("event " + row.sequenceNumber() + " does not fit: " + e.getMessage());
+                damage.add("event " + row.sequenceNumber() + " does not fit: " + e.getMessage());
                 return line;
             }
         }
@@ -214,18 +215,18 @@ public final class JournalCommand {
                                     found.verdict().name().toLowerCase(Locale.ROOT),
                                     found.chunks(),
                                     found.bytes(),
-                                    standing(found.entryId())));
+                                    describeUse(found.entryId())));
             present.add(found.entryId());
             boolean partial = found.verdict() == ChunksFinding.Verdict.INCOMPLETE;
-            boolean named = !standing(found.entryId()).isEmpty();
+            boolean named = !describeUse(found.entryId()).isEmpty();
             if (found.verdict() == ChunksFinding.Verdict.CORRUPT || (partial && named)) {
-                trouble.add(
-                        "snapshot " + found.entryId() + ": " + String.join("; ", found.wrong()));
+                damage.add(
+                        "snapshot " + found.entryId() + ": " + String.join("; ", found.problems()));
             }
         }
 
         /** Describes which of the kept snapshots is at that entry; empty if neither is. */
-        private String standing(EntryId at) {
+        private String describeUse(EntryId at) {
             KeptSnapshots kept = state.snapshots();
             if (isAt(kept.newest(), at)) return ", the newest";
             return isAt(kept.before(), at) ? ", the one before" : "";
@@ -236,12 +237,12 @@ public final class JournalCommand {
         }
 
         /** Only a missing newest snapshot is damage: earlier releases kept a single snapshot. */
-        private void miss(KeptSnapshots kept) {
+        private void checkMissing(KeptSnapshots kept) {
             for (SnapshotId id : kept.ids()) {
                 if (present.contains(id.at())) continue;
-                snapshots.add("snapshot " + id.at() + ": missing" + standing(id.at()));
+                snapshots.add("snapshot " + id.at() + ": missing" + describeUse(id.at()));
                 boolean newest = isAt(kept.newest(), id.at());
-                if (newest) trouble.add("snapshot " + id.at() + " is missing");
+                if (newest) damage.add("snapshot " + id.at() + " is missing");
             }
         }
 
@@ -253,7 +254,7 @@ public final class JournalCommand {
             json.put("events", rows).put("discarded", discarded);
             snapshots.forEach(json.putArray("snapshots")::add);
             events.stream().map(String::strip).forEach(json.putArray("last")::add);
-            trouble.forEach(json.putArray("damage")::add);
+            damage.forEach(json.putArray("damage")::add);
             return json;
         }
 
@@ -266,7 +267,7 @@ public final class JournalCommand {
                             .formatted(rows, discarded));
             snapshots.forEach(line -> lines.add("  " + line));
             events.forEach(line -> lines.add("  " + line));
-            trouble.forEach(line -> lines.add("  DAMAGE " + line));
+            damage.forEach(line -> lines.add("  DAMAGE " + line));
             return lines;
         }
     }

@@ -199,7 +199,7 @@ public final class NodeCommand implements Callable<Integer> {
                     seeds,
                     contactPoints,
                     new HttpAddress(httpHost, httpPort),
-                    protection.asked(),
+                    protection.toProtection(),
                     dataDirectory,
                     database.database(),
                     Optional.ofNullable(profile),
@@ -268,7 +268,7 @@ public final class NodeCommand implements Callable<Integer> {
          * @throws IllegalArgumentException when the options are inconsistent
          * @throws CommandFailure when the token cannot be read
          */
-        Protection asked() {
+        Protection toProtection() {
             return new Protection(
                     ClientOptions.token(token, tokenFile),
                     ClientOptions.pair(certificate, key),

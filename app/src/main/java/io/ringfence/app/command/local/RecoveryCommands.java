@@ -19,7 +19,7 @@ import io.ringfence.persistence.inspection.InspectionFailure;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.replica.FoundingAnew;
+import io.ringfence.protocol.replica.GroupRecovery;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -70,7 +70,7 @@ public final class RecoveryCommands {
         private String group;
 
         /** Throws an {@link IllegalArgumentException} if the replica id is invalid. */
-        GroupReplica named() {
+        GroupReplica toGroupReplica() {
             return new GroupReplica(group, ReplicaId.of(replica));
         }
     }
@@ -123,16 +123,16 @@ public final class RecoveryCommands {
         @Override
         public Integer call() throws InterruptedException {
             Logging.useStandardError();
-            GroupReplica chosen = validated(spec, replica::named);
-            Optional<Database> named = validated(spec, database::database);
+            GroupReplica chosen = validated(spec, replica::toGroupReplica);
+            Optional<Database> external = validated(spec, database::database);
             try (StoppedNode node =
-                    StoppedNode.open(chosen, dataDirectory, named, settings.file())) {
+                    StoppedNode.open(chosen, dataDirectory, external, settings.file())) {
                 ReplicaState state = node.state();
-                refuse(chosen, FoundingAnew.refusal(state, quarantined));
-                refuse(chosen, node.flaw());
+                rejectIfPresent(chosen, GroupRecovery.refusal(state, quarantined));
+                rejectIfPresent(chosen, node.flaw());
                 Consequences text = new Consequences(state);
                 if (!json) text.cost().forEach(console.out()::println);
-                if (yes) setApart(node);
+                if (yes) makeRecoverySource(node);
                 if (json) console.out().println(Json.text(text.json(yes)));
                 else text.next(yes).forEach(console.out()::println);
                 return yes ? Exit.OK : Exit.REJECTED;
@@ -141,14 +141,14 @@ public final class RecoveryCommands {
             }
         }
 
-        private void refuse(GroupReplica chosen, Optional<String> reason) {
+        private void rejectIfPresent(GroupReplica chosen, Optional<String> reason) {
             if (reason.isEmpty()) return;
             throw new CommandFailure(
                     Exit.REJECTED,
                     "replica " + chosen.replica() + " cannot be chosen: " + reason.get());
         }
 
-        private void setApart(StoppedNode node) {
+        private void makeRecoverySource(StoppedNode node) {
             try {
                 node.foundAnew(quarantined);
             } catch (CompletionException e) {
@@ -181,7 +181,7 @@ public final class RecoveryCommands {
                                     state.term(),
                                     last));
             lines.add("to be committed up to index %s.".formatted(state.commitIndex()));
-            FoundingAnew.lacking(state).ifPresent(origin -> lines.add(lacking(origin)));
+            GroupRecovery.missingOrigin(state).ifPresent(origin -> lines.add(lacking(origin)));
             state.recovery().quarantine().ifPresent(damage -> lines.addAll(warning(damage)));
             lines.add("");
             lines.add("To recover the group from it means:");
@@ -194,7 +194,7 @@ public final class RecoveryCommands {
             lines.add("  all other replicas must start with empty disks.");
             lines.add(
                     "- Terms, epochs and fencing tokens continue above %s."
-                            .formatted(FoundingAnew.term(state)));
+                            .formatted(GroupRecovery.term(state)));
             return lines;
         }
 
@@ -298,8 +298,8 @@ public final class RecoveryCommands {
         @Override
         public Integer call() throws InterruptedException {
             Logging.useStandardError();
-            GroupReplica chosen = validated(spec, replica::named);
-            Optional<Database> named = validated(spec, database::database);
+            GroupReplica chosen = validated(spec, replica::toGroupReplica);
+            Optional<Database> external = validated(spec, database::database);
             try (DataInputStream in =
                     new DataInputStream(new BufferedInputStream(Input.file(file)))) {
                 BackupHeader header = BackupHeader.read(in);
@@ -308,7 +308,7 @@ public final class RecoveryCommands {
                             "it is a backup of the group %s, not of %s: name the group with --group"
                                     .formatted(header.group(), chosen.group()));
                 }
-                restore(chosen, named, header, in);
+                restore(chosen, external, header, in);
                 console.out()
                         .printf(
                                 "%s has the state of the group %s at entry %s.%nStart all nodes"
@@ -322,14 +322,14 @@ public final class RecoveryCommands {
 
         private void restore(
                 GroupReplica chosen,
-                Optional<Database> named,
+                Optional<Database> external,
                 BackupHeader header,
                 DataInputStream in)
                 throws IOException, InterruptedException {
             long total = header.chunks().bytes() / MEGABYTE;
             Console.Progress progress = console.progress("MB restored", total);
             try (StoppedNode node =
-                    StoppedNode.create(chosen, dataDirectory, named, settings.file())) {
+                    StoppedNode.create(chosen, dataDirectory, external, settings.file())) {
                 node.restore(
                         header,
                         in,

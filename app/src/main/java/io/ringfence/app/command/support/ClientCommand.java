@@ -21,13 +21,13 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     /** Sends a request, and parses the body of its successful response. */
-    public final JsonNode ask(HttpRequest request) {
+    public final JsonNode sendForJson(HttpRequest request) {
         return Json.of(client().send(request));
     }
 
     /** Prints the response with {@code --json}, and otherwise the line. */
-    public final int tell(JsonNode answer, String line) {
-        console.out().println(options.json ? Json.text(answer) : line);
+    public final int printResult(JsonNode response, String line) {
+        console.out().println(options.json ? Json.text(response) : line);
         return Exit.OK;
     }
 }

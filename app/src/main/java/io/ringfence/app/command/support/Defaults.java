@@ -60,10 +60,10 @@ public record Defaults(LoadedSettings settings, Map<String, String> environment)
             """;
 
     /** Options that take a duration. A bare number means milliseconds, as in all settings. */
-    private static final Set<String> TIMES = Set.of("timeout", "ttl", "wait");
+    private static final Set<String> DURATIONS = Set.of("timeout", "ttl", "wait");
 
     /** Options without defaults, because variables of these names may mean something else. */
-    private static final Set<String> ONLY_TYPED = Set.of("prefix", "file");
+    private static final Set<String> COMMAND_LINE_ONLY = Set.of("prefix", "file");
 
     /**
      * @param command the qualified name, such as {@code ringfence.lease.acquire}
@@ -71,7 +71,7 @@ public record Defaults(LoadedSettings settings, Map<String, String> environment)
      * @param isClient whether the command is a client; {@code node} has options of the same names
      */
     public Optional<String> of(String command, String option, boolean isClient) {
-        if (ONLY_TYPED.contains(option)) return Optional.empty();
+        if (COMMAND_LINE_ONLY.contains(option)) return Optional.empty();
         String variable = environment.get(variable(option));
         if (variable != null) return Optional.of(variable);
         Optional<String> own = settings.option(command + "." + option);
@@ -89,7 +89,7 @@ public record Defaults(LoadedSettings settings, Map<String, String> environment)
     }
 
     private static boolean isMillis(String option, String value) {
-        return TIMES.contains(option) && value.matches("\\d+");
+        return DURATIONS.contains(option) && value.matches("\\d+");
     }
 
     static String variable(String option) {

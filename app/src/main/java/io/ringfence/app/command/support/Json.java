@@ -25,9 +25,9 @@ public final class Json {
     }
 
     /** Parses the body of a response. Throws a {@link CommandFailure} if it is not JSON. */
-    public static JsonNode of(HttpResponse answer) {
+    public static JsonNode of(HttpResponse response) {
         try {
-            return MAPPER.readTree(answer.body());
+            return MAPPER.readTree(response.body());
         } catch (IOException e) {
             throw new CommandFailure(Exit.REJECTED, "the response is not JSON: " + e.getMessage());
         }

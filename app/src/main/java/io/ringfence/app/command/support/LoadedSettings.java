@@ -35,7 +35,8 @@ public final class LoadedSettings {
 
     /** Loads the operator's file, if any. Throws a {@link CommandFailure} if it is unreadable. */
     public static LoadedSettings of(Optional<File> path) {
-        if (path.isEmpty() && !isSet()) return new LoadedSettings(path, Optional.empty());
+        if (path.isEmpty() && !hasSystemProperties())
+            { return new LoadedSettings(path, Optional.empty()); }
         try {
             return new LoadedSettings(path, Optional.of(read(path)));
         } catch (ConfigException e) {
@@ -58,7 +59,7 @@ public final class LoadedSettings {
     }
 
     /** Whether a system property sets a Ringfence setting, or configures the config library. */
-    private static boolean isSet() {
+    private static boolean hasSystemProperties() {
         for (String name : System.getProperties().stringPropertyNames()) {
             if (name.startsWith("ringfence.") || name.startsWith("config.")) return true;
         }

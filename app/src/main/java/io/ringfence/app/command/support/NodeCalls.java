@@ -37,17 +37,17 @@ public final class NodeCalls {
     /** Statuses for which the cluster status may show a lost quorum as the cause. */
     private static final Set<Integer> NO_LEADER = Set.of(503, 504);
 
-    private static final Duration QUORUM = Duration.ofSeconds(3);
+    private static final Duration QUORUM_CHECK_TIMEOUT = Duration.ofSeconds(3);
 
     /** The number of concurrent requests; more do not increase the throughput. */
-    private static final int TOGETHER = 16;
+    private static final int CONCURRENCY = 16;
 
     private final Nodes nodes;
     private final Duration timeout;
     private final NodeHttp http;
     private final ThreadPoolExecutor threads =
             new ThreadPoolExecutor(
-                    TOGETHER, TOGETHER, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+                    CONCURRENCY, CONCURRENCY, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
 
     NodeCalls(ClientOptions options) {
         this(options, options.urls);
@@ -101,11 +101,11 @@ public final class NodeCalls {
      *     applied
      */
     public HttpResponse send(HttpRequest request) {
-        return good(answer(request));
+        return requireOk(sendUnchecked(request));
     }
 
     /** Returns a response of any status. Throws a {@link CommandFailure} if there is none. */
-    public HttpResponse answer(HttpRequest request) {
+    public HttpResponse sendUnchecked(HttpRequest request) {
         try {
             return exchange(request);
         } catch (IOException e) {
@@ -131,8 +131,8 @@ public final class NodeCalls {
         for (int others = nodes.all().size() - 1; ; others--) {
             URI node = url();
             try {
-                HttpResponse answer = http.send(node, request, timeout.plus(GRACE));
-                if (others == 0 || answer.status() != UNAVAILABLE) return answer;
+                HttpResponse response = http.send(node, request, timeout.plus(GRACE));
+                if (others == 0 || response.status() != UNAVAILABLE) return response;
             } catch (IOException e) {
                 if (others == 0 || !(e instanceof NotSent || request.isRead())) throw e;
             }
@@ -150,14 +150,17 @@ public final class NodeCalls {
         return new ChangeStream(http, nodes, watch, from, listener);
     }
 
-    /** Calls {@link #answer} concurrently, and returns the responses in request order. */
-    public List<HttpResponse> answers(List<HttpRequest> requests) {
+    /** Calls {@link #sendUnchecked} concurrently, and returns the responses in request order. */
+    public List<HttpResponse> sendAllUnchecked(List<HttpRequest> requests) {
         try {
-            List<CompletableFuture<HttpResponse>> begun =
+            List<CompletableFuture<HttpResponse>> pending =
                     requests.stream()
-                            .map(r -> CompletableFuture.supplyAsync(() -> answer(r), threads))
+                            .map(
+                                    r ->
+                                            CompletableFuture.supplyAsync(
+                                                    () -> sendUnchecked(r), threads))
                             .toList();
-            return begun.stream().map(CompletableFuture::join).toList();
+            return pending.stream().map(CompletableFuture::join).toList();
         } catch (CompletionException e) {
             if (e.getCause() instanceof CommandFailure failure) throw failure;
             throw e;
@@ -165,22 +168,24 @@ public final class NodeCalls {
     }
 
     /** The message of an error response. */
-    public static String detail(HttpResponse answer) {
-        return Json.problem(answer.body()).path("detail").asText("HTTP status " + answer.status());
+    public static String detail(HttpResponse response) {
+        return Json.problem(response.body())
+                .path("detail")
+                .asText("HTTP status " + response.status());
     }
 
     /** Returns a successful response unchanged, and otherwise throws like {@link #send}. */
-    public HttpResponse good(HttpResponse answer) {
-        if (answer.isOk()) return answer;
+    public HttpResponse requireOk(HttpResponse response) {
+        if (response.isOk()) return response;
         String detail =
-                NO_LEADER.contains(answer.status())
-                        ? noQuorum().orElseGet(() -> detail(answer))
-                        : detail(answer);
-        if (answer.status() == UNAUTHORIZED) {
+                NO_LEADER.contains(response.status())
+                        ? noQuorum().orElseGet(() -> detail(response))
+                        : detail(response);
+        if (response.status() == UNAUTHORIZED) {
             throw new CommandFailure(
                     Exit.REJECTED, "access denied: " + detail + " (see --http-token-file)");
         }
-        String outcome = Json.problem(answer.body()).path("outcome").asText("unknown");
+        String outcome = Json.problem(response.body()).path("outcome").asText("unknown");
         boolean unknown = outcome.equals("unknown");
         throw unknown
                 ? new CommandFailure(Exit.UNKNOWN, "unknown whether it is applied: " + detail)
@@ -190,7 +195,7 @@ public final class NodeCalls {
     /** A message if the node reports that the group has no quorum. */
     public Optional<String> noQuorum() {
         try {
-            HttpResponse cluster = http.send(url(), request("/v1/cluster"), QUORUM);
+            HttpResponse cluster = http.send(url(), request("/v1/cluster"), QUORUM_CHECK_TIMEOUT);
             return cluster.isOk() ? noQuorum(Json.of(cluster)) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();
@@ -205,17 +210,17 @@ public final class NodeCalls {
         for (JsonNode replica : cluster.path("replicas")) {
             if (isVoter(replica, named)) voters.add(replica);
         }
-        List<JsonNode> answering =
+        List<JsonNode> reachable =
                 voters.stream().filter(each -> each.path("reachable").asBoolean(true)).toList();
         boolean served =
-                answering.stream()
+                reachable.stream()
                         .map(each -> each.path("serving").path("state").asText())
                         .anyMatch("serving"::equals);
-        return served || 2 * answering.size() > voters.size() || voters.isEmpty()
+        return served || 2 * reachable.size() > voters.size() || voters.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         "no quorum: %d of %d replicas answer"
-                                .formatted(answering.size(), voters.size()));
+                                .formatted(reachable.size(), voters.size()));
     }
 
     /** Older nodes, and groups before their bootstrap, report no voters. */

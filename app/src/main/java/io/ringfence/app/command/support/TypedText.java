@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
  * length would be equal. Linux keeps the original bytes in {@code /proc}.
  */
 public final class TypedText {
-    private static final char LOST = '\uFFFD';
-    private static final String OURS = "RINGFENCE_";
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
+    private static final String PREFIX = "RINGFENCE_";
     private static final Pattern SERVICE_LINK = Pattern.compile("(tcp|udp|sctp)://\\S+:\\d+");
     static final String REMEDY = ": set LC_ALL=C.UTF-8, or the locale that it was typed in";
 
@@ -47,7 +47,7 @@ public final class TypedText {
     public String[] arguments(String... read) {
         String[] typed = read.clone();
         for (int i = 0; i < read.length; i++) {
-            if (read[i].indexOf(LOST) < 0) continue;
+            if (read[i].indexOf(REPLACEMENT_CHARACTER) < 0) continue;
             List<byte[]> words = parts("cmdline");
             // The arguments are the last words, after the JVM's own.
             int at = words.size() - read.length + i;
@@ -62,7 +62,8 @@ public final class TypedText {
         Map<String, String> typed = new HashMap<>(read);
         read.forEach(
                 (name, value) -> {
-                    if (!name.startsWith(OURS) || value.indexOf(LOST) < 0) return;
+                    if (!name.startsWith(PREFIX) || value.indexOf(REPLACEMENT_CHARACTER) < 0)
+                        { return; }
                     typed.put(name, typed(name, value, variable(name)));
                 });
         return typed;
@@ -89,11 +90,11 @@ public final class TypedText {
             return List.of();
         }
         List<byte[]> parts = new ArrayList<>();
-        int begin = 0;
+        int start = 0;
         for (int i = 0; i < all.length; i++) {
             if (all[i] != 0) continue;
-            parts.add(Arrays.copyOfRange(all, begin, i));
-            begin = i + 1;
+            parts.add(Arrays.copyOfRange(all, start, i));
+            start = i + 1;
         }
         return parts;
     }
@@ -131,17 +132,17 @@ public final class TypedText {
         Map<String, String> read = new HashMap<>(set);
         read.replaceAll(
                 (name, value) ->
-                        name.startsWith(OURS) ? unquoted(name, withoutReturn(value)) : value);
+                        name.startsWith(PREFIX) ? unquoted(name, withoutReturn(value)) : value);
         for (String name : List.copyOf(read.keySet())) {
             boolean isLink = SERVICE_LINK.matcher(read.get(name)).matches();
-            if (!isLink || !name.startsWith(OURS) || !name.endsWith("_PORT")) continue;
+            if (!isLink || !name.startsWith(PREFIX) || !name.endsWith("_PORT")) continue;
             String link = read.remove(name);
-            if (command.equals("node")) console.err().println(notHeeded(name, link));
+            if (command.equals("node")) console.err().println(ignoredWarning(name, link));
         }
         return read;
     }
 
-    private static String notHeeded(String name, String link) {
+    private static String ignoredWarning(String name, String link) {
         return "ringfence: "
                 + name
                 + " is "

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The destinations of {@code backup}: files, links, pipes and devices. */
 class BackupCommandTest extends ServedCommands {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String BEGINNING = "ringfence backup 1\n";
 
     @TempDir private Path directory;
@@ -73,7 +73,7 @@ class BackupCommandTest extends ServedCommands {
                             }
                         });
         backup(file);
-        assertThat(read).succeedsWithin(PATIENCE).satisfies(BackupCommandTest::assertIsBackup);
+        assertThat(read).succeedsWithin(TIMEOUT).satisfies(BackupCommandTest::assertIsBackup);
     }
 
     @Test
@@ -97,7 +97,7 @@ class BackupCommandTest extends ServedCommands {
             backup(file);
             List<String> seen = new ArrayList<>();
             while (!seen.contains("ENTRY_CREATE " + file.getFileName())) {
-                WatchKey key = watch.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                WatchKey key = watch.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 assertThat(key).as("more than %s", seen).isNotNull();
                 key.pollEvents().forEach(event -> seen.add(event.kind() + " " + event.context()));
                 key.reset();

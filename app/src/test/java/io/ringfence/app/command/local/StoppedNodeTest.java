@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for a stopped node, on the data of a user's own application. */
 class StoppedNodeTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int SERVICE = 4711;
 
     /** The data of a replica that counted to 3 and stopped, and a backup of its group. */
@@ -54,7 +54,7 @@ class StoppedNodeTest {
         try (var counter = start(made.resolve("r1"));
                 OutputStream file = Files.newOutputStream(made.resolve("saved"))) {
             assertThat(count(counter, 3)).isEqualTo(3);
-            GroupBackup backup = done(counter.group().thenCompose(g -> g.backup(PATIENCE)));
+            GroupBackup backup = done(counter.group().thenCompose(g -> g.backup(TIMEOUT)));
             Optional<Payload> part = backup.next().toCompletableFuture().join();
             while (part.isPresent()) {
                 file.write(part.get().toByteArray());
@@ -89,7 +89,7 @@ class StoppedNodeTest {
     }
 
     private static long count(ReplicaHost<CounterCommand, CounterReply> counter, long more) {
-        return ((CounterReply.Value) done(counter.submit(new Add(more), PATIENCE))).value();
+        return ((CounterReply.Value) done(counter.submit(new Add(more), TIMEOUT))).value();
     }
 
     private Path copy() throws Exception {

@@ -35,7 +35,7 @@ public final class Json {
 
     /** Parses a request body. Throws a {@link Refusal} 400 unless it is JSON in UTF-8. */
     public static JsonNode read(byte[] body) {
-        String text = Refusal.legal(() -> Utf8.text(body, 1));
+        String text = Refusal.validated(() -> Utf8.text(body, 1));
         try {
             return StrictJson.read(text.startsWith("\uFEFF") ? text.substring(1) : text);
         } catch (JsonProcessingException e) {

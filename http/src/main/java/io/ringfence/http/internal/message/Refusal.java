@@ -22,9 +22,9 @@ public final class Refusal extends RuntimeException {
     }
 
     /** Turns an {@link IllegalArgumentException} into status 400, with the same message. */
-    public static <T> T legal(Supplier<T> making) {
+    public static <T> T validated(Supplier<T> supplier) {
         try {
-            return making.get();
+            return supplier.get();
         } catch (IllegalArgumentException e) {
             throw badRequest(e.getMessage());
         }

@@ -39,7 +39,7 @@ final class BackupRoutes {
                 index.isPresent()
                         ? group.handle().backup(index.get(), within)
                         : group.toLeader().backup(within);
-        return Outcomes.answered(outcome, within, BackupRoutes::response);
+        return Outcomes.toResponse(outcome, within, BackupRoutes::response);
     }
 
     private static Response response(Outcome.Done<GroupBackup> done) {

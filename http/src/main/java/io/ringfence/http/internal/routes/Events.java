@@ -70,7 +70,7 @@ final class Events {
     }
 
     /** A comment line, which clients ignore. */
-    static String alive() {
+    static String keepAlive() {
         return ": alive\n\n";
     }
 
@@ -84,7 +84,7 @@ final class Events {
      *
      * @param problem JSON on a single line
      */
-    static String later(String problem, String seconds) {
+    static String retryLater(String problem, String seconds) {
         return "retry: " + seconds + "000\nevent: end\ndata: " + problem + "\n\n";
     }
 }

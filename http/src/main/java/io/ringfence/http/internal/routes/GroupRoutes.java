@@ -28,7 +28,7 @@ public final class GroupRoutes {
      *
      * @param names all groups on this server, for the page
      */
-    public static Routes ofOperators(
+    public static Routes forOperators(
             HttpSettings settings,
             String name,
             OperatedGroup<?, ?> group,
@@ -62,7 +62,7 @@ public final class GroupRoutes {
                         settings,
                         group,
                         new WatchFeed.OfKeys(),
-                        new WatchPlaces(config.getInt("ringfence.http.watches")));
+                        new WatchSlots(config.getInt("ringfence.http.watches")));
         routes.on(
                 "GET",
                 "/v1/watch",

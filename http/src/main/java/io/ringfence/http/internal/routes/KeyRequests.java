@@ -46,21 +46,21 @@ final class KeyRequests {
      * A validated request.
      *
      * @param within the client's timeout
-     * @param submitting submits the request once, given its body. Throws a {@link Refusal} if the
+     * @param submitter submits the request once, given its body. Throws a {@link Refusal} if the
      *     group is unavailable. Its stage may never complete if the node shuts down
-     * @param answering turns the result into a response
+     * @param responder turns the result into a response
      */
-    record Understood(
+    record Parsed(
             Duration within,
-            Function<Payload, CompletionStage<Outcome<SuiteReply>>> submitting,
-            Function<Outcome.Done<SuiteReply>, Response> answering) {
+            Function<Payload, CompletionStage<Outcome<SuiteReply>>> submitter,
+            Function<Outcome.Done<SuiteReply>, Response> responder) {
         CompletionStage<Outcome<SuiteReply>> submit(Payload body) {
-            return submitting.apply(body);
+            return submitter.apply(body);
         }
 
-        Response answer(Outcome<SuiteReply> outcome) {
+        Response respond(Outcome<SuiteReply> outcome) {
             return outcome instanceof Outcome.Done<SuiteReply> done
-                    ? answering.apply(done)
+                    ? responder.apply(done)
                     : Problem.of(outcome).response();
         }
     }
@@ -70,26 +70,26 @@ final class KeyRequests {
         group.toLeader();
     }
 
-    Understood get(String key, Request head) {
-        Get get = Refusal.legal(() -> new Get(key));
-        Duration within = Requests.timeout(head, settings);
-        Consistency consistency = Requests.consistency(head);
-        return new Understood(
+    Parsed get(String key, Request request) {
+        Get get = Refusal.validated(() -> new Get(key));
+        Duration within = Requests.timeout(request, settings);
+        Consistency consistency = Requests.consistency(request);
+        return new Parsed(
                 within,
                 none ->
                         (consistency.isByReplica() ? group.handle() : group.toLeader())
                                 .query(get, consistency, within),
-                done -> Answers.toGet(head, done));
+                done -> RegistryResponses.toGet(request, done));
     }
 
-    Understood delete(String key, Request head) {
-        Match match = Match.of(head);
-        Delete delete = Refusal.legal(() -> new Delete(key, match.condition()));
-        Duration within = Requests.timeout(head, settings);
-        return new Understood(
+    Parsed delete(String key, Request request) {
+        Match match = Match.of(request);
+        Delete delete = Refusal.validated(() -> new Delete(key, match.condition()));
+        Duration within = Requests.timeout(request, settings);
+        return new Parsed(
                 within,
                 none ->
-                        whenItMatches(
+                        writeIfMatches(
                                 key,
                                 match,
                                 within,
@@ -98,27 +98,27 @@ final class KeyRequests {
                                                 new Delete(delete.key(), condition),
                                                 match.session(),
                                                 within)),
-                done -> Answers.toDelete(key, done));
+                done -> RegistryResponses.toDelete(key, done));
     }
 
-    Understood put(String key, Request head) {
-        Match match = Match.of(head);
-        Put empty = Refusal.legal(() -> new Put(key, Payload.EMPTY, match.condition()));
-        SuiteCommand checked = underLease(head, empty);
-        Duration within = Requests.timeout(head, settings);
-        return new Understood(
+    Parsed put(String key, Request request) {
+        Match match = Match.of(request);
+        Put empty = Refusal.validated(() -> new Put(key, Payload.EMPTY, match.condition()));
+        SuiteCommand checked = withLease(request, empty);
+        Duration within = Requests.timeout(request, settings);
+        return new Parsed(
                 within,
                 value ->
-                        whenItMatches(
+                        writeIfMatches(
                                 key,
                                 match,
                                 within,
                                 condition -> {
                                     Put put = new Put(key, value, condition);
                                     return submitted(
-                                            underLease(head, put), match.session(), within);
+                                            withLease(request, put), match.session(), within);
                                 }),
-                done -> Answers.toPut(key, checked, done));
+                done -> RegistryResponses.toPut(key, checked, done));
     }
 
     /**
@@ -128,14 +128,14 @@ final class KeyRequests {
      */
     private record Match(
             Condition condition, Optional<Predicate<Index>> anyOf, Optional<InSession> session) {
-        static Match of(Request head) {
-            Optional<InSession> session = SessionHeaders.of(head);
-            Optional<Predicate<Index>> anyOf = Requests.anyOf(head);
+        static Match of(Request request) {
+            Optional<InSession> session = SessionHeaders.of(request);
+            Optional<Predicate<Index>> anyOf = Requests.anyOf(request);
             if (anyOf.isPresent() && session.isPresent()) {
                 throw Refusal.badRequest(
                         "a write in a session allows only one version in If-Match");
             }
-            Condition condition = anyOf.isPresent() ? Condition.NONE : Requests.condition(head);
+            Condition condition = anyOf.isPresent() ? Condition.NONE : Requests.condition(request);
             return new Match(condition, anyOf, session);
         }
     }
@@ -144,7 +144,7 @@ final class KeyRequests {
      * A command can compare only one version. For several, this reads the key first, and retries if
      * the key changed before the write.
      */
-    private CompletionStage<Outcome<SuiteReply>> whenItMatches(
+    private CompletionStage<Outcome<SuiteReply>> writeIfMatches(
             String key,
             Match match,
             Duration within,
@@ -174,7 +174,7 @@ final class KeyRequests {
                             Duration left = Duration.ofNanos(endNanos - System.nanoTime());
                             boolean inTime = left.compareTo(Duration.ofMillis(1)) >= 0;
                             return inTime && matchesNow(outcome, match.anyOf().get())
-                                    ? whenItMatches(key, match, left, write)
+                                    ? writeIfMatches(key, match, left, write)
                                     : CompletableFuture.completedFuture(outcome);
                         });
     }
@@ -187,17 +187,17 @@ final class KeyRequests {
     }
 
     /** {@code ?lease=NAME&token=EPOCH/INDEX} attaches the key to the lease with that token. */
-    private static SuiteCommand underLease(Request head, Put put) {
-        Optional<String> lease = head.query("lease");
-        Optional<String> token = head.query("token");
+    private static SuiteCommand withLease(Request request, Put put) {
+        Optional<String> lease = request.query("lease");
+        Optional<String> token = request.query("token");
         if (lease.isEmpty() && token.isEmpty()) return put;
         if (lease.isEmpty() || token.isEmpty()) {
             throw Refusal.badRequest(
                     "lease and token must be given together: ?lease=jobs&token=3/17");
         }
-        head.caller().require(Right.READ_LEASES, lease.get());
+        request.caller().require(Right.READ_LEASES, lease.get());
         EntryId held = LeaseBody.token(token.get());
-        return Refusal.legal(() -> new PutEphemeral(put, lease.get(), held));
+        return Refusal.validated(() -> new PutEphemeral(put, lease.get(), held));
     }
 
     private CompletionStage<Outcome<SuiteReply>> submitted(

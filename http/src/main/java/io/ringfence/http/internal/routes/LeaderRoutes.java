@@ -58,7 +58,7 @@ final class LeaderRoutes {
 
     private CompletionStage<Response> newEpoch(Request request) {
         Limit limit = limit(request);
-        return Outcomes.inTime(group.handle().newEpoch(limit.within()), limit.within())
+        return Outcomes.withTimeout(group.handle().newEpoch(limit.within()), limit.within())
                 .thenCompose(outcome -> promoted(outcome, limit));
     }
 
@@ -77,7 +77,7 @@ final class LeaderRoutes {
 
     private CompletionStage<Response> stepDown(Request request) {
         Limit limit = limit(request);
-        return Outcomes.inTime(group.handle().stepDown(limit.within()), limit.within())
+        return Outcomes.withTimeout(group.handle().stepDown(limit.within()), limit.within())
                 .thenCompose(outcome -> steppedDown(outcome, limit));
     }
 
@@ -98,7 +98,7 @@ final class LeaderRoutes {
     }
 
     private CompletionStage<Response> transfer(String to, Limit limit) {
-        return Outcomes.inTime(group.handle().transfer(to, limit.within()), limit.within())
+        return Outcomes.withTimeout(group.handle().transfer(to, limit.within()), limit.within())
                 .thenCompose(outcome -> transferred(outcome, to, limit));
     }
 

@@ -11,10 +11,10 @@ import java.util.function.Predicate;
 
 /** Polls the local replica's status for the leader, even while the actor system is replaced. */
 final class LeaderWatch {
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** A status request may never complete if its actor system terminates. */
-    private static final Duration LOST = Duration.ofSeconds(3);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
 
     private final OperatedGroup<?, ?> group;
 
@@ -25,7 +25,7 @@ final class LeaderWatch {
     /** The first status that satisfies the predicate; empty once the deadline has passed. */
     CompletionStage<Optional<ReplicaStatus>> await(
             Predicate<ReplicaStatus> wanted, long deadlineNanos) {
-        return look().thenCompose(
+        return poll().thenCompose(
                         seen -> {
                             Optional<ReplicaStatus> found = seen.filter(wanted);
                             if (found.isPresent() || System.nanoTime() - deadlineNanos >= 0) {
@@ -35,7 +35,7 @@ final class LeaderWatch {
                         });
     }
 
-    private CompletableFuture<Optional<ReplicaStatus>> look() {
+    private CompletableFuture<Optional<ReplicaStatus>> poll() {
         CompletableFuture<Optional<ReplicaStatus>> seen = new CompletableFuture<>();
         group.up()
                 .ifPresentOrElse(
@@ -45,11 +45,12 @@ final class LeaderWatch {
                                                 (status, failure) ->
                                                         seen.complete(Optional.ofNullable(status))),
                         () -> seen.complete(Optional.empty()));
-        return seen.completeOnTimeout(Optional.empty(), LOST.toMillis(), TimeUnit.MILLISECONDS);
+        return seen.completeOnTimeout(
+                Optional.empty(), STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private static CompletableFuture<Void> paused() {
         return new CompletableFuture<Void>()
-                .completeOnTimeout(null, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+                .completeOnTimeout(null, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

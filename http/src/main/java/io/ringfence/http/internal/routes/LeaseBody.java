@@ -13,12 +13,12 @@ import java.util.OptionalLong;
  * The body of a lease request: {@code {"holder","ttlMillis","token":{"epoch","index"}}}. An invalid
  * body throws a {@link Refusal} 400.
  *
- * @param inTarget the token from {@code ?token=EPOCH/INDEX}, for clients that cannot send a body
+ * @param urlToken the token from {@code ?token=EPOCH/INDEX}, for clients that cannot send a body
  */
-record LeaseBody(JsonNode json, Optional<String> inTarget) {
-    static LeaseBody of(byte[] body, Optional<String> inTarget) {
+record LeaseBody(JsonNode json, Optional<String> urlToken) {
+    static LeaseBody of(byte[] body, Optional<String> urlToken) {
         JsonNode json = body.length == 0 ? MissingNode.getInstance() : Json.read(body);
-        return new LeaseBody(json, inTarget);
+        return new LeaseBody(json, urlToken);
     }
 
     String holder() {
@@ -45,7 +45,7 @@ record LeaseBody(JsonNode json, Optional<String> inTarget) {
     }
 
     EntryId token() {
-        if (inTarget.isPresent()) return token(inTarget.get());
+        if (urlToken.isPresent()) return token(urlToken.get());
         JsonNode token = json.path("token");
         if (isNumber(token.path("epoch")) && isNumber(token.path("index"))) {
             return id(token.path("epoch").longValue(), token.path("index").longValue());
@@ -59,7 +59,7 @@ record LeaseBody(JsonNode json, Optional<String> inTarget) {
     }
 
     private static EntryId id(long epoch, long index) {
-        return Refusal.legal(() -> EntryId.of(epoch, index));
+        return Refusal.validated(() -> EntryId.of(epoch, index));
     }
 
     private static boolean isNumber(JsonNode node) {

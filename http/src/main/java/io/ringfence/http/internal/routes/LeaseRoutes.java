@@ -79,43 +79,43 @@ final class LeaseRoutes {
         String prefix = request.query("prefix").orElse("");
         String after = request.query("after").orElse("");
         int limit = Requests.number(request, "limit", LISTING);
-        ListLeases query = Refusal.legal(() -> new ListLeases(prefix, after, limit));
-        return ask(request, query, LeaseAnswers::toList);
+        ListLeases query = Refusal.validated(() -> new ListLeases(prefix, after, limit));
+        return query(request, query, LeaseResponses::toList);
     }
 
     private CompletionStage<Response> one(Request request, String encoded) {
         String name = decoded(encoded);
         ListLeases first = new ListLeases(name, "", 1);
-        return ask(request, first, done -> LeaseAnswers.toGet(name, done));
+        return query(request, first, done -> LeaseResponses.toGet(name, done));
     }
 
     /** A linearizable read. */
-    private CompletionStage<Response> ask(
+    private CompletionStage<Response> query(
             Request request,
             ListLeases query,
             Function<Outcome.Done<SuiteReply>, Response> answer) {
         Duration within = Requests.timeout(request, settings);
-        return Outcomes.answered(group.toLeader().query(query, within), within, answer);
+        return Outcomes.toResponse(group.toLeader().query(query, within), within, answer);
     }
 
     /** Validates the entire request before it submits the command. */
     private CompletionStage<Response> on(
-            Request request, String encoded, BiFunction<String, LeaseBody, LeaseCommand> making) {
+            Request request, String encoded, BiFunction<String, LeaseBody, LeaseCommand> factory) {
         String name = decoded(encoded);
         Duration within = Requests.timeout(request, settings);
         Optional<String> token = request.query("token");
         SessionHeaders.of(request);
         return request.body(BODY, within)
                 .thenApply(bytes -> LeaseBody.of(bytes.toByteArray(), token))
-                .thenApply(body -> Refusal.legal(() -> making.apply(name, body)))
+                .thenApply(body -> Refusal.validated(() -> factory.apply(name, body)))
                 .thenCompose(command -> submit(request, command, within));
     }
 
     private CompletionStage<Response> submit(
             Request request, LeaseCommand command, Duration within) {
-        return Outcomes.answered(
+        return Outcomes.toResponse(
                 Outcomes.submitted(request, command, within, group.toLeader()),
                 within,
-                done -> LeaseAnswers.of(command, done.result()));
+                done -> LeaseResponses.of(command, done.result()));
     }
 }

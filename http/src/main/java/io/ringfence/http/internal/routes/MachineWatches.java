@@ -20,12 +20,12 @@ import java.util.function.Function;
 /** Adds the watches of an application's own state machines to a running server. Thread-safe. */
 public final class MachineWatches {
     private final HttpSettings settings;
-    private final WatchPlaces places;
+    private final WatchSlots slots;
     private final Map<HostedGroup<?, ?>, Routes> routes;
 
     public MachineWatches(Config config, Map<HostedGroup<?, ?>, Routes> routes) {
         this.settings = HttpSettings.of(config);
-        this.places = new WatchPlaces(config.getInt("ringfence.http.watches"));
+        this.slots = new WatchSlots(config.getInt("ringfence.http.watches"));
         this.routes = Map.copyOf(routes);
     }
 
@@ -43,14 +43,15 @@ public final class MachineWatches {
         WatchFeed<C, R> feed =
                 new WatchFeed.OfMachine<>(route, route.data().orElseGet(() -> json(route.group())));
         WatchRoutes<C, R> watches =
-                new WatchRoutes<>(settings, new EmbeddedGroup<>(route.group()), feed, places);
+                new WatchRoutes<>(settings, new EmbeddedGroup<>(route.group()), feed, slots);
         own.on(
                 "GET",
                 path,
                 route.open() ? Access.OPEN : Access.to(Right.READ_KEYS),
                 request ->
                         watches.answer(request)
-                                .thenApply(response -> shared(response, request, route.origins())));
+                                .thenApply(
+                                        response -> withCors(response, request, route.origins())));
     }
 
     private static <C, R> Function<R, String> json(HostedGroup<C, R> group) {
@@ -65,7 +66,7 @@ public final class MachineWatches {
         return reply -> new String(codec.encodeReply(reply), StandardCharsets.UTF_8);
     }
 
-    private static Response shared(Response response, Request request, Set<String> origins) {
+    private static Response withCors(Response response, Request request, Set<String> origins) {
         if (origins.isEmpty()) return response;
         Response varying = response.with("Vary", "Origin");
         return request.header("Origin")

@@ -29,13 +29,13 @@ final class MembersRoutes {
     private static final Body.Limit BODY = Body.Limit.of("a membership change", 64 * 1024);
 
     private final HttpSettings settings;
-    private final HttpSettings changing;
+    private final HttpSettings changeSettings;
     private final OperatedGroup<?, ?> group;
 
     MembersRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
         this.settings = settings;
         // A new voter must catch up with the log first.
-        this.changing = settings.forOperators();
+        this.changeSettings = settings.forOperators();
         this.group = group;
     }
 
@@ -59,18 +59,18 @@ final class MembersRoutes {
 
     private CompletionStage<Response> change(
             Request request, Function<JsonNode, MemberChange> reading) {
-        Duration within = Requests.timeout(request, changing);
+        Duration within = Requests.timeout(request, changeSettings);
         Optional<EntryId> ifAt = request.query("if").map(MembersRoutes::entry);
         return request.body(BODY, within)
                 .thenApply(body -> Json.read(body.toByteArray()))
-                .thenApply(body -> Refusal.legal(() -> reading.apply(body)))
+                .thenApply(body -> Refusal.validated(() -> reading.apply(body)))
                 .thenCompose(
                         change -> answered(group.toLeader().change(change, ifAt, within), within));
     }
 
     private static CompletionStage<Response> answered(
             CompletionStage<Outcome<Members>> outcome, Duration within) {
-        return Outcomes.answered(outcome, within, MembersRoutes::response);
+        return Outcomes.toResponse(outcome, within, MembersRoutes::response);
     }
 
     private static EntryId entry(String text) {

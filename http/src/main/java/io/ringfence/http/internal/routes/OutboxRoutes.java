@@ -37,7 +37,7 @@ final class OutboxRoutes {
 
     private CompletionStage<Response> list(Request request) {
         Duration within = Requests.timeout(request, settings);
-        return Outcomes.answered(
+        return Outcomes.toResponse(
                 group.toLeader().outboxes(within),
                 within,
                 done -> Json.response(200, Map.of("outboxes", StatusJson.outboxes(done.result()))));
@@ -51,7 +51,7 @@ final class OutboxRoutes {
             throw Refusal.badRequest("up-to must be the id of an entry, such as 3/1207");
         }
         EntryId last = EntryId.of(Long.parseLong(upTo.group(1)), Long.parseLong(upTo.group(2)));
-        return Outcomes.answered(
+        return Outcomes.toResponse(
                 group.toLeader().skip(name, last, within),
                 within,
                 done -> Json.response(200, Json.entryId(done.result())));

@@ -32,11 +32,11 @@ final class Outcomes {
     }
 
     /** Always yields a response, even if the actor system terminates meanwhile. */
-    static <R> CompletionStage<Response> answered(
+    static <R> CompletionStage<Response> toResponse(
             CompletionStage<Outcome<R>> outcome,
             Duration within,
             Function<Outcome.Done<R>, Response> answer) {
-        return inTime(outcome, within)
+        return withTimeout(outcome, within)
                 .thenApply(
                         o ->
                                 o instanceof Outcome.Done<R> done
@@ -48,7 +48,7 @@ final class Outcomes {
      * The outcome, or {@code Unknown} if the stage fails or outlasts the timeout and the grace
      * period.
      */
-    static <R> CompletableFuture<Outcome<R>> inTime(
+    static <R> CompletableFuture<Outcome<R>> withTimeout(
             CompletionStage<Outcome<R>> outcome, Duration within) {
         CompletableFuture<Outcome<R>> first = new CompletableFuture<>();
         outcome.whenComplete(

@@ -40,40 +40,42 @@ final class RegistryRoutes {
         String key = "/v1/registry/" + Routes.REST;
         Access write = Access.toName(Right.WRITE_KEYS, "key");
         routes.on("GET", "/v1/registry", Access.toPrefix(Right.READ_KEYS), this::list)
-                .on("GET", key, Access.toName(Right.READ_KEYS, "key"), this::answer)
+                .on("GET", key, Access.toName(Right.READ_KEYS, "key"), this::getOrDelete)
                 .on("PUT", key, write, this::write)
-                .on("DELETE", key, write, this::answer);
+                .on("DELETE", key, write, this::getOrDelete);
     }
 
-    private CompletionStage<Response> answer(Request request, String encoded) {
+    private CompletionStage<Response> getOrDelete(Request request, String encoded) {
         String key = PercentEncoding.decode("key", encoded);
-        KeyRequests.Understood understood =
+        KeyRequests.Parsed parsed =
                 request.method().equals("DELETE")
                         ? keys.delete(key, request)
                         : keys.get(key, request);
-        return submit(understood, Payload.EMPTY);
+        return submit(parsed, Payload.EMPTY);
     }
 
     /** Validates the headers before it reads the body, and the body before it submits. */
     private CompletionStage<Response> write(Request request, String encoded) {
-        KeyRequests.Understood put = keys.put(PercentEncoding.decode("key", encoded), request);
+        KeyRequests.Parsed put = keys.put(PercentEncoding.decode("key", encoded), request);
         keys.checkGroup();
         return request.body(valueLimit, put.within()).thenCompose(value -> submit(put, value));
     }
 
-    private static CompletionStage<Response> submit(KeyRequests.Understood request, Payload body) {
-        return Outcomes.inTime(request.submit(body), request.within()).thenApply(request::answer);
+    private static CompletionStage<Response> submit(KeyRequests.Parsed request, Payload body) {
+        return Outcomes.withTimeout(request.submit(body), request.within())
+                .thenApply(request::respond);
     }
 
     private CompletionStage<Response> list(Request request) {
         String prefix = request.query("prefix").orElse("");
         String after = request.query("after").orElse("");
         int limit = Requests.number(request, "limit", LISTING);
-        ListKeys list = Refusal.legal(() -> new ListKeys(prefix, after, limit));
+        ListKeys list = Refusal.validated(() -> new ListKeys(prefix, after, limit));
         Duration within = Requests.timeout(request, settings);
         Consistency consistency = Requests.consistency(request);
         GroupHandle<SuiteCommand, SuiteReply> handle =
                 consistency.isByReplica() ? group.handle() : group.toLeader();
-        return Outcomes.answered(handle.query(list, consistency, within), within, Answers::toList);
+        return Outcomes.toResponse(
+                handle.query(list, consistency, within), within, RegistryResponses::toList);
     }
 }

@@ -21,10 +21,10 @@ final class SessionHeaders {
     private SessionHeaders() {}
 
     /** Empty for a write outside a session. Invalid headers throw a {@link Refusal} 400. */
-    static Optional<InSession> of(Request head) {
-        Optional<String> session = header(head, SESSION);
-        Optional<String> sequence = header(head, SEQUENCE);
-        Optional<String> acknowledged = header(head, ACKNOWLEDGED);
+    static Optional<InSession> of(Request request) {
+        Optional<String> session = header(request, SESSION);
+        Optional<String> sequence = header(request, SEQUENCE);
+        Optional<String> acknowledged = header(request, ACKNOWLEDGED);
         if (session.isEmpty() && sequence.isEmpty() && acknowledged.isEmpty()) {
             return Optional.empty();
         }
@@ -35,7 +35,7 @@ final class SessionHeaders {
         try {
             return Optional.of(
                     new InSession(
-                            head.caller().sessionIds().parse(SESSION, session.get()),
+                            request.caller().sessionIds().parse(SESSION, session.get()),
                             number(SEQUENCE, sequence.get()),
                             below));
         } catch (IllegalArgumentException e) {
@@ -49,8 +49,8 @@ final class SessionHeaders {
     }
 
     /** Rejects a repeated header as ambiguous. */
-    private static Optional<String> header(Request head, String name) {
-        List<String> all = head.headers(name);
+    private static Optional<String> header(Request request, String name) {
+        List<String> all = request.headers(name);
         if (all.size() > 1) throw Refusal.badRequest(name + " is there " + all.size() + " times");
         return all.stream().findFirst();
     }

@@ -40,7 +40,7 @@ final class SessionRoutes {
         SessionIds ids = request.caller().sessionIds();
         EntryId session = ids.parse("the session", PercentEncoding.decode("session's id", encoded));
         Duration within = Requests.timeout(request, settings);
-        return Outcomes.answered(
+        return Outcomes.toResponse(
                 group.toLeader().closeSession(session, within),
                 within,
                 done -> Json.response(200, Map.of("id", ids.text(session))));
@@ -50,7 +50,7 @@ final class SessionRoutes {
         Duration within = Requests.timeout(request, settings);
         SessionIds ids = request.caller().sessionIds();
         // The body is ignored.
-        return Outcomes.answered(
+        return Outcomes.toResponse(
                 group.toLeader().openSession(within), within, done -> opened(done.result(), ids));
     }
 

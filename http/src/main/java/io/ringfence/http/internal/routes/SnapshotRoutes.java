@@ -28,7 +28,7 @@ final class SnapshotRoutes {
     private CompletionStage<Response> take(Request request) {
         Duration within = Requests.timeout(request, settings);
         // The body is ignored.
-        return Outcomes.answered(
+        return Outcomes.toResponse(
                 group.toLeader().snapshot(within),
                 within,
                 done -> Json.response(200, Json.entryId(done.result())));

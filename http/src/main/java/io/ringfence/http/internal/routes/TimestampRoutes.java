@@ -42,19 +42,19 @@ final class TimestampRoutes {
     private CompletionStage<Response> take(Request request) {
         Duration within = Requests.timeout(request, settings);
         int count = Requests.number(request, "count", 1);
-        Take take = Refusal.legal(() -> new Take(count));
+        Take take = Refusal.validated(() -> new Take(count));
         GroupHandle<SuiteCommand, SuiteReply> leader = group.toLeader();
         // A request in a session goes through the log, because a retry needs the same reply. The
         // leader serves other requests from memory.
         CompletionStage<Outcome<SuiteReply>> outcome =
                 SessionHeaders.of(request)
                         .map(session -> leader.submit(take, session, within))
-                        .orElseGet(() -> given(take, within, leader));
-        return Outcomes.answered(outcome, within, TimestampRoutes::taken);
+                        .orElseGet(() -> queryOrSubmit(take, within, leader));
+        return Outcomes.toResponse(outcome, within, TimestampRoutes::taken);
     }
 
     /** Falls back to a command, because a leader that runs an older release rejects the query. */
-    private static CompletionStage<Outcome<SuiteReply>> given(
+    private static CompletionStage<Outcome<SuiteReply>> queryOrSubmit(
             Take take, Duration within, GroupHandle<SuiteCommand, SuiteReply> leader) {
         return leader.query(take, within)
                 .thenCompose(

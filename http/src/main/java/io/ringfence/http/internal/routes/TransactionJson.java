@@ -44,7 +44,7 @@ final class TransactionJson {
         List<Check> checks = each(body, "if", TransactionJson::check);
         List<RegistryCommand> then = each(body, "then", TransactionJson::operation);
         List<RegistryCommand> otherwise = each(body, "else", TransactionJson::operation);
-        return Refusal.legal(() -> new Transaction(checks, then, otherwise));
+        return Refusal.validated(() -> new Transaction(checks, then, otherwise));
     }
 
     private static <T> List<T> each(JsonNode body, String name, Function<JsonNode, T> reading) {
@@ -53,7 +53,7 @@ final class TransactionJson {
             throw Refusal.badRequest(name + " is not an array");
         }
         List<T> all = new ArrayList<>();
-        for (JsonNode item : list) all.add(Refusal.legal(() -> reading.apply(item)));
+        for (JsonNode item : list) all.add(Refusal.validated(() -> reading.apply(item)));
         return all;
     }
 

@@ -68,9 +68,9 @@ final class TransactionRoutes {
     private CompletionStage<Response> submit(
             Request request, Transaction transaction, Duration within) {
         authorize(request.caller(), transaction);
-        return Outcomes.answered(
+        return Outcomes.toResponse(
                 Outcomes.submitted(request, transaction, within, group.toLeader())
-                        .thenApply(TransactionRoutes::told),
+                        .thenApply(TransactionRoutes::explainUnsupported),
                 within,
                 done -> response(transaction, done));
     }
@@ -98,7 +98,7 @@ final class TransactionRoutes {
     }
 
     /** Explains the rejection of a group whose state machine version has no transactions yet. */
-    private static Outcome<SuiteReply> told(Outcome<SuiteReply> outcome) {
+    private static Outcome<SuiteReply> explainUnsupported(Outcome<SuiteReply> outcome) {
         boolean unknown =
                 outcome instanceof Outcome.Rejected<SuiteReply> r
                         && r.rejection() instanceof Rejection.Failed failed

@@ -56,7 +56,7 @@ interface WatchFeed<C, R> {
             implements WatchFeed<C, R> {
         @Override
         public C query(Request request) {
-            return Refusal.legal(() -> route.query().apply(request::query));
+            return Refusal.validated(() -> route.query().apply(request::query));
         }
 
         @Override

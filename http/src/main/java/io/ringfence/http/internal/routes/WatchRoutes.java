@@ -40,45 +40,45 @@ public final class WatchRoutes<C, R> {
     private final HttpSettings settings;
     private final OperatedGroup<C, R> group;
     private final WatchFeed<C, R> feed;
-    private final WatchPlaces places;
+    private final WatchSlots slots;
 
     /**
-     * @param places a watch that gets no slot is rejected, and its connection is closed
+     * @param slots a watch that gets no slot is rejected, and its connection is closed
      */
     WatchRoutes(
             HttpSettings settings,
             OperatedGroup<C, R> group,
             WatchFeed<C, R> feed,
-            WatchPlaces places) {
+            WatchSlots slots) {
         this.settings = settings;
         this.group = group;
         this.feed = feed;
-        this.places = places;
+        this.slots = slots;
     }
 
     /**
      * The position of a stream.
      *
      * @param next the first index that the client still needs
-     * @param told the last event id that was sent
+     * @param lastSent the last event id that was sent
      */
-    private record Place(Index next, Index told) {}
+    private record Cursor(Index next, Index lastSent) {}
 
     /** One client's watch, bound to the group's current handle. */
-    private record Watch<C, R>(GroupHandle<C, R> handle, C query, WatchPlaces.Place place) {
+    private record Watch<C, R>(GroupHandle<C, R> handle, C query, WatchSlots.Slot slot) {
         CompletionStage<Outcome<Changes<R>>> changes(Index from, Duration within) {
             return handle.changes(query, from, within);
         }
     }
 
     CompletionStage<Response> answer(Request request) {
-        return places.take()
+        return slots.take()
                 .map(place -> answer(request, place))
                 .orElseGet(() -> CompletableFuture.completedFuture(full()))
-                .thenApply(response -> comesBack(request, response));
+                .thenApply(response -> forReconnect(request, response));
     }
 
-    private CompletionStage<Response> answer(Request request, WatchPlaces.Place place) {
+    private CompletionStage<Response> answer(Request request, WatchSlots.Slot place) {
         try {
             return watch(request, place)
                     .whenComplete(
@@ -94,7 +94,7 @@ public final class WatchRoutes<C, R> {
     private Response full() {
         String sentence =
                 "this node has %d watches, which is its limit: use another node"
-                        .formatted(places.max());
+                        .formatted(slots.max());
         return Problem.notServing(sentence)
                 .with("retryAfterMillis", FULL_MILLIS)
                 .response()
@@ -102,29 +102,29 @@ public final class WatchRoutes<C, R> {
     }
 
     /** Turns a transient error into a stream that ends, for clients that reconnect only then. */
-    public static Response comesBack(Request request, Response response) {
+    public static Response forReconnect(Request request, Response response) {
         if (!EventSources.needStream(request, response.status())) return response;
         String seconds = response.header("Retry-After").orElse("1");
-        String told = Events.later(response.body().utf8(), seconds);
+        String told = Events.retryLater(response.body().utf8(), seconds);
         Response ended = Response.of(200, EVENTS, told.getBytes(StandardCharsets.UTF_8));
         return response.header("Connection").map(c -> ended.with("Connection", c)).orElse(ended);
     }
 
-    private CompletionStage<Response> watch(Request request, WatchPlaces.Place place) {
+    private CompletionStage<Response> watch(Request request, WatchSlots.Slot place) {
         Watch<C, R> watch = new Watch<>(group.handle(), feed.query(request), place);
         Optional<Index> from = from(request);
-        if (from.isEmpty()) return beginNow(watch, Requests.timeout(request, settings));
-        return begin(watch, from.get(), "")
+        if (from.isEmpty()) return startNow(watch, Requests.timeout(request, settings));
+        return startAt(watch, from.get(), "")
                 .thenCompose(
                         response ->
                                 response.status() == GONE && feed.startsWithState()
-                                        ? beginNow(watch, Requests.timeout(request, settings))
+                                        ? startNow(watch, Requests.timeout(request, settings))
                                         : CompletableFuture.completedFuture(response));
     }
 
     /** Starts after every write that preceded the request. A read finds that index. */
-    private CompletionStage<Response> beginNow(Watch<C, R> watch, Duration within) {
-        return Outcomes.inTime(watch.handle().query(watch.query(), within), within)
+    private CompletionStage<Response> startNow(Watch<C, R> watch, Duration within) {
+        return Outcomes.withTimeout(watch.handle().query(watch.query(), within), within)
                 .thenCompose(
                         outcome -> {
                             if (!(outcome instanceof Outcome.Done<R> done)) {
@@ -132,7 +132,7 @@ public final class WatchRoutes<C, R> {
                                 return CompletableFuture.completedFuture(problem);
                             }
                             Index last = done.at().index();
-                            return begin(watch, last.next(), feed.start(done));
+                            return startAt(watch, last.next(), feed.start(done));
                         });
     }
 
@@ -152,30 +152,30 @@ public final class WatchRoutes<C, R> {
     }
 
     /** Reports an initial error as an HTTP status, because few clients handle error events. */
-    private CompletionStage<Response> begin(Watch<C, R> watch, Index from, String head) {
-        return Outcomes.answered(
+    private CompletionStage<Response> startAt(Watch<C, R> watch, Index from, String head) {
+        return Outcomes.toResponse(
                 watch.changes(from, Duration.ZERO),
                 Duration.ZERO,
                 done -> {
                     Changes<R> first = done.result();
-                    Place place = new Place(first.next(), lastOf(first, from));
-                    String begun = head + feed.events(first.changes()) + Events.alive();
-                    return Response.of(EVENTS, new Telling(watch, place, begun));
+                    Cursor place = new Cursor(first.next(), lastOf(first, from));
+                    String preamble = head + feed.events(first.changes()) + Events.keepAlive();
+                    return Response.of(EVENTS, new EventStream(watch, place, preamble));
                 });
     }
 
     /** The stream of one client. */
-    private final class Telling implements Response.Stream {
+    private final class EventStream implements Response.Stream {
         private final Watch<C, R> watch;
-        private String begun;
+        private String preamble;
 
         /** Empty once the end event was sent. */
-        private Optional<Place> at;
+        private Optional<Cursor> at;
 
-        Telling(Watch<C, R> watch, Place first, String begun) {
+        EventStream(Watch<C, R> watch, Cursor first, String preamble) {
             this.watch = watch;
             this.at = Optional.of(first);
-            this.begun = begun;
+            this.preamble = preamble;
         }
 
         @Override
@@ -185,25 +185,25 @@ public final class WatchRoutes<C, R> {
 
         @Override
         public long bytesHeld() {
-            return begun.length();
+            return preamble.length();
         }
 
         @Override
         public CompletionStage<Optional<Payload>> next() {
-            if (!begun.isEmpty()) {
-                Payload first = Payload.utf8(begun);
-                begun = "";
+            if (!preamble.isEmpty()) {
+                Payload first = Payload.utf8(preamble);
+                preamble = "";
                 return CompletableFuture.completedFuture(Optional.of(first));
             }
             if (at.isEmpty()) return CompletableFuture.completedFuture(Optional.empty());
-            Place place = at.get();
+            Cursor place = at.get();
             return watch.changes(place.next(), settings.keepAlive())
-                    .thenApply(outcome -> Optional.of(Payload.utf8(told(place, outcome))));
+                    .thenApply(outcome -> Optional.of(Payload.utf8(advance(place, outcome))));
         }
 
-        private String told(Place place, Outcome<Changes<R>> outcome) {
+        private String advance(Cursor place, Outcome<Changes<R>> outcome) {
             if (outcome instanceof Outcome.Done<Changes<R>> done) {
-                return told(place, done.result());
+                return advance(place, done.result());
             }
             at = Optional.empty();
             return Events.end(Problem.of(outcome));
@@ -213,20 +213,20 @@ public final class WatchRoutes<C, R> {
          * An idle watch is sent the log position now and then, so that it can resume without
          * falling behind.
          */
-        private String told(Place place, Changes<R> changes) {
+        private String advance(Cursor place, Changes<R> changes) {
             if (!changes.changes().isEmpty()) {
-                at = Optional.of(new Place(changes.next(), lastOf(changes, place.next())));
+                at = Optional.of(new Cursor(changes.next(), lastOf(changes, place.next())));
                 return feed.events(changes.changes());
             }
             Index last = Index.of(changes.next().value() - 1);
-            boolean far = last.minus(place.told()) >= POSITION_EVERY;
-            at = Optional.of(new Place(changes.next(), far ? last : place.told()));
-            return far ? Events.alive() + Events.position(last) : Events.alive();
+            boolean far = last.minus(place.lastSent()) >= POSITION_EVERY;
+            at = Optional.of(new Cursor(changes.next(), far ? last : place.lastSent()));
+            return far ? Events.keepAlive() + Events.position(last) : Events.keepAlive();
         }
 
         @Override
         public void ended() {
-            watch.place().free();
+            watch.slot().free();
         }
     }
 

@@ -20,18 +20,18 @@ public final class Body implements Request.Source {
                     .with("retryAfterMillis", 1_000L);
 
     private final Vertx vertx;
-    private final HttpServerRequest asked;
+    private final HttpServerRequest httpRequest;
     private final ClientMemory memory;
     private Optional<ClientMemory.Hold<Buffer>> held = Optional.empty();
 
-    Body(Vertx vertx, HttpServerRequest asked, ClientMemory memory) {
+    Body(Vertx vertx, HttpServerRequest httpRequest, ClientMemory memory) {
         this.vertx = vertx;
-        this.asked = asked;
+        this.httpRequest = httpRequest;
         this.memory = memory;
     }
 
     /** The maximum size of a body, and the response to a larger one. */
-    public record Limit(int bytes, Problem more) {
+    public record Limit(int bytes, Problem exceeded) {
         /**
          * @param what names the body in the error message
          */
@@ -47,9 +47,9 @@ public final class Body implements Request.Source {
 
     @Override
     public CompletionStage<Payload> read(Limit limit, Duration within) {
-        String length = asked.getHeader(HttpHeaders.CONTENT_LENGTH);
+        String length = httpRequest.getHeader(HttpHeaders.CONTENT_LENGTH);
         if (length != null && Long.parseLong(length) > limit.bytes()) {
-            throw new Refusal(limit.more());
+            throw new Refusal(limit.exceeded());
         }
         CompletableFuture<Payload> all = new CompletableFuture<>();
         ClientMemory.Hold<Buffer> hold =
@@ -58,26 +58,26 @@ public final class Body implements Request.Source {
                         0,
                         () -> all.completeExceptionally(new Refusal(NO_MEMORY)));
         held = Optional.of(hold);
-        asked.handler(
+        httpRequest.handler(
                 part -> {
                     Optional<Buffer> read = hold.content();
                     if (read.isEmpty()) return;
                     if (read.get().length() + part.length() > limit.bytes()) {
-                        all.completeExceptionally(new Refusal(limit.more()));
+                        all.completeExceptionally(new Refusal(limit.exceeded()));
                         return;
                     }
                     read.get().appendBuffer(part);
                     hold.grow(part.length());
                 });
-        asked.endHandler(
+        httpRequest.endHandler(
                 end -> {
                     Optional<Buffer> read = hold.pin() ? hold.take() : Optional.empty();
                     if (read.isPresent()) all.complete(Payload.wrap(read.get().getBytes()));
                     else all.completeExceptionally(new Refusal(NO_MEMORY));
                 });
-        asked.exceptionHandler(gone -> late(all));
-        if ("100-continue".equalsIgnoreCase(asked.getHeader(HttpHeaders.EXPECT))) {
-            asked.response().writeContinue();
+        httpRequest.exceptionHandler(gone -> late(all));
+        if ("100-continue".equalsIgnoreCase(httpRequest.getHeader(HttpHeaders.EXPECT))) {
+            httpRequest.response().writeContinue();
         }
         long timer = vertx.setTimer(within.toMillis(), over -> late(all));
         return all.whenComplete((payload, failure) -> vertx.cancelTimer(timer));

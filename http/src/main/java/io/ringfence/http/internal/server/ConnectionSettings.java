@@ -15,10 +15,10 @@ public record ConnectionSettings(
         int targetBytesMax,
         String server,
         long memoryBytesMax) {
-    private static final String EARLIER = "actor-system.akka.http.server.";
+    private static final String LEGACY_PREFIX = "actor-system.akka.http.server.";
 
     /** Stands for Akka's "infinite". Vert.x takes an int of milliseconds, at most 24 days. */
-    private static final Duration EVER = Duration.ofDays(20);
+    private static final Duration INFINITE = Duration.ofDays(20);
 
     public static ConnectionSettings of(Config config) {
         Config http = config.getConfig("ringfence.http");
@@ -33,12 +33,12 @@ public record ConnectionSettings(
                 http.getBytes("client-memory"));
     }
 
-    private static String name(Config http, String today, String earlier) {
-        return http.hasPath(EARLIER + earlier) ? EARLIER + earlier : today;
+    private static String name(Config http, String key, String legacyKey) {
+        return http.hasPath(LEGACY_PREFIX + legacyKey) ? LEGACY_PREFIX + legacyKey : key;
     }
 
-    private static Duration duration(Config http, String today) {
-        String name = name(http, today, today);
-        return http.getString(name).equals("infinite") ? EVER : http.getDuration(name);
+    private static Duration duration(Config http, String key) {
+        String name = name(http, key, key);
+        return http.getString(name).equals("infinite") ? INFINITE : http.getDuration(name);
     }
 }

@@ -27,15 +27,15 @@ public final class Connections {
     private final Set<HttpConnection> open = new HashSet<>();
 
     /** The idle connections, ordered by the time of their last response. */
-    private final Map<HttpConnection, Long> unused = new LinkedHashMap<>();
+    private final Map<HttpConnection, Long> idle = new LinkedHashMap<>();
 
     /**
      * These close at the next check. A request already sent is read by then, and keeps its
      * connection open.
      */
-    private final Set<HttpConnection> ending = new HashSet<>();
+    private final Set<HttpConnection> closing = new HashSet<>();
 
-    private boolean looks;
+    private boolean checkScheduled;
 
     public Connections(Vertx vertx, int max) {
         this.vertx = vertx;
@@ -45,30 +45,30 @@ public final class Connections {
     public void opened(HttpConnection connection) {
         connection.closeHandler(closed -> forget(connection));
         open.add(connection);
-        unused.put(connection, System.nanoTime());
-        if (!looks) makeRoom();
+        idle.put(connection, System.nanoTime());
+        if (!checkScheduled) evictIdle();
     }
 
     private void forget(HttpConnection connection) {
         open.remove(connection);
-        unused.remove(connection);
-        ending.remove(connection);
+        idle.remove(connection);
+        closing.remove(connection);
     }
 
     /** Marks the connection as busy. Returns false if it is closing: then ignore the request. */
-    boolean asked(HttpConnection connection) {
-        unused.remove(connection);
-        ending.remove(connection);
+    boolean onRequest(HttpConnection connection) {
+        idle.remove(connection);
+        closing.remove(connection);
         return open.contains(connection);
     }
 
     /** The connection closes after the response that is about to be sent. */
-    void ends(HttpConnection connection) {
+    void markClosing(HttpConnection connection) {
         forget(connection);
     }
 
-    void answered(HttpConnection connection) {
-        if (open.contains(connection)) unused.put(connection, System.nanoTime());
+    void onResponse(HttpConnection connection) {
+        if (open.contains(connection)) idle.put(connection, System.nanoTime());
     }
 
     /**
@@ -82,21 +82,21 @@ public final class Connections {
         if (first != null) first.close().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
-    private void makeRoom() {
-        for (HttpConnection connection : List.copyOf(ending)) {
+    private void evictIdle() {
+        for (HttpConnection connection : List.copyOf(closing)) {
             if (open.size() <= max) break;
             forget(connection);
             connection.close();
         }
-        ending.clear();
-        looks = open.size() > max;
-        if (!looks) return;
+        closing.clear();
+        checkScheduled = open.size() > max;
+        if (!checkScheduled) return;
         long now = System.nanoTime();
-        for (Map.Entry<HttpConnection, Long> each : unused.entrySet()) {
-            boolean enough = open.size() - ending.size() <= max;
+        for (Map.Entry<HttpConnection, Long> each : idle.entrySet()) {
+            boolean enough = open.size() - closing.size() <= max;
             if (enough || now - each.getValue() < IN_USE_NANOS) break;
-            ending.add(each.getKey());
+            closing.add(each.getKey());
         }
-        vertx.setTimer(PAUSE_MILLIS, over -> makeRoom());
+        vertx.setTimer(PAUSE_MILLIS, over -> evictIdle());
     }
 }

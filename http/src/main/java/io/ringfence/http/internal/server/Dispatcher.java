@@ -45,7 +45,7 @@ public record Dispatcher(Guard guard, BrowserGuard browsers) {
     private void admit(Request request, Optional<Found> found, Source source) {
         boolean open =
                 found.isPresent()
-                        && found.get().place().methods().values().stream()
+                        && found.get().endpoint().methods().values().stream()
                                 .allMatch(route -> route.access().isOpen());
         Caller caller = guard.caller(request, found.map(Found::group).orElse(""), open);
         if (!open && !caller.hasToken()) browsers.check(request, source.plainLoopback());
@@ -64,7 +64,7 @@ public record Dispatcher(Guard guard, BrowserGuard browsers) {
     }
 
     private static CompletionStage<Response> routed(Request request, Found found, Source source) {
-        Map<String, Route> methods = found.place().methods();
+        Map<String, Route> methods = found.endpoint().methods();
         Route route = methods.get(request.method().equals("HEAD") ? "GET" : request.method());
         if (route == null) {
             String known = methods.keySet().stream().sorted().collect(Collectors.joining(", "));
@@ -79,7 +79,7 @@ public record Dispatcher(Guard guard, BrowserGuard browsers) {
                                 request.caller().name(),
                                 source.address(),
                                 request.method(),
-                                found.place().counted(),
+                                found.endpoint().label(),
                                 found.group());
         AUDIT.info("operator request by {}", action);
         return run(route, request, found)
@@ -91,7 +91,7 @@ public record Dispatcher(Guard guard, BrowserGuard browsers) {
     private static CompletionStage<Response> run(Route route, Request request, Found found) {
         try {
             route.access().check().accept(request, found.name());
-            return route.handler().answer(request, found.name()).exceptionally(Failures::response);
+            return route.handler().handle(request, found.name()).exceptionally(Failures::response);
         } catch (RuntimeException e) {
             return done(Failures.response(e));
         }

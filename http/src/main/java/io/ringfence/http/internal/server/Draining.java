@@ -21,12 +21,12 @@ public final class Draining {
         this.group = group;
     }
 
-    void asked() {
+    void onRequest() {
         lastNanos.set(System.nanoTime());
     }
 
     /** Records a response, and returns whether its connection must close. */
-    boolean endsWithAnswer() {
+    boolean closesAfterResponse() {
         lastNanos.set(System.nanoTime());
         return group.up().isEmpty();
     }

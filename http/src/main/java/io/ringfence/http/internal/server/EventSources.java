@@ -8,7 +8,7 @@ import java.util.Set;
  */
 public final class EventSources {
     /** A retry may succeed. */
-    private static final Set<Integer> PASSING = Set.of(429, 504);
+    private static final Set<Integer> TRANSIENT = Set.of(429, 504);
 
     private static final int UNAVAILABLE = 503;
 
@@ -20,7 +20,7 @@ public final class EventSources {
      */
     public static boolean needStream(Request request, int status) {
         if (!has(request, "Accept", "text/event-stream")) return false;
-        return status == UNAVAILABLE || (PASSING.contains(status) && isOfBrowser(request));
+        return status == UNAVAILABLE || (TRANSIENT.contains(status) && isOfBrowser(request));
     }
 
     /** By the Fetch standard, an {@code EventSource} request carries {@code no-cache}. */

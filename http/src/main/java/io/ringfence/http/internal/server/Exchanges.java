@@ -25,7 +25,7 @@ public final class Exchanges {
     private static final Set<String> METHODS =
             Set.of("GET", "PUT", "POST", "DELETE", "HEAD", "OPTIONS");
 
-    private static final String NOWHERE = "other";
+    private static final String UNKNOWN_ROUTE = "other";
 
     /** Proxies repeat a PUT or a DELETE whose response was lost, but not a POST. */
     private static final String METHOD = "Ringfence-Method";
@@ -43,7 +43,10 @@ public final class Exchanges {
     private final Set<Exchange> streams = new HashSet<>();
 
     private record Exchange(
-            HttpServerRequest asked, Request request, Optional<Found> found, long begunNanos) {}
+            HttpServerRequest httpRequest,
+            Request request,
+            Optional<Found> found,
+            long startNanos) {}
 
     public Exchanges(
             Vertx vertx,
@@ -64,50 +67,56 @@ public final class Exchanges {
         metrics.clientMemory(memory);
     }
 
-    public void on(HttpServerRequest asked) {
-        if (!connections.asked(asked.connection())) return;
-        String coding = asked.getHeader(HttpHeaders.TRANSFER_ENCODING);
+    public void on(HttpServerRequest httpRequest) {
+        if (!connections.onRequest(httpRequest.connection())) return;
+        String coding = httpRequest.getHeader(HttpHeaders.TRANSFER_ENCODING);
         if (coding != null && !coding.equalsIgnoreCase("chunked")) {
             // The end of the body is unknown, and so is the start of the next request.
-            refuse(asked, Problem.badRequest("unsupported body encoding: " + coding));
+            reject(httpRequest, Problem.badRequest("unsupported body encoding: " + coding));
             return;
         }
         long begun = System.nanoTime();
-        draining.asked();
+        draining.onRequest();
         Context context = vertx.getOrCreateContext();
-        Body body = new Body(vertx, asked, memory);
+        Body body = new Body(vertx, httpRequest, memory);
         Request request =
-                new Request(method(asked), asked.uri(), name -> asked.headers().getAll(name), body);
-        Exchange exchange = new Exchange(asked, request, site.at(request.path()), begun);
+                new Request(
+                        method(httpRequest),
+                        httpRequest.uri(),
+                        name -> httpRequest.headers().getAll(name),
+                        body);
+        Exchange exchange = new Exchange(httpRequest, request, site.at(request.path()), begun);
         dispatcher
-                .answer(request, exchange.found(), source(asked))
+                .answer(request, exchange.found(), source(httpRequest))
                 .thenAccept(
                         response -> {
                             body.release();
-                            answered(exchange, response, context);
+                            onResponse(exchange, response, context);
                         });
     }
 
-    private static String method(HttpServerRequest asked) {
-        String meant = asked.getHeader(METHOD);
+    private static String method(HttpServerRequest httpRequest) {
+        String meant = httpRequest.getHeader(METHOD);
         boolean other = "PUT".equals(meant) || "DELETE".equals(meant);
-        return other && asked.method().equals(HttpMethod.POST) ? meant : asked.method().name();
+        return other && httpRequest.method().equals(HttpMethod.POST)
+                ? meant
+                : httpRequest.method().name();
     }
 
-    private static Dispatcher.Source source(HttpServerRequest asked) {
-        String local = asked.localAddress().hostAddress();
+    private static Dispatcher.Source source(HttpServerRequest httpRequest) {
+        String local = httpRequest.localAddress().hostAddress();
         boolean loopback = local.startsWith("127.") || local.startsWith("0:0:0:0:0:0:0:1");
         return new Dispatcher.Source(
-                asked.remoteAddress().hostAddress(), loopback && !asked.isSSL());
+                httpRequest.remoteAddress().hostAddress(), loopback && !httpRequest.isSSL());
     }
 
     /**
      * Called on any thread. The response counts as client memory from here on, including while it
      * waits for the server's thread.
      */
-    private void answered(Exchange exchange, Response response, Context context) {
+    private void onResponse(Exchange exchange, Response response, Context context) {
         count(exchange, response.status());
-        HttpConnection connection = exchange.asked().connection();
+        HttpConnection connection = exchange.httpRequest().connection();
         AtomicReference<Response> unsent = new AtomicReference<>(response);
         Runnable evicted =
                 () -> {
@@ -123,9 +132,9 @@ public final class Exchanges {
         String method = exchange.request().method();
         metrics.answered(
                 METHODS.contains(method) ? method : "other",
-                exchange.found().map(f -> f.place().counted()).orElse(NOWHERE),
+                exchange.found().map(f -> f.endpoint().label()).orElse(UNKNOWN_ROUTE),
                 status,
-                Duration.ofNanos(System.nanoTime() - exchange.begunNanos()));
+                Duration.ofNanos(System.nanoTime() - exchange.startNanos()));
     }
 
     private static void discard(Response response) {
@@ -136,29 +145,30 @@ public final class Exchanges {
      * @param response null when it was evicted
      */
     private void send(Exchange exchange, Response response, ClientMemory.Hold<?> hold) {
-        HttpServerRequest asked = exchange.asked();
-        if (response == null || asked.response().closed()) {
+        HttpServerRequest httpRequest = exchange.httpRequest();
+        if (response == null || httpRequest.response().closed()) {
             discard(response);
             hold.release();
             return;
         }
         boolean last = response.header("Connection").filter("close"::equals).isPresent();
-        boolean closes = draining.endsWithAnswer() || last;
-        if (closes) connections.ends(asked.connection());
+        boolean closes = draining.closesAfterResponse() || last;
+        if (closes) connections.markClosing(httpRequest.connection());
         String method = exchange.request().method();
-        if (!method.equals(asked.method().name())) asked.response().putHeader(METHOD, method);
+        if (!method.equals(httpRequest.method().name()))
+            { httpRequest.response().putHeader(METHOD, method); }
         if (response.stream().isPresent()) {
             // Each chunk is accounted for separately.
             hold.release();
             streams.add(exchange);
             abortIfRevoked(exchange);
         }
-        writer.send(asked, response, closes)
+        writer.send(httpRequest, response, closes)
                 .onComplete(
                         done -> {
                             hold.release();
                             streams.remove(exchange);
-                            connections.answered(asked.connection());
+                            connections.onResponse(httpRequest.connection());
                         });
     }
 
@@ -169,24 +179,24 @@ public final class Exchanges {
 
     private void abortIfRevoked(Exchange exchange) {
         if (dispatcher.guard().stillAllows(exchange.request().caller())) return;
-        Connections.abort(exchange.asked().connection());
+        Connections.abort(exchange.httpRequest().connection());
     }
 
     /** Rejects a malformed or oversized request, and closes its connection. */
-    public void onInvalid(HttpServerRequest asked) {
-        if (!connections.asked(asked.connection())) return;
-        Throwable cause = asked.decoderResult().cause();
+    public void onInvalid(HttpServerRequest httpRequest) {
+        if (!connections.onRequest(httpRequest.connection())) return;
+        Throwable cause = httpRequest.decoderResult().cause();
         Problem problem = Problem.badRequest("invalid HTTP request: " + cause.getMessage());
         if (cause instanceof TooLongHttpLineException) {
             problem = Problem.rejected(414, "the target is too long: " + cause.getMessage());
         } else if (cause instanceof TooLongHttpHeaderException) {
             problem = Problem.rejected(431, "the headers are too long: " + cause.getMessage());
         }
-        refuse(asked, problem);
+        reject(httpRequest, problem);
     }
 
-    private void refuse(HttpServerRequest asked, Problem problem) {
-        connections.ends(asked.connection());
-        writer.send(asked, problem.response(), true);
+    private void reject(HttpServerRequest httpRequest, Problem problem) {
+        connections.markClosing(httpRequest.connection());
+        writer.send(httpRequest, problem.response(), true);
     }
 }

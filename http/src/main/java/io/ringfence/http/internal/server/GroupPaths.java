@@ -29,7 +29,7 @@ public record GroupPaths(Map<String, Routes> groups, String first) implements Si
     private static Found toPage(String name) {
         Response moved = Response.withoutBody(302).with("Location", name + "/");
         Routes.Handler moves = (request, none) -> CompletableFuture.completedFuture(moved);
-        return new Found(new Place("/", Map.of("GET", new Route(Access.OPEN, moves))), "", name);
+        return new Found(new Endpoint("/", Map.of("GET", new Route(Access.OPEN, moves))), "", name);
     }
 
     /** The path without its group prefix. */

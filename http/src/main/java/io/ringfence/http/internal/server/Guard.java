@@ -24,21 +24,21 @@ public record Guard(Optional<CurrentTokens> tokens) {
     Caller caller(Request request, String group, boolean open) {
         if (tokens.isEmpty() || open) return Caller.anonymous(group);
         Token current = tokens.get().get();
-        String shown =
-                shown(request.headers("Authorization"))
+        String presented =
+                bearerToken(request.headers("Authorization"))
                         .orElseThrow(
                                 () ->
                                         unauthorized(
                                                 "this node requires a bearer token: Authorization:"
                                                         + " Bearer TOKEN"));
         Account account =
-                current.account(shown)
+                current.account(presented)
                         .orElseThrow(
                                 () ->
                                         unauthorized(
                                                 "the bearer token is not one that this node"
                                                         + " was given"));
-        return new Caller(account, group, Optional.of(new Caller.Credential(shown, current)));
+        return new Caller(account, group, Optional.of(new Caller.Credential(presented, current)));
     }
 
     /** Whether the current tokens still allow the caller's request. */
@@ -51,7 +51,7 @@ public record Guard(Optional<CurrentTokens> tokens) {
     }
 
     /** Empty for a repeated header, which is ambiguous. */
-    private static Optional<String> shown(List<String> credentials) {
+    private static Optional<String> bearerToken(List<String> credentials) {
         if (credentials.size() != 1) return Optional.empty();
         Matcher bearer = BEARER.matcher(credentials.get(0).strip());
         return bearer.matches() ? Optional.of(bearer.group(1)) : Optional.empty();

@@ -26,8 +26,8 @@ public final class Requests {
     private Requests() {}
 
     /** The client's timeout, such as {@code ?timeout=500ms}. A bare number means milliseconds. */
-    public static Duration timeout(Request head, HttpSettings settings) {
-        return head.query("timeout")
+    public static Duration timeout(Request request, HttpSettings settings) {
+        return request.query("timeout")
                 .map(text -> timeout(text, settings))
                 .orElse(settings.timeout());
     }
@@ -53,16 +53,16 @@ public final class Requests {
     }
 
     /** {@code ?consistency=at-least} also takes {@code index}, and optionally {@code epoch}. */
-    public static Consistency consistency(Request head) {
-        String named = head.query("consistency").orElse("linearizable");
-        Optional<String> index = head.query("index");
+    public static Consistency consistency(Request request) {
+        String named = request.query("consistency").orElse("linearizable");
+        Optional<String> index = request.query("index");
         if (named.equals("at-least")) {
             if (index.isEmpty()) {
                 throw Refusal.badRequest(
                         "consistency 'at-least' needs the index of an entry, as"
                                 + " Ringfence-Index gave it: &index=I");
             }
-            long epoch = head.query("epoch").map(e -> number("epoch", e)).orElse(0L);
+            long epoch = request.query("epoch").map(e -> number("epoch", e)).orElse(0L);
             return atLeast(epoch, number("index", index.get()));
         }
         if (index.isPresent()) {
@@ -81,7 +81,7 @@ public final class Requests {
     }
 
     private static Consistency atLeast(long epoch, long index) {
-        return Refusal.legal(
+        return Refusal.validated(
                 () ->
                         epoch == 0
                                 ? Consistency.atLeast(index)
@@ -99,13 +99,13 @@ public final class Requests {
         }
         long epoch = Long.parseLong(matcher.group(1));
         long index = Long.parseLong(matcher.group(2));
-        return Refusal.legal(() -> EntryId.of(epoch, index));
+        return Refusal.validated(() -> EntryId.of(epoch, index));
     }
 
     public static Optional<Index> index(Request request) {
         return request.query("index")
                 .map(text -> number("index", text))
-                .map(value -> Refusal.legal(() -> Index.of(value)));
+                .map(value -> Refusal.validated(() -> Index.of(value)));
     }
 
     public static int number(Request request, String name, int otherwise) {
@@ -127,10 +127,10 @@ public final class Requests {
      * The acceptable versions if {@code If-Match} lists several, or is {@code *}. Empty if it names
      * at most one.
      */
-    public static Optional<Predicate<Index>> anyOf(Request head) {
-        String tags = String.join(",", head.headers("If-Match")).strip();
+    public static Optional<Predicate<Index>> anyOf(Request request) {
+        String tags = String.join(",", request.headers("If-Match")).strip();
         if (!tags.equals("*") && !tags.contains(",")) return Optional.empty();
-        if (head.header("If-None-Match").isPresent()) throw contradiction();
+        if (request.header("If-None-Match").isPresent()) throw contradiction();
         if (tags.equals("*")) return Optional.of(version -> true);
         List<Index> versions = Stream.of(tags.split(",")).map(Requests::version).toList();
         return Optional.of(versions::contains);
@@ -141,9 +141,9 @@ public final class Requests {
     }
 
     /** Parses {@code If-Match: "VERSION"} or {@code If-None-Match: *}, but not both. */
-    public static Condition condition(Request head) {
-        Optional<String> match = head.header("If-Match");
-        Optional<String> noneMatch = head.header("If-None-Match");
+    public static Condition condition(Request request) {
+        Optional<String> match = request.header("If-Match");
+        Optional<String> noneMatch = request.header("If-None-Match");
         if (match.isPresent() && noneMatch.isPresent()) throw contradiction();
         if (match.isPresent()) return new Condition.IfVersion(version(match.get()));
         if (noneMatch.isEmpty()) return Condition.NONE;
@@ -155,8 +155,8 @@ public final class Requests {
     }
 
     /** Whether {@code If-None-Match} says that the client already has that version. */
-    public static boolean isKnown(Request head, Index version) {
-        for (String tags : head.headers("If-None-Match")) {
+    public static boolean isKnown(Request request, Index version) {
+        for (String tags : request.headers("If-None-Match")) {
             for (String tag : tags.split(",")) {
                 String known = tag.strip();
                 if (known.startsWith("W/")) known = known.substring(2);

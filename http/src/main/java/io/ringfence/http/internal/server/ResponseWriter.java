@@ -48,15 +48,15 @@ final class ResponseWriter {
      * @param closes whether to close the connection after the response
      * @return a future that fails if the client has disconnected
      */
-    Future<Void> send(HttpServerRequest asked, Response response, boolean closes) {
-        HttpServerResponse out = asked.response();
+    Future<Void> send(HttpServerRequest httpRequest, Response response, boolean closes) {
+        HttpServerResponse out = httpRequest.response();
         out.setStatusCode(response.status());
         head(out.headers(), response);
         if (closes) out.headers().set("Connection", "close");
-        return body(asked, response)
+        return body(httpRequest, response)
                 .onComplete(
                         done -> {
-                            if (closes || !asked.isEnded()) finish(asked, closes);
+                            if (closes || !httpRequest.isEnded()) finish(httpRequest, closes);
                         });
     }
 
@@ -83,15 +83,16 @@ final class ResponseWriter {
         return date;
     }
 
-    private Future<Void> body(HttpServerRequest asked, Response response) {
-        HttpServerResponse out = asked.response();
-        boolean head = asked.method().equals(HttpMethod.HEAD);
+    private Future<Void> body(HttpServerRequest httpRequest, Response response) {
+        HttpServerResponse out = httpRequest.response();
+        boolean head = httpRequest.method().equals(HttpMethod.HEAD);
         if (response.stream().isPresent()) {
             Response.Stream stream = response.stream().get();
             OptionalLong bytes = stream.bytes();
             if (bytes.isPresent()) length(out, bytes.getAsLong());
             else out.setChunked(true);
-            if (!head) return StreamWriter.send(vertx.getOrCreateContext(), asked, stream, memory);
+            if (!head)
+                { return StreamWriter.send(vertx.getOrCreateContext(), httpRequest, stream, memory); }
             stream.ended();
             return out.end();
         }
@@ -111,14 +112,15 @@ final class ResponseWriter {
     /**
      * Lingers, because a client that is still sending would lose its response to an early close.
      */
-    private void finish(HttpServerRequest asked, boolean ends) {
-        HttpConnection connection = asked.connection();
-        if (asked.isEnded()) {
+    private void finish(HttpServerRequest httpRequest, boolean ends) {
+        HttpConnection connection = httpRequest.connection();
+        if (httpRequest.isEnded()) {
             connection.close();
             return;
         }
         long timer = vertx.setTimer(Math.max(1, linger.toMillis()), over -> connection.close());
-        asked.end()
+        httpRequest
+                .end()
                 .onComplete(
                         done -> {
                             vertx.cancelTimer(timer);

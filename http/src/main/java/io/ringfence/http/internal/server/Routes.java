@@ -28,23 +28,23 @@ public final class Routes implements Site {
          * @param name the value of the placeholder, still percent-encoded
          * @throws Refusal if the request is invalid
          */
-        CompletionStage<Response> answer(Request request, String name);
+        CompletionStage<Response> handle(Request request, String name);
     }
 
     /** A path with a placeholder. */
-    private record Pattern(String before, String behind, boolean slashes, Place place) {
+    private record Pattern(String prefix, String suffix, boolean slashes, Endpoint place) {
         Optional<String> nameIn(String path) {
-            int end = path.length() - behind.length();
-            if (end < before.length() || !path.startsWith(before) || !path.endsWith(behind)) {
+            int end = path.length() - suffix.length();
+            if (end < prefix.length() || !path.startsWith(prefix) || !path.endsWith(suffix)) {
                 return Optional.empty();
             }
-            String name = path.substring(before.length(), end);
+            String name = path.substring(prefix.length(), end);
             return slashes || name.indexOf('/') < 0 ? Optional.of(name) : Optional.empty();
         }
     }
 
     private final String group;
-    private final Map<String, Place> whole = new ConcurrentHashMap<>();
+    private final Map<String, Endpoint> literals = new ConcurrentHashMap<>();
     private final List<Pattern> patterns = new ArrayList<>();
 
     /**
@@ -63,10 +63,10 @@ public final class Routes implements Site {
     }
 
     /**
-     * @param counted the route label in metrics
+     * @param label the route label in metrics
      */
-    public Routes on(String method, String path, String counted, Route route) {
-        place(path, counted.replace(REST, NAME)).methods().put(method, route);
+    public Routes on(String method, String path, String label, Route route) {
+        place(path, label.replace(REST, NAME)).methods().put(method, route);
         return this;
     }
 
@@ -81,31 +81,32 @@ public final class Routes implements Site {
 
     /** Every route, as its method and its path. */
     public Set<String> declared() {
-        return Stream.concat(whole.values().stream(), patterns.stream().map(Pattern::place))
-                .flatMap(p -> p.methods().keySet().stream().map(m -> m + " " + p.counted()))
+        return Stream.concat(literals.values().stream(), patterns.stream().map(Pattern::place))
+                .flatMap(p -> p.methods().keySet().stream().map(m -> m + " " + p.label()))
                 .collect(Collectors.toSet());
     }
 
-    private Place place(String path, String counted) {
+    private Endpoint place(String path, String label) {
         int name = path.indexOf('{');
         if (name < 0) {
-            return whole.computeIfAbsent(path, p -> new Place(counted, new ConcurrentHashMap<>()));
+            return literals.computeIfAbsent(
+                    path, p -> new Endpoint(label, new ConcurrentHashMap<>()));
         }
-        String before = path.substring(0, name);
-        String behind = path.substring(path.indexOf('}') + 1);
+        String prefix = path.substring(0, name);
+        String suffix = path.substring(path.indexOf('}') + 1);
         for (Pattern known : patterns) {
-            if (known.before().equals(before) && known.behind().equals(behind)) {
+            if (known.prefix().equals(prefix) && known.suffix().equals(suffix)) {
                 return known.place();
             }
         }
-        Place place = new Place(counted, new LinkedHashMap<>());
-        patterns.add(new Pattern(before, behind, path.endsWith(REST), place));
+        Endpoint place = new Endpoint(label, new LinkedHashMap<>());
+        patterns.add(new Pattern(prefix, suffix, path.endsWith(REST), place));
         return place;
     }
 
     @Override
     public Optional<Found> at(String path) {
-        Place place = whole.get(path);
+        Endpoint place = literals.get(path);
         if (place != null) return Optional.of(new Found(place, "", group));
         for (Pattern pattern : patterns) {
             Optional<String> name = pattern.nameIn(path);

@@ -9,10 +9,10 @@ public interface Site {
     /**
      * The routes at one path.
      *
-     * @param counted the route label in metrics
+     * @param label the route label in metrics
      * @param methods the routes by HTTP method; GET includes HEAD
      */
-    record Place(String counted, Map<String, Route> methods) {}
+    record Endpoint(String label, Map<String, Route> methods) {}
 
     /** One method at one path. */
     record Route(Access access, Handler handler) {}
@@ -21,7 +21,7 @@ public interface Site {
      * @param name the value of the path's placeholder
      * @param group the group that the path belongs to
      */
-    record Found(Place place, String name, String group) {}
+    record Found(Endpoint endpoint, String name, String group) {}
 
     /** Looks up a path that is still percent-encoded. */
     Optional<Found> at(String path);

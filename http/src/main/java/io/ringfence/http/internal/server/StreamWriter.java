@@ -29,10 +29,13 @@ final class StreamWriter {
     private final Promise<Void> sent = Promise.promise();
 
     private StreamWriter(
-            Context context, HttpServerRequest asked, Response.Stream stream, ClientMemory memory) {
+            Context context,
+            HttpServerRequest httpRequest,
+            Response.Stream stream,
+            ClientMemory memory) {
         this.context = context;
-        this.connection = asked.connection();
-        this.out = asked.response();
+        this.connection = httpRequest.connection();
+        this.out = httpRequest.response();
         this.stream = stream;
         this.memory = memory;
     }
@@ -42,8 +45,11 @@ final class StreamWriter {
      * @return a future that fails if the client has disconnected
      */
     static Future<Void> send(
-            Context context, HttpServerRequest asked, Response.Stream stream, ClientMemory memory) {
-        StreamWriter writer = new StreamWriter(context, asked, stream, memory);
+            Context context,
+            HttpServerRequest httpRequest,
+            Response.Stream stream,
+            ClientMemory memory) {
+        StreamWriter writer = new StreamWriter(context, httpRequest, stream, memory);
         writer.out.exceptionHandler(writer::ended);
         writer.next();
         return writer.sent.future();
@@ -66,8 +72,8 @@ final class StreamWriter {
                 .whenComplete((part, failure) -> context.runOnContext(now -> on(part, failure)));
     }
 
-    private ClientMemory.Hold<Payload> hold(Payload piece) {
-        return memory.hold(piece, piece.size(), () -> Connections.abort(connection));
+    private ClientMemory.Hold<Payload> hold(Payload chunk) {
+        return memory.hold(chunk, chunk.size(), () -> Connections.abort(connection));
     }
 
     private void on(Optional<ClientMemory.Hold<Payload>> part, Throwable failure) {
@@ -85,13 +91,13 @@ final class StreamWriter {
     }
 
     private void write(ClientMemory.Hold<Payload> hold) {
-        Optional<Payload> piece = hold.take();
-        if (piece.isEmpty() || sent.future().isComplete()) {
+        Optional<Payload> chunk = hold.take();
+        if (chunk.isEmpty() || sent.future().isComplete()) {
             hold.release();
             ended(new ClosedChannelException());
             return;
         }
-        out.write(ResponseWriter.buffer(piece.get()))
+        out.write(ResponseWriter.buffer(chunk.get()))
                 .onComplete(
                         done -> {
                             hold.release();

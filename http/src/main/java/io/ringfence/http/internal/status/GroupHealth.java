@@ -41,10 +41,10 @@ record GroupHealth(State state, String summary, List<String> missing) {
     }
 
     /** A replica whose status is older than this is considered unresponsive. */
-    private static final long SILENT_MILLIS = 5_000;
+    private static final long UNRESPONSIVE_MILLIS = 5_000;
 
     /** In any other role a replica has no group, or is being rebuilt. */
-    private static final Set<ReplicaRole> SOUND =
+    private static final Set<ReplicaRole> HEALTHY_ROLES =
             Set.of(ReplicaRole.LEADER, ReplicaRole.FOLLOWER, ReplicaRole.LEARNER);
 
     /**
@@ -131,14 +131,14 @@ record GroupHealth(State state, String summary, List<String> missing) {
 
     private static Set<ReplicaId> sound(List<ReplicaStatus> replicas) {
         return replicas.stream()
-                .filter(GroupHealth::isSound)
+                .filter(GroupHealth::isHealthy)
                 .map(each -> ReplicaId.of(each.replica()))
                 .collect(Collectors.toSet());
     }
 
-    private static boolean isSound(ReplicaStatus each) {
-        boolean answers = each.reachable() && each.ageMillis() < SILENT_MILLIS;
-        return answers && SOUND.contains(each.replicaRole());
+    private static boolean isHealthy(ReplicaStatus each) {
+        boolean answers = each.reachable() && each.ageMillis() < UNRESPONSIVE_MILLIS;
+        return answers && HEALTHY_ROLES.contains(each.replicaRole());
     }
 
     /** How many more voters may fail; negative without a majority. */

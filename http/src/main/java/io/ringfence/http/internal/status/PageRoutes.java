@@ -54,9 +54,9 @@ public final class PageRoutes {
                         on(routes, DIRECTORY + name, DIRECTORY + Routes.NAME, file(name, type)));
     }
 
-    private static void on(Routes routes, String path, String counted, Response response) {
+    private static void on(Routes routes, String path, String label, Response response) {
         CompletionStage<Response> answer = CompletableFuture.completedFuture(response);
-        routes.on("GET", path, counted, new Site.Route(Access.OPEN, (request, none) -> answer));
+        routes.on("GET", path, label, new Site.Route(Access.OPEN, (request, none) -> answer));
     }
 
     private static Response file(String name, String type) {

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 
 /** Status, cluster and health of a node. */
 public final class StatusRoutes {
-    private static final int ANSWER_SECONDS = 5;
+    private static final int TIMEOUT_SECONDS = 5;
 
     private final OperatedGroup<?, ?> group;
     private final List<String> names;
@@ -49,7 +49,7 @@ public final class StatusRoutes {
     }
 
     private CompletionStage<Response> status() {
-        return inTime(group.handle().status().thenApply(this::own));
+        return withTimeout(group.handle().status().thenApply(this::own));
     }
 
     private Response own(ReplicaStatus status) {
@@ -61,13 +61,13 @@ public final class StatusRoutes {
     }
 
     private CompletionStage<Response> cluster() {
-        return inTime(
+        return withTimeout(
                 group.handle()
                         .cluster()
                         .thenApply(all -> Json.response(200, StatusJson.of(all, group.serving()))));
     }
 
-    private static CompletionStage<Response> inTime(CompletionStage<Response> answer) {
+    private static CompletionStage<Response> withTimeout(CompletionStage<Response> answer) {
         CompletableFuture<Response> first = new CompletableFuture<>();
         answer.whenComplete(
                 (response, failure) ->
@@ -76,8 +76,8 @@ public final class StatusRoutes {
                                         ? response
                                         : Problem.notServing("no status: " + failure).response()));
         return first.completeOnTimeout(
-                Problem.notServing("no status within " + ANSWER_SECONDS + " s").response(),
-                ANSWER_SECONDS,
+                Problem.notServing("no status within " + TIMEOUT_SECONDS + " s").response(),
+                TIMEOUT_SECONDS,
                 TimeUnit.SECONDS);
     }
 
@@ -94,7 +94,7 @@ public final class StatusRoutes {
     /** Readiness: the node serves, and a rolling restart may take the next node down. */
     private CompletionStage<Response> ready() {
         if (!(group.serving() instanceof ServingState.Serving serving)) return serving();
-        return inTime(group.handle().status().thenApply(status -> ready(serving, status)));
+        return withTimeout(group.handle().status().thenApply(status -> ready(serving, status)));
     }
 
     private static Response ready(ServingState.Serving serving, ReplicaStatus status) {

@@ -32,7 +32,7 @@ class GroupHealthTest {
     void eachLossCounts() {
         assertHealth(List.of(R1, R2, R3), State.HEALTHY, "Healthy: 3 of 3 replicas, 1 may fail");
         assertHealth(
-                List.of(R1, R2, Replicas.away("r3", 9_000)),
+                List.of(R1, R2, Replicas.unreachable("r3", 9_000)),
                 State.DEGRADED,
                 "Degraded: 2 of 3 replicas, one more loss stops writes",
                 "r3");
@@ -41,7 +41,7 @@ class GroupHealthTest {
     @Test
     void aNodeThatSeesNoQuorumDoesNotClaimToServe() {
         assertHealth(
-                List.of(R1, Replicas.away("r2", 9_000), Replicas.unknown("r3")),
+                List.of(R1, Replicas.unreachable("r2", 9_000), Replicas.unknown("r3")),
                 State.NO_QUORUM,
                 "No quorum: r2 and r3 are missing",
                 "r2",
@@ -67,14 +67,14 @@ class GroupHealthTest {
         Members members = new Members(Replicas.voters("r1", "r2", "r3"), none(), learners);
         ReplicaStatus r4 = Replicas.learner("r4");
         ReplicaStatus r5 = Replicas.learner("r5");
-        ReplicaStatus away = Replicas.away("r3", 9_000);
+        ReplicaStatus away = Replicas.unreachable("r3", 9_000);
         assertHealth(
                 Replicas.among(members, R1, R2, away, r4, r5),
                 State.DEGRADED,
                 "Degraded: 2 of 3 replicas, one more loss stops writes",
                 "r3");
         assertHealth(
-                Replicas.among(members, R1, Replicas.away("r2", 9_000), away, r4, r5),
+                Replicas.among(members, R1, Replicas.unreachable("r2", 9_000), away, r4, r5),
                 State.NO_QUORUM,
                 "No quorum: r2 and r3 are missing",
                 "r2",

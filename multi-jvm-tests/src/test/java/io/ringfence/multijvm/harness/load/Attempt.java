@@ -16,7 +16,7 @@ public record Attempt(
         Answer<Written> answer,
         long sentNanos,
         long answeredNanos) {
-    static Attempt nobodyThere(String key, String value) {
+    static Attempt unreachable(String key, String value) {
         long now = System.nanoTime();
         Answer<Written> answer =
                 new Answer.Rejected<>(Answer.UNREACHED, "no node runs", NullNode.getInstance());

@@ -27,7 +27,7 @@ final class HistoryClient {
     }
 
     /** Performs a random register operation. */
-    void ask(String key, Door gateway) {
+    void ask(String key, Gateway gateway) {
         Call call = call(key);
         Answer<Result> answer = recorded(key, gateway, call);
         if (answer.isDone()) remember(key, answer.done());
@@ -58,14 +58,14 @@ final class HistoryClient {
     }
 
     /** Increments or reads a counter, and also records the underlying registry operations. */
-    void count(String key, Door gateway) {
+    void count(String key, Gateway gateway) {
         boolean adds = random.nextInt(3) > 0;
         Call call = adds ? new Call.Add(1) : new Call.Read();
         recorder.keep(
                 name, key + COUNTED, call, () -> adds ? add(key, gateway) : total(key, gateway));
     }
 
-    private Answer<Result> total(String key, Door gateway) {
+    private Answer<Result> total(String key, Gateway gateway) {
         return recorded(key, gateway, new Call.Get()).map(r -> new Result.Total(number(r)));
     }
 
@@ -73,7 +73,7 @@ final class HistoryClient {
      * Retries the read and the conditional write until no other client intervenes. An open write
      * leaves the addition open.
      */
-    private Answer<Result> add(String key, Door gateway) {
+    private Answer<Result> add(String key, Gateway gateway) {
         while (true) {
             Answer<Result> read = recorded(key, gateway, new Call.Get());
             // Whatever the outcome of the read, nothing was written.
@@ -90,7 +90,7 @@ final class HistoryClient {
         return new Answer.Rejected<>(Answer.UNREACHED, "not read", NullNode.getInstance());
     }
 
-    private Answer<Result> recorded(String key, Door gateway, Call call) {
+    private Answer<Result> recorded(String key, Gateway gateway, Call call) {
         return recorder.keep(name, key, call, () -> gateway.send(key, call));
     }
 

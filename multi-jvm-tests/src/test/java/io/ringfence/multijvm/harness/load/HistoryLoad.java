@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Concurrent clients that use a few keys through several gateways, and record the history. */
 public final class HistoryLoad implements AutoCloseable {
-    private static final List<String> KEYS = List.of("/1", "/2", "/3", HttpDoor.PAIR);
+    private static final List<String> KEYS = List.of("/1", "/2", "/3", HttpGateway.PAIR);
     private static final String COUNTER = "/counter";
 
     /** How many of the last clients use counters. */
@@ -26,10 +26,10 @@ public final class HistoryLoad implements AutoCloseable {
     private volatile boolean stopped;
     private volatile Throwable failure;
 
-    private HistoryLoad(TestCluster cluster, String prefix, List<Door> gateways) {
+    private HistoryLoad(TestCluster cluster, String prefix, List<Gateway> gateways) {
         this.cluster = cluster;
         for (int i = 0; i < gateways.size(); i++) {
-            Door gateway = gateways.get(i);
+            Gateway gateway = gateways.get(i);
             Random random = new Random(i);
             HistoryClient client = new HistoryClient("c" + i, recorder, random);
             boolean counting = i >= gateways.size() - COUNTING;
@@ -47,7 +47,7 @@ public final class HistoryLoad implements AutoCloseable {
      * @param prefix a key prefix that the cluster does not have yet
      * @param gateways one for each client
      */
-    public static HistoryLoad start(TestCluster cluster, String prefix, List<Door> gateways) {
+    public static HistoryLoad start(TestCluster cluster, String prefix, List<Gateway> gateways) {
         HistoryLoad load = new HistoryLoad(cluster, prefix, gateways);
         load.threads.forEach(Thread::start);
         load.awaitMore(KEYS.size(), TestCluster.FAILOVER);
@@ -102,8 +102,8 @@ public final class HistoryLoad implements AutoCloseable {
         }
     }
 
-    private static String key(Random random, Door gateway) {
+    private static String key(Random random, Gateway gateway) {
         String key = KEYS.get(random.nextInt(KEYS.size()));
-        return key.equals(HttpDoor.PAIR) && !gateway.takesPairs() ? KEYS.get(0) : key;
+        return key.equals(HttpGateway.PAIR) && !gateway.takesPairs() ? KEYS.get(0) : key;
     }
 }

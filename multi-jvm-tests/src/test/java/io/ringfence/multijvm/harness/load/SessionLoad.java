@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
  * last retry.
  */
 public final class SessionLoad implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration LIMIT = TestCluster.FORMING;
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final Duration PACE = Duration.ofMillis(10);
@@ -119,7 +119,7 @@ public final class SessionLoad implements AutoCloseable {
     private String open(int client) {
         long end = System.nanoTime() + LIMIT.toNanos();
         for (int turn = client; System.nanoTime() < end; turn++) {
-            Answer<String> opened = node(turn).client().within(PATIENCE).openSession();
+            Answer<String> opened = node(turn).client().within(TIMEOUT).openSession();
             if (opened.isDone()) return opened.done();
             LockSupport.parkNanos(PAUSE.toNanos());
         }
@@ -132,7 +132,7 @@ public final class SessionLoad implements AutoCloseable {
         for (int turn = client; System.nanoTime() < end; turn++) {
             Node node = node(turn);
             long sent = System.nanoTime();
-            Answer<Written> answer = node.client().within(PATIENCE).put(key, value, ticket);
+            Answer<Written> answer = node.client().within(TIMEOUT).put(key, value, ticket);
             if (answer.isDone()) {
                 return new Attempt(key, value, node.replica(), answer, sent, System.nanoTime());
             }

@@ -24,7 +24,7 @@ import java.util.concurrent.Future;
  * exact.
  */
 public final class SharedCounter {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** The deadline of one increment or read, whatever faults occur meanwhile. */
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -120,6 +120,6 @@ public final class SharedCounter {
 
     private NodeClient client(int number) {
         List<Node> nodes = cluster.responsive();
-        return nodes.get(number % nodes.size()).client().within(PATIENCE);
+        return nodes.get(number % nodes.size()).client().within(TIMEOUT);
     }
 }

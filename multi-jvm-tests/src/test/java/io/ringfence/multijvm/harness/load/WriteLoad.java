@@ -24,7 +24,7 @@ public final class WriteLoad implements AutoCloseable {
     /**
      * The request timeout. It is short, so that a client soon tries another node during a failover.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration STOP = Duration.ofSeconds(90);
 
@@ -43,7 +43,7 @@ public final class WriteLoad implements AutoCloseable {
     private final AtomicInteger acknowledged = new AtomicInteger();
     private final List<Thread> clients = new ArrayList<>();
     private boolean settled;
-    private Duration patience = PATIENCE;
+    private Duration timeout = TIMEOUT;
     private volatile boolean stopped;
     private volatile Throwable failure;
 
@@ -82,23 +82,23 @@ public final class WriteLoad implements AutoCloseable {
 
     /**
      * Like {@link #startMoving}, with {@code waits} as the request timeout too. For tests that
-     * allow no error: on a busy machine a cold JVM needs more than {@link #PATIENCE} for a write.
+     * allow no error: on a busy machine a cold JVM needs more than {@link #TIMEOUT} for a write.
      */
     public static WriteLoad startPatient(
             TestCluster cluster, String prefix, int clients, int writesPerSecond, Duration waits) {
         WriteLoad load = new WriteLoad(cluster, prefix, clients, writesPerSecond, waits);
-        load.patience = waits;
+        load.timeout = waits;
         return started(load);
     }
 
     /** Starts clients that each stay with one node, whatever happens to it. */
-    public static WriteLoad startSettled(
+    public static WriteLoad startPinned(
             TestCluster cluster, String prefix, int clientsPerNode, int writesPerSecond) {
-        return startSettled(cluster, prefix, clientsPerNode, writesPerSecond, PATIENCE);
+        return startPinned(cluster, prefix, clientsPerNode, writesPerSecond, TIMEOUT);
     }
 
     /** Starts clients that each stay with one node, with {@code waits} as the request timeout. */
-    public static WriteLoad startSettled(
+    public static WriteLoad startPinned(
             TestCluster cluster,
             String prefix,
             int clientsPerNode,
@@ -107,7 +107,7 @@ public final class WriteLoad implements AutoCloseable {
         int clients = clientsPerNode * cluster.nodes().size();
         WriteLoad load = new WriteLoad(cluster, prefix, clients, writesPerSecond, Duration.ZERO);
         load.settled = true;
-        load.patience = waits;
+        load.timeout = waits;
         return started(load);
     }
 
@@ -203,9 +203,9 @@ public final class WriteLoad implements AutoCloseable {
     private Attempt attempt(String key, int turn, long sent, Condition condition) {
         String value = "value of " + key;
         List<Node> nodes = candidates();
-        if (nodes.isEmpty()) return Attempt.nobodyThere(key, value);
+        if (nodes.isEmpty()) return Attempt.unreachable(key, value);
         Node node = nodes.get(turn % nodes.size());
-        Answer<Written> answer = node.client().within(patience).put(key, value, condition);
+        Answer<Written> answer = node.client().within(timeout).put(key, value, condition);
         if (answer.isRejected(NOT_SERVING)) rest(node, answer.rejected());
         return new Attempt(key, value, node.replica(), answer, sent, System.nanoTime());
     }

@@ -1,0 +1,334 @@
+package io.ringfence.persistence.codec;
+
+import static io.ringfence.persistence.codec.ValueCodec.boundary;
+import static io.ringfence.persistence.codec.ValueCodec.dataFormat;
+import static io.ringfence.persistence.codec.ValueCodec.entryId;
+import static io.ringfence.persistence.codec.ValueCodec.founding;
+import static io.ringfence.persistence.codec.ValueCodec.group;
+import static io.ringfence.persistence.codec.ValueCodec.index;
+import static io.ringfence.persistence.codec.ValueCodec.leader;
+import static io.ringfence.persistence.codec.ValueCodec.number;
+import static io.ringfence.persistence.codec.ValueCodec.optional;
+import static io.ringfence.persistence.codec.ValueCodec.proto;
+import static io.ringfence.persistence.codec.ValueCodec.replica;
+import static io.ringfence.persistence.codec.ValueCodec.round;
+import static io.ringfence.persistence.codec.ValueCodec.rules;
+import static io.ringfence.persistence.codec.ValueCodec.standing;
+import static io.ringfence.persistence.codec.ValueCodec.stream;
+import static io.ringfence.persistence.codec.ValueCodec.term;
+import static io.ringfence.persistence.codec.ValueCodec.text;
+
+import io.ringfence.persistence.proto.Proto;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Fingerprint;
+import io.ringfence.protocol.LeaderId;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.Nonce;
+import io.ringfence.protocol.Program;
+import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.LogPosition;
+import io.ringfence.protocol.message.Report;
+import io.ringfence.protocol.message.Response;
+import java.util.Optional;
+
+/** Encodes a replica's responses as part of a message. */
+final class ResponseCodec {
+    private ResponseCodec() {}
+
+    static Proto.Answer record(Response response) {
+        Proto.Answer.Builder record =
+                Proto.Answer.newBuilder()
+                        .setFrom(proto(response.from()))
+                        .setTerm(response.term().value())
+                        .setLeader(proto(response.leader()));
+        if (response instanceof Response.ProbeAnswer m) {
+            record.setProbeAnswer(probeAnswer(m));
+        } else if (response instanceof Response.Granted m) {
+            record.setGranted(granted(m));
+        } else if (response instanceof Response.VoteTaken m) {
+            record.getVoteTakenBuilder().setTakenBy(proto(m.takenBy()));
+        } else if (response instanceof Response.Fenced m) {
+            record.getFencedBuilder().setBoundary(proto(m.boundary())).setStale(m.stale().value());
+        } else if (response instanceof Response.Refused m) {
+            record.getRefusedBuilder().setBoundary(proto(m.boundary())).setReason(m.reason());
+        } else if (response instanceof Response.FoundAccepted m) {
+            record.getFoundAcceptedBuilder().setGroup(proto(m.group()));
+            if (m.version() > 0) {
+                record.getFoundAcceptedBuilder().setVersion(rules(m.version()));
+            }
+            if (m.format() > 0) record.getFoundAcceptedBuilder().setFormat(dataFormat(m.format()));
+        } else {
+            setLogResponse(record, response);
+        }
+        return record.build();
+    }
+
+    private static void setLogResponse(Proto.Answer.Builder record, Response response) {
+        if (response instanceof Response.LogFetched m) {
+            record.getLogFetchedBuilder()
+                    .setAfter(proto(m.after()))
+                    .addAllEntries(EntryCodec.encodeAll(m.entries()));
+        } else if (response instanceof Response.FetchMismatch m) {
+            record.setFetchMismatch(fetchMismatch(m));
+        } else if (response instanceof Response.StreamOpened m) {
+            record.getStreamOpenedBuilder()
+                    .setStream(m.stream().value())
+                    .setLast(proto(m.last()))
+                    .setCommitIndex(m.commitIndex().value())
+                    .setReader(m.program().reader());
+            int version = m.program().version();
+            if (version > 0) record.getStreamOpenedBuilder().setVersion(rules(version));
+            int format = m.program().format();
+            if (format > 0) record.getStreamOpenedBuilder().setFormat(dataFormat(format));
+        } else if (response instanceof Response.StreamUnknown m) {
+            record.getStreamUnknownBuilder().setStream(m.stream().value());
+        } else if (response instanceof Response.Appended m) {
+            record.setAppended(appended(m));
+        } else if (response instanceof Response.Mismatch m) {
+            record.getMismatchBuilder()
+                    .setStream(m.stream().value())
+                    .setHint(m.hint().value())
+                    .setRound(m.round().value());
+        } else if (response instanceof Response.SnapshotProgress m) {
+            record.setSnapshotProgress(snapshotProgress(m));
+        } else if (response instanceof Response.VoteHeld m) {
+            record.getVoteHeldBuilder().setStream(m.stream().value()).setRound(m.round().value());
+        } else {
+            throw new AssertionError("no codec for " + response);
+        }
+    }
+
+    static Response response(Proto.Answer record) {
+        Header header =
+                new Header(
+                        standing(record.hasFrom(), record.getFrom()),
+                        term(record.hasTerm(), record.getTerm(), "term"),
+                        leader(record.hasLeader(), record.getLeader(), "leader"));
+        return switch (record.getKindCase()) {
+            case PROBE_ANSWER -> header.probeAnswer(record.getProbeAnswer());
+            case GRANTED -> header.granted(record.getGranted());
+            case VOTE_TAKEN -> header.voteTaken(record.getVoteTaken());
+            case FENCED -> header.fenced(record.getFenced());
+            case REFUSED -> header.refused(record.getRefused());
+            case FOUND_ACCEPTED -> header.foundAccepted(record.getFoundAccepted());
+            case LOG_FETCHED -> header.logFetched(record.getLogFetched());
+            case FETCH_MISMATCH -> header.fetchMismatch(record.getFetchMismatch());
+            case STREAM_OPENED -> header.streamOpened(record.getStreamOpened());
+            case STREAM_UNKNOWN -> header.streamUnknown(record.getStreamUnknown());
+            case APPENDED -> header.appended(record.getAppended());
+            case MISMATCH -> header.mismatch(record.getMismatch());
+            case SNAPSHOT_PROGRESS -> header.snapshotProgress(record.getSnapshotProgress());
+            case VOTE_HELD -> header.voteHeld(record.getVoteHeld());
+            case KIND_NOT_SET ->
+                    throw new IllegalArgumentException("the answer is of no kind known here");
+        };
+    }
+
+    private static Proto.ProbeAnswer probeAnswer(Response.ProbeAnswer m) {
+        Proto.ProbeAnswer.Builder record =
+                Proto.ProbeAnswer.newBuilder().setNonce(m.nonce().value()).setLast(proto(m.last()));
+        m.hears().ifPresent(leader -> record.setHears(proto(leader)));
+        m.founding().ifPresent(founding -> record.setFounding(proto(founding)));
+        m.members().ifPresent(members -> record.setMembers(MembersCodec.record(members)));
+        return record.build();
+    }
+
+    private static Proto.Granted granted(Response.Granted m) {
+        Proto.Granted.Builder record =
+                Proto.Granted.newBuilder()
+                        .setLast(proto(m.last()))
+                        .setCommitIndex(m.commitIndex().value());
+        m.founding().ifPresent(founding -> record.setFounding(proto(founding)));
+        m.snapshot().ifPresent(snapshot -> record.setSnapshot(SnapshotCodec.record(snapshot)));
+        m.members().ifPresent(members -> record.setMembers(MembersCodec.record(members)));
+        return record.build();
+    }
+
+    private static Proto.FetchMismatch fetchMismatch(Response.FetchMismatch m) {
+        Proto.FetchMismatch.Builder record =
+                Proto.FetchMismatch.newBuilder()
+                        .setAfter(proto(m.after()))
+                        .setHint(m.hint().value());
+        if (!m.base().equals(LogPosition.ZERO)) record.setBase(SnapshotCodec.record(m.base()));
+        return record.build();
+    }
+
+    private static Proto.Appended appended(Response.Appended m) {
+        Proto.Appended.Builder record =
+                Proto.Appended.newBuilder()
+                        .setStream(m.stream().value())
+                        .setMatch(m.match().value())
+                        .setRound(m.round().value());
+        Report report = m.report();
+        for (Fingerprint f : report.fingerprints()) record.addFingerprints(SnapshotCodec.record(f));
+        report.snapshot().ifPresent(s -> record.setSnapshot(SnapshotCodec.record(s)));
+        if (report.restoring()) record.setRestoring(true);
+        report.halted().ifPresent(record::setHalted);
+        return record.build();
+    }
+
+    private static Proto.SnapshotProgress snapshotProgress(Response.SnapshotProgress m) {
+        Proto.SnapshotProgress.Builder record =
+                Proto.SnapshotProgress.newBuilder()
+                        .setStream(m.stream().value())
+                        .setSnapshot(SnapshotCodec.record(m.snapshot()))
+                        .setSource(m.source().name())
+                        .setStored(m.stored());
+        m.trouble().ifPresent(record::setTrouble);
+        return record.build();
+    }
+
+    /** The fields that all responses share. Decodes each kind of response. */
+    private record Header(Standing from, Term term, LeaderId leader) {
+        Response probeAnswer(Proto.ProbeAnswer p) {
+            return new Response.ProbeAnswer(
+                    from,
+                    term,
+                    leader,
+                    new Nonce(number(p.hasNonce(), p.getNonce(), "nonce")),
+                    entryId(p.hasLast(), p.getLast(), "last entry"),
+                    optional(p.hasHears(), p.getHears(), l -> ValueCodec.leader(true, l, "hears")),
+                    optional(p.hasFounding(), p.getFounding(), f -> founding(true, f)),
+                    members(p.hasMembers(), p.getMembers()));
+        }
+
+        private static Optional<Members> members(boolean present, Proto.Members p) {
+            return optional(present, p, members -> MembersCodec.members(true, members));
+        }
+
+        Response granted(Proto.Granted p) {
+            return new Response.Granted(
+                    from,
+                    term,
+                    leader,
+                    entryId(p.hasLast(), p.getLast(), "last entry"),
+                    optional(
+                            p.hasSnapshot(), p.getSnapshot(), s -> SnapshotCodec.snapshot(true, s)),
+                    index(p.hasCommitIndex(), p.getCommitIndex(), "commit index"),
+                    optional(p.hasFounding(), p.getFounding(), f -> founding(true, f)),
+                    members(p.hasMembers(), p.getMembers()));
+        }
+
+        Response voteTaken(Proto.VoteTaken p) {
+            LeaderId takenBy = ValueCodec.leader(p.hasTakenBy(), p.getTakenBy(), "vote's owner");
+            return new Response.VoteTaken(from, term, leader, takenBy);
+        }
+
+        Response fenced(Proto.Fenced p) {
+            return new Response.Fenced(
+                    from,
+                    term,
+                    leader,
+                    boundary(p.hasBoundary(), p.getBoundary()),
+                    ValueCodec.term(p.hasStale(), p.getStale(), "stale term"));
+        }
+
+        Response refused(Proto.Refused p) {
+            return new Response.Refused(
+                    from,
+                    term,
+                    leader,
+                    boundary(p.hasBoundary(), p.getBoundary()),
+                    text(p.hasReason(), p.getReason(), "reason"));
+        }
+
+        Response foundAccepted(Proto.FoundAccepted p) {
+            return new Response.FoundAccepted(
+                    from,
+                    term,
+                    leader,
+                    group(p.hasGroup(), p.getGroup()),
+                    rules(p.hasVersion(), p.getVersion()),
+                    dataFormat(p.hasFormat(), p.getFormat()));
+        }
+
+        Response logFetched(Proto.LogFetched p) {
+            EntryId after = entryId(p.hasAfter(), p.getAfter(), "entry before");
+            return new Response.LogFetched(
+                    from, term, leader, after, EntryCodec.decodeAll(after, p.getEntriesList()));
+        }
+
+        Response fetchMismatch(Proto.FetchMismatch p) {
+            return new Response.FetchMismatch(
+                    from,
+                    term,
+                    leader,
+                    entryId(p.hasAfter(), p.getAfter(), "entry before"),
+                    index(p.hasHint(), p.getHint(), "hint"),
+                    p.hasBase()
+                            ? SnapshotCodec.position(true, p.getBase(), "log's base")
+                            : LogPosition.ZERO);
+        }
+
+        Response streamOpened(Proto.StreamOpened p) {
+            return new Response.StreamOpened(
+                    from,
+                    term,
+                    leader,
+                    stream(p.hasStream(), p.getStream()),
+                    entryId(p.hasLast(), p.getLast(), "last entry"),
+                    index(p.hasCommitIndex(), p.getCommitIndex(), "commit index"),
+                    new Program(
+                            p.getReader(),
+                            rules(p.hasVersion(), p.getVersion()),
+                            dataFormat(p.hasFormat(), p.getFormat())));
+        }
+
+        Response streamUnknown(Proto.StreamUnknown p) {
+            return new Response.StreamUnknown(
+                    from, term, leader, stream(p.hasStream(), p.getStream()));
+        }
+
+        Response appended(Proto.Appended p) {
+            return new Response.Appended(
+                    from,
+                    term,
+                    leader,
+                    stream(p.hasStream(), p.getStream()),
+                    index(p.hasMatch(), p.getMatch(), "match"),
+                    round(p.hasRound(), p.getRound()),
+                    new Report(
+                            p.getFingerprintsList().stream()
+                                    .map(SnapshotCodec::fingerprint)
+                                    .toList(),
+                            optional(
+                                    p.hasSnapshot(),
+                                    p.getSnapshot(),
+                                    s -> SnapshotCodec.snapshot(true, s)),
+                            p.getRestoring(),
+                            p.hasHalted() ? Optional.of(p.getHalted()) : Optional.empty()));
+        }
+
+        Response snapshotProgress(Proto.SnapshotProgress p) {
+            return new Response.SnapshotProgress(
+                    from,
+                    term,
+                    leader,
+                    stream(p.hasStream(), p.getStream()),
+                    SnapshotCodec.id(p.hasSnapshot(), p.getSnapshot()),
+                    replica(p.hasSource(), p.getSource(), "source"),
+                    SnapshotCodec.count(p.hasStored(), p.getStored(), "number of chunks"),
+                    p.hasTrouble() ? Optional.of(p.getTrouble()) : Optional.empty());
+        }
+
+        Response voteHeld(Proto.VoteHeld p) {
+            return new Response.VoteHeld(
+                    from,
+                    term,
+                    leader,
+                    stream(p.hasStream(), p.getStream()),
+                    round(p.hasRound(), p.getRound()));
+        }
+
+        Response mismatch(Proto.Mismatch p) {
+            return new Response.Mismatch(
+                    from,
+                    term,
+                    leader,
+                    stream(p.hasStream(), p.getStream()),
+                    index(p.hasHint(), p.getHint(), "hint"),
+                    round(p.hasRound(), p.getRound()));
+        }
+    }
+}

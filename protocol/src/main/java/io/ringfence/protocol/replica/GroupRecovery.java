@@ -1,0 +1,164 @@
+package io.ringfence.protocol.replica;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Founding;
+import io.ringfence.protocol.GroupId;
+import io.ringfence.protocol.Incarnation;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.LogPosition;
+import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.Local;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The rules of {@code recover-group}, for a group that lost a majority of its disks, and of {@code
+ * restore}: which replica may be chosen, and what it becomes.
+ */
+public final class GroupRecovery {
+    /**
+     * The lost replicas may have used terms, indexes and fencing tokens that this one never saw.
+     * The new group skips at least this many, even if clocks are behind.
+     */
+    private static final long SKIPPED = 1_000_000;
+
+    private static final long MICROS_PER_MILLI = 1_000;
+
+    private GroupRecovery() {}
+
+    /** Why the replica cannot be a recovery source; empty if it can. */
+    public static Optional<String> refusal(ReplicaState s) {
+        return refusal(s, false);
+    }
+
+    /**
+     * Why the replica cannot be a recovery source; empty if it can.
+     *
+     * @param quarantined whether the operator accepts a quarantined replica because no healthy one
+     *     is left. Its log exists until a rebuild starts, but may be damaged
+     */
+    public static Optional<String> refusal(ReplicaState s, boolean quarantined) {
+        if (s.log().isEmpty()) {
+            return Optional.of("its log is empty, so a group cannot be recovered from it");
+        }
+        if (s.isRecoverySource()) {
+            return Optional.of(
+                    "it is already the recovery source, with its log up to " + s.log().lastId());
+        }
+        if (s.standing().isVoter()) return Optional.empty();
+        boolean rebuilding = s.recovery().started();
+        if (quarantined && s.recovery().quarantine().isPresent() && !rebuilding) {
+            return Optional.empty();
+        }
+        String why =
+                s.recovery()
+                        .quarantine()
+                        .map(damage -> "it is quarantined: " + damage)
+                        .map(damage -> rebuilding ? damage + "; its own log is gone" : damage)
+                        .orElse("it was wiped, and had not received the whole log again");
+        return Optional.of("it is not a voter, and its log is not to be trusted: " + why);
+    }
+
+    /** The term that the new group continues from. */
+    public static Term term(ReplicaState s) {
+        return Term.of(s.term().value() + SKIPPED);
+    }
+
+    /**
+     * The entry id at which a state starts a new group. Its epoch and its index are the time in
+     * microseconds since the Unix epoch, and no group has that many elections or entries. So all
+     * ids that clients hold are lower: those of the old group, and those of any group that was
+     * started earlier from the same state.
+     */
+    static EntryId firstEntryId(Term term, EntryId last, long wallMillis) {
+        long known = Math.max(term.value(), Math.max(last.epoch().value(), last.index().value()));
+        long value = Math.max(known + SKIPPED, wallMillis * MICROS_PER_MILLI);
+        return EntryId.of(value, value);
+    }
+
+    /** Moves a position to the first entry of a new group, and its clock to that entry's time. */
+    static LogPosition moved(LogPosition position, EntryId firstId) {
+        return position.movedTo(firstId, firstId.index().value() / MICROS_PER_MILLI);
+    }
+
+    /** Moves the snapshot of a backup to the first entry of a new group. */
+    public static Snapshot asFirstEntry(Snapshot saved, long wallMillis) {
+        EntryId firstId = firstEntryId(Term.ZERO, saved.at(), wallMillis);
+        LogPosition position = moved(saved.position(), firstId);
+        return new Snapshot(
+                position,
+                saved.chain(),
+                saved.state(),
+                saved.content(),
+                saved.chunks(),
+                saved.bytes());
+    }
+
+    /** The origin of the replica's group, if its log does not reach that entry yet. */
+    public static Optional<EntryId> missingOrigin(ReplicaState s) {
+        return s.founding()
+                .map(Founding::origin)
+                .filter(origin -> s.log().lastId().compareTo(origin) < 0);
+    }
+
+    /** If the message has no wall-clock time, the next group continues the log without a gap. */
+    static Decision on(ReplicaState s, Local.FoundAnew m) {
+        Optional<String> refusal = refusal(s, m.quarantined());
+        if (refusal.isPresent()) {
+            return Decision.act(new Action.Report(s.replica() + ": " + refusal.get()));
+        }
+        GroupId from = s.founding().orElseThrow().group();
+        Incarnation fresh = Incarnation.first(m.nonce());
+        if (m.wallMillis() == 0) {
+            return new Decision(List.of(new Event.SetApart(from, fresh, term(s))), List.of());
+        }
+        EntryId since = firstEntryId(s.term(), s.log().lastId(), m.wallMillis());
+        Event apart = new Event.SetApart(from, fresh, since.epoch(), since);
+        return new Decision(List.of(apart), List.of());
+    }
+
+    /**
+     * The startup actions of a recovery source: apply the entire log, committed or not, and write
+     * the resulting state as a snapshot at the new group's first entry.
+     */
+    static List<Action> writeInitialState(ReplicaState s, EntryId as) {
+        Index last = s.log().lastId().index();
+        LogPosition position = moved(s.log().position(last), as);
+        return List.of(new Action.Apply(last), new Action.TakeSnapshot(position));
+    }
+
+    /** The recovery source's snapshot is durable, so the log continues from it. */
+    static Decision onInitialStateWritten(Snapshot written) {
+        return new Decision(
+                List.of(new Event.SnapshotInstalled(written)),
+                List.of(new Action.Restore(written)));
+    }
+
+    /** Why the recovery source cannot vote for the new group's first leader yet. */
+    static Optional<String> whyNotReady(ReplicaState s) {
+        return s.pendingFirstEntry()
+                .map(
+                        as ->
+                                s.replica()
+                                        + " writes its state, from which the group is recovered as"
+                                        + " entry "
+                                        + as);
+    }
+
+    /** Installs the backup in an empty replica, and makes that replica the recovery source. */
+    static Decision on(ReplicaState s, Local.RestoreBackup m) {
+        if (s.incarnation().isPresent()) {
+            return Decision.act(new Action.Report(s.replica() + " is not empty"));
+        }
+        Incarnation first = Incarnation.first(m.nonce());
+        List<Event> events = new ArrayList<>();
+        events.add(new Event.Started(first));
+        events.add(new Event.GroupFounded(m.founding()));
+        events.add(new Event.SnapshotInstalled(m.snapshot()));
+        Term term = term(ReplicaRules.fold(s, events));
+        events.add(new Event.SetApart(m.founding().group(), first.next(), term));
+        return new Decision(events, List.of());
+    }
+}

@@ -1,0 +1,506 @@
+package io.ringfence.protocol.simulation;
+
+import io.ringfence.protocol.Failure;
+import io.ringfence.protocol.Follower;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.MemberChange;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
+import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.leader.LeaderAction;
+import io.ringfence.protocol.leader.LeaderDecision;
+import io.ringfence.protocol.leader.LeaderLines;
+import io.ringfence.protocol.leader.LeaderRules;
+import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.log.Committed;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.MembershipMessage;
+import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.SnapshotChunkMessage;
+import io.ringfence.protocol.replica.Action;
+import io.ringfence.protocol.replica.Decision;
+import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.ReplicaLines;
+import io.ringfence.protocol.replica.ReplicaRules;
+import io.ringfence.protocol.replica.ReplicaState;
+import io.ringfence.protocol.replica.SafetyRules;
+import io.ringfence.protocol.replica.VolatileState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * A simulated cluster: nodes, disks, clocks and a network, driven one operation at a time by a seed
+ * or a script. It is deterministic: the same operations give the same run.
+ */
+final class SimCluster {
+    /** A message in flight. */
+    record Packet(ReplicaId from, ReplicaId to, boolean toLeader, Message message) {}
+
+    private final SafetyRules safety;
+    private final SimSettings configured;
+    private final Ledger ledger;
+    private final SimShell shell;
+    private final SimClients clients;
+    private final SimFaults faults;
+    private final SimQuorumCheck quorumCheck;
+    private final ReplicaRules founder;
+    private final ReplicaRules joiner;
+    private final LeaderRules rules;
+    private final Roster roster;
+    private final SortedMap<ReplicaId, SimNode> nodes = new TreeMap<>();
+    private final List<Packet> network = new ArrayList<>();
+    private final List<Packet> kept = new ArrayList<>();
+    private final TreeSet<String> cuts = new TreeSet<>();
+    private final SortedMap<Long, String> commands = new TreeMap<>();
+    private SimPlacement placement = new SimSingleton(this);
+    private Consumer<String> trace;
+    private long ruleSteps;
+    private long payloads;
+
+    private static final Roster JOINING = Roster.joining("g");
+
+    SimCluster(SafetyRules safety, int replicas, SimSettings configured) {
+        this.configured = configured;
+        SnapshotSettings snapshots = configured.snapshots();
+        String[] names = new String[replicas];
+        for (int i = 0; i < replicas; i++) names[i] = "r" + (i + 1);
+        this.roster = Roster.of("g", names);
+        this.safety = safety;
+        Follower.Times times = configured.times();
+        this.founder = new ReplicaRules(safety, roster, times, snapshots, configured.program());
+        this.joiner = new ReplicaRules(safety, JOINING, times, snapshots, configured.program());
+        this.ledger = new Ledger(snapshots);
+        if (configured.effects()) ledger.decisions().useEffects();
+        this.clients = new SimClients(ledger, this::traceLine);
+        this.shell = new SimShell(ledger, configured.tuned(), this::tell, this::send, this::crash);
+        this.rules = configured.leaderRules(safety);
+        this.faults = new SimFaults(this::traceLine);
+        this.quorumCheck = new SimQuorumCheck(nodes.values(), ledger);
+        for (int i = 1; i <= replicas + configured.joiners(); i++) {
+            SimNode node = new SimNode(ReplicaId.of("r" + i));
+            node.joins = i > replicas;
+            node.leader = LeaderState.blank(roster(node), node.id, configured.leader());
+            nodes.put(node.id, node);
+        }
+    }
+
+    /** Sends a trace of all later steps to {@code lines}; {@code null} turns tracing off. */
+    void trace(Consumer<String> lines) {
+        trace = lines;
+    }
+
+    /** Replaces the default placement, {@link SimSingleton}. */
+    void place(SimPlacement by) {
+        placement = by;
+    }
+
+    SimClients clients() {
+        return clients;
+    }
+
+    Roster roster() {
+        return roster;
+    }
+
+    /** The roster in the node's configuration. */
+    private Roster roster(SimNode n) {
+        return n.joins ? JOINING : roster;
+    }
+
+    private ReplicaRules rules(SimNode n) {
+        return n.joins ? joiner : founder;
+    }
+
+    Ledger ledger() {
+        return ledger;
+    }
+
+    SimFaults faults() {
+        return faults;
+    }
+
+    SimQuorumCheck quorumCheck() {
+        return quorumCheck;
+    }
+
+    List<Packet> network() {
+        return network;
+    }
+
+    /** Message copies that may be delivered at any time, and repeatedly. */
+    List<Packet> kept() {
+        return kept;
+    }
+
+    SimNode node(ReplicaId id) {
+        return nodes.get(id);
+    }
+
+    SortedMap<ReplicaId, SimNode> nodes() {
+        return nodes;
+    }
+
+    long ruleSteps() {
+        return ruleSteps;
+    }
+
+    private void traceLine(String line) {
+        if (trace != null) trace.accept(line);
+    }
+
+    // Processes and disks.
+
+    void start(SimNode n) {
+        n.up = true;
+        n.leader = LeaderState.blank(roster(n), n.id, n.leader.seat().settings());
+        n.starts++;
+        restart(n, n.starts > 1 ? " (recovered)" : "");
+        if (n.leading) introduce(n);
+    }
+
+    /** Notifies the leader of the replicas in the cluster, if any of them are joiners. */
+    private void introduce(SimNode n) {
+        if (nodes.size() == roster.voters().size()) return;
+        atLeader(n, new MembershipMessage.ReplicasPresent(new TreeSet<>(nodes.keySet())));
+    }
+
+    /** Restarts only the replica, from its journal. */
+    void restart(SimNode n, String remark) {
+        n.crash = SimNode.Crash.NONE;
+        n.state = n.recovered();
+        n.volatileState = VolatileState.NONE.at(n.nowMillis);
+        traceLine(ReplicaLines.replica(n.state, n.volatileState) + remark);
+        recover(n);
+        if (n.state.incarnation().isEmpty()) {
+            atReplica(n, n.id, new Local.Start(n.id + "i" + n.starts));
+        }
+    }
+
+    /** The replica has replayed its journal. Resets its state machine and its background jobs. */
+    void recover(SimNode n) {
+        n.reset();
+        n.store.jobs.clear();
+        n.checkpoints.clear();
+        Decision decision = rules(n).on(n.state, n.volatileState, new Local.Recovered());
+        for (Action action : decision.actions()) perform(n, n.id, null, action);
+    }
+
+    /** A journal failure restarts the replica. A local leader is notified, and keeps running. */
+    void failJournal(SimNode n) {
+        restart(n, " (its journal failed)");
+        if (n.leading) localReplicaFails(n, new Failure.Transient("its journal failed"));
+    }
+
+    void localReplicaFails(SimNode n, Failure failure) {
+        atLeader(n, new Local.LocalReplicaFailed(failure));
+    }
+
+    void crash(SimNode n) {
+        traceLine("! " + n + " crashes");
+        n.up = false;
+        n.store.jobs.clear();
+        ledger.decisions().onProcessEnded(n);
+        stopLeading(n, "its process ended");
+    }
+
+    /** All other nodes learn that {@code n} was removed from the cluster. */
+    void lost(SimNode n) {
+        for (SimNode other : nodes.values()) if (other != n) lost(n, other);
+    }
+
+    /** Only the node {@code at} learns that {@code n} was removed from the cluster. */
+    void lost(SimNode n, SimNode at) {
+        if (at.up) atReplica(at, n.id, new MembershipMessage.LeaderNodeLost(n.id));
+    }
+
+    /** Makes a stopped replica the recovery source, after a majority of the disks was lost. */
+    void makeRecoverySource(SimNode n) {
+        n.crash = SimNode.Crash.NONE;
+        n.state = n.recovered();
+        atReplica(n, n.id, new Local.FoundAnew(n.id + "a" + n.starts));
+    }
+
+    /** Runs one step of the node's background jobs; returns false if there is none. */
+    boolean work(SimNode n) {
+        return n.up && shell.work(n);
+    }
+
+    private void tell(SimNode n, Message message) {
+        atReplica(n, n.id, message);
+    }
+
+    void lead(SimNode n) {
+        n.leading = true;
+        n.leader = LeaderState.blank(roster(n), n.id, n.leader.seat().settings());
+        introduce(n);
+    }
+
+    /** Stops the node's leader actor, which loses its state. */
+    void stopLeader(SimNode n) {
+        stopLeading(n, "it was moved");
+        n.leading = false;
+    }
+
+    private void stopLeading(SimNode n, String why) {
+        ledger.decisions().onLeaderEnded(n);
+        clients.onLeaderEnded(n, why);
+        n.leader = LeaderState.blank(roster(n), n.id, n.leader.seat().settings());
+    }
+
+    // Time.
+
+    void tick(SimNode n, long millis, long wallJumpMillis, long chance) {
+        n.nowMillis += millis;
+        n.wallMillis = Math.max(0, n.wallMillis + millis + wallJumpMillis);
+        if (!n.up) return;
+        n.volatileState = n.volatileState.skipping(configured.skipping(chance));
+        Local.Tick tick = new Local.Tick(n.nowMillis, n.wallMillis, chance);
+        if (!n.hangs) {
+            Decision decision = rules(n).on(n.state, n.volatileState, tick);
+            for (Action action : decision.actions()) perform(n, n.id, null, action);
+        }
+        if (n.up && n.leading) atLeader(n, ledger.decisions().effects().after(tick, n, ledger));
+    }
+
+    // The network.
+
+    private void send(Packet packet) {
+        network.add(packet);
+    }
+
+    void cut(ReplicaId from, ReplicaId to) {
+        cuts.add(from + ">" + to);
+    }
+
+    void healNetwork() {
+        cuts.clear();
+    }
+
+    boolean isCut(Packet p) {
+        return !cuts.isEmpty() && cuts.contains(p.from() + ">" + p.to());
+    }
+
+    Packet take(int position) {
+        return network.remove(position);
+    }
+
+    /** Delivers a packet, unless its link is cut or its receiver is down. */
+    void deliver(Packet p) {
+        SimNode n = nodes.get(p.to());
+        if (isCut(p) || !n.up) return;
+        if (!p.toLeader()) atReplica(n, p.from(), p.message());
+        else if (n.leading) atLeader(n, p.message());
+    }
+
+    /** Sends a message to a replica from a leader that is not part of the simulation. */
+    void inject(ReplicaId from, ReplicaId to, Message message) {
+        send(new Packet(from, to, false, message));
+    }
+
+    // Clients.
+
+    /** Proposes the commands in one step, like requests that were queued together. */
+    void propose(SimNode n, List<String> all) {
+        List<Message> proposals = new ArrayList<>();
+        for (String command : all) {
+            long request = ledger.onInvoked();
+            commands.put(request, command);
+            proposals.add(new Local.Propose(request, Payload.utf8(command)));
+        }
+        atLeader(n, proposals);
+    }
+
+    /** Proposes one command, or sometimes two. */
+    void propose(SimNode n) {
+        payloads++;
+        String first = "c" + payloads;
+        if (payloads % 3 != 0) propose(n, List.of(first));
+        else propose(n, List.of(first, "c" + ++payloads));
+    }
+
+    /** The session client sends or resends its current request. */
+    void proposeInSession(SimNode n) {
+        payloads++;
+        Payload payload = Payload.utf8("c" + payloads);
+        atLeader(n, ledger.sessions().next(ledger.onInvoked(), payload));
+    }
+
+    void mark(SimNode n) {
+        atLeader(n, new Local.MarkSnapshot(ledger.onInvoked()));
+    }
+
+    void change(SimNode n, MemberChange change) {
+        long request = ledger.onInvoked();
+        atLeader(n, new MembershipMessage.ChangeMembers(request, change, Optional.empty()));
+    }
+
+    void promote(SimNode n) {
+        atLeader(n, new Local.Promote());
+    }
+
+    void read(SimNode n) {
+        atLeader(n, new Local.Read(ledger.onInvoked()));
+    }
+
+    // Replicas.
+
+    private void atReplica(SimNode n, ReplicaId sender, Message m) {
+        ruleSteps++;
+        ReplicaState before = n.state;
+        Decision decision = rules(n).on(before, n.volatileState, m);
+        if (trace != null) traceLine("> " + n + " receives " + SimShell.line(m));
+        if (!decision.events().isEmpty()) {
+            meanwhile(n, ReplicaRules.fold(before, decision.events()));
+        }
+        if (n.lacksRoomFor(decision.events())) {
+            failJournal(n);
+            return;
+        }
+        if (!decision.events().isEmpty() && n.crash != SimNode.Crash.NONE) {
+            tearWrite(n, decision.events());
+            return;
+        }
+        ledger.onDecision(before, decision);
+        for (Event event : decision.events()) write(n, event);
+        for (Action action : decision.actions()) perform(n, sender, m, action);
+        if (trace != null) traceLine(ReplicaLines.replica(n.state, n.volatileState));
+    }
+
+    /** Models a write that is slow enough for all appends in flight to arrive during it. */
+    private void meanwhile(SimNode n, ReplicaState written) {
+        List<Message.Append> waiting = new ArrayList<>();
+        for (Packet p : network) {
+            if (!p.to().equals(n.id) || isCut(p)) continue;
+            if (p.message() instanceof Message.Append m) waiting.add(m);
+            Optional<Committed> early = rules(n).committedEarly(written, n.volatileState, waiting);
+            if (trace != null)
+                { early.ifPresent(c -> traceLine("  meanwhile apply up to " + c.index())); }
+            early.ifPresent(c -> applyUpTo(n, c.log(), c.index()));
+        }
+    }
+
+    private void tearWrite(SimNode n, List<Event> events) {
+        int written = 0;
+        if (n.crash == SimNode.Crash.AFTER) written = events.size();
+        if (n.crash == SimNode.Crash.IN) written = events.size() / 2;
+        for (Event event : events.subList(0, written)) write(n, event);
+        crash(n);
+    }
+
+    private void write(SimNode n, Event event) {
+        ReplicaState before = n.state;
+        n.state = before.apply(event);
+        n.journal.add(event);
+        if (trace != null) traceLine("  write " + ReplicaLines.event(event));
+        ledger.onEvent(before, event, n.state);
+        quorumCheck.onEvent(n, before, event);
+        ledger.snapshots().onEvent(n, before.snapshots(), event);
+    }
+
+    private void perform(SimNode n, ReplicaId sender, Message received, Action action) {
+        if (trace != null && !(action instanceof Action.Keep)) {
+            traceLine("  " + ReplicaLines.action(action));
+        }
+        if (action instanceof Action.Reply a) {
+            if (received instanceof Message.FromLeader f)
+                { ledger.onResponse(n.state, f, a.response()); }
+            boolean local = received == null || received instanceof Local;
+            ReplicaId to =
+                    local || received instanceof SnapshotChunkMessage
+                            ? a.response().leader().replica()
+                            : sender;
+            send(new Packet(n.id, to, true, a.response()));
+        } else if (action instanceof Action.Keep a) {
+            n.volatileState = a.volatileState();
+        } else if (action instanceof Action.Apply a) {
+            applyUpTo(n, n.state.log(), a.commitIndex());
+        } else if (action instanceof Action.Reset) {
+            n.reset();
+            n.store.abandon();
+        } else if (action instanceof Action.ReportCritical a) {
+            // Unless a disk was damaged on purpose, nothing critical ever happens.
+            if (n.damaged) return;
+            throw new PropertyViolation("nothing critical without damage", a.sentence());
+        } else if (!(action instanceof Action.ReportDiscarded || action instanceof Action.Report)) {
+            shell.perform(n, action);
+            if (action instanceof Action.Restore) {
+                clients.onRestored(n);
+                applyUpTo(n, n.state.log(), Index.ZERO);
+            }
+        }
+    }
+
+    private void applyUpTo(SimNode n, Log log, Index commit) {
+        while (n.applied < commit.value() && !n.lost) {
+            Entry entry = log.entry(Index.of(n.applied + 1));
+            n.digest = Ledger.digest(n.digest, entry);
+            n.chain = Ledger.chain(n.chain, entry);
+            ledger.onApplied(n, n.applied, entry, n.digest);
+            n.chains.put(++n.applied, n.chain);
+            ledger.decisions().onApplied(n, entry, safety);
+            clients.onApplied(n, entry);
+        }
+        clients.answerReads(n);
+        ledger.decisions().handOver(n, log).ifPresent(state -> atLeader(n, state));
+    }
+
+    // Leaders.
+
+    void atLeader(SimNode n, Message m) {
+        atLeader(n, List.of(m));
+    }
+
+    private void atLeader(SimNode n, List<Message> atOnce) {
+        ruleSteps++;
+        LeaderState before = n.leader;
+        LeaderDecision decision = rules.on(before, atOnce);
+        boolean quiet = atOnce.get(0) instanceof Local.Tick && decision.actions().isEmpty();
+        if (trace != null && !quiet) {
+            for (Message m : atOnce)
+                { traceLine("> leader at " + n + " receives " + SimShell.line(m)); }
+        }
+        n.leader = decision.state();
+        ledger.decisions().offer(n);
+        ledger.onLeader(before, n.leader);
+        for (LeaderAction action : decision.actions()) perform(n, action);
+        if (trace != null && before.phase() != n.leader.phase())
+            { traceLine(LeaderLines.leader(n.leader)); }
+    }
+
+    private void perform(SimNode n, LeaderAction action) {
+        if (trace != null) traceLine("  " + LeaderLines.action(action));
+        if (action instanceof LeaderAction.Send a) {
+            send(new Packet(n.id, a.to(), false, a.message()));
+        } else if (action instanceof LeaderAction.Publish a) {
+            if (a.state() instanceof ServingState.Serving s) ledger.onServing(n.leader, s.epoch());
+        } else if (action instanceof LeaderAction.Accept a) {
+            clients.onAccepted(n, a);
+        } else if (action instanceof LeaderAction.Reject a) {
+            ledger.onOutcome(a.request(), "rejected");
+        } else if (action instanceof LeaderAction.AllowRead a) {
+            n.reads.add(new SimNode.WaitingRead(a.request(), a.at()));
+            clients.answerReads(n);
+        } else if (action instanceof LeaderAction.RespondMembers a) {
+            ledger.onMembers(a);
+        } else if (action instanceof LeaderAction.RespondUnknown a) {
+            ledger.onOutcome(a.request(), "unknown: " + a.reason());
+        } else if (action instanceof LeaderAction.Abandon a) {
+            clients.onAbandon(n, a);
+        } else if (action instanceof LeaderAction.TakeState a) {
+            ledger.decisions().want(n, a.fence());
+        } else if (action instanceof LeaderAction.HandOver) {
+            placement.onHandOver(n);
+        } else if (action instanceof LeaderAction.End) {
+            placement.onEnd(n);
+        }
+    }
+}

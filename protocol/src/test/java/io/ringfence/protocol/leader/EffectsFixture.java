@@ -1,0 +1,182 @@
+package io.ringfence.protocol.leader;
+
+import static io.ringfence.protocol.Replicas.R1;
+import static io.ringfence.protocol.Replicas.R2;
+import static io.ringfence.protocol.Replicas.R3;
+import static io.ringfence.protocol.Replicas.asVoter;
+import static io.ringfence.protocol.Replicas.id;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Program;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.MachineMessage;
+import io.ringfence.protocol.session.DecidingState;
+import io.ringfence.protocol.session.DecidingState.Decision;
+import io.ringfence.protocol.session.Sessions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A serving leader whose state machine takes commands such as {@code schedule a 500}, {@code cancel
+ * a} and {@code publish out}. Each command and each timer has one event, which names it.
+ */
+final class EffectsFixture {
+    static final Program KNOWS = new Program(false, 1, EntryEffects.FORMAT);
+
+    /** The third event fills an outbox. */
+    private static final int OUTBOX_BYTES = 700;
+
+    final LeaderFixture leader;
+    private long requests;
+
+    private record Rules(boolean usesEffects) implements DecidingState.Decider<String> {
+        @Override
+        public Decision<String> decide(String state, Entry command, int version, int format) {
+            String text = ((Content.Command) command.content()).payload().utf8();
+            return decision(text, text, command.stampMillis());
+        }
+
+        @Override
+        public Decision<String> onTimer(
+                String state, String key, EntryId id, long stampMillis, int version, int format) {
+            String command =
+                    key.startsWith("again") ? "schedule " + key + " 0" : key.replace('-', ' ');
+            return decision("timer " + key, command, stampMillis);
+        }
+
+        private static Decision<String> decision(String event, String command, long nowMillis) {
+            String[] words = command.split(" ", -1);
+            if (words[0].equals("fail")) return Decision.refused("it fails", "");
+            EntryEffects effects =
+                    EntryEffects.of(
+                            words[0].equals("cancel") ? List.of(words[1]) : List.of(),
+                            words[0].equals("schedule")
+                                    ? List.of(
+                                            new ScheduledTimer(
+                                                    words[1], nowMillis + Long.parseLong(words[2])))
+                                    : List.of(),
+                            words[0].equals("publish") ? List.of(words[1]) : List.of());
+            return new Decision<>(
+                    List.of(Payload.utf8(event)),
+                    Payload.EMPTY,
+                    Optional.empty(),
+                    "",
+                    List.of(),
+                    effects);
+        }
+
+        @Override
+        public long outboxBytesMax() {
+            return OUTBOX_BYTES;
+        }
+    }
+
+    /** The flag {@code declared} says whether the application declares timers or outboxes. */
+    static DecidingState<String> state(boolean declared) {
+        return new DecidingState<>(new Rules(declared), "", Sessions.NONE, 1);
+    }
+
+    EffectsFixture() {
+        this(KNOWS, false);
+    }
+
+    EffectsFixture(Program r3, boolean declared) {
+        leader =
+                LeaderFixture.fencingWithEvents("1/1")
+                        .opened(asVoter(R1), "1/1", KNOWS)
+                        .opened(asVoter(R2), "1/1", KNOWS)
+                        .opened(asVoter(R3), "1/1", r3);
+        // The replicated clock is not behind the wall clock, so it does not jump.
+        leader.wallJumps(-1_000_000);
+        commit();
+        leader.on(new MachineMessage.StateTaken(id("5/4"), state(declared))).after(1);
+        commit();
+    }
+
+    /** All replicas store what the leader has appended. */
+    EffectsFixture commit() {
+        long last = leader.lastIndex();
+        leader.acknowledged(R1, last).acknowledged(R2, last).acknowledged(R3, last);
+        return this;
+    }
+
+    EffectsFixture submit(String... commands) {
+        for (String command : commands) {
+            leader.on(new Local.Propose(++requests, Payload.utf8(command)));
+        }
+        return this;
+    }
+
+    EffectsFixture acknowledge(String outbox, EventId upTo, String command) {
+        leader.on(
+                new MachineMessage.Acknowledge(
+                        ++requests,
+                        new Acknowledgement(outbox, upTo),
+                        Optional.of(command).filter(c -> !c.isEmpty()).map(Payload::utf8)));
+        return this;
+    }
+
+    /** Lets that time pass, with replicas that respond. */
+    EffectsFixture after(long millis) {
+        for (long left = millis; left > 0; left -= 500) {
+            commit();
+            leader.after(Math.min(left, 500));
+        }
+        return this;
+    }
+
+    Log log() {
+        return leader.replication().log();
+    }
+
+    Entry last() {
+        return log().entry(log().lastId().index());
+    }
+
+    Optional<String> refusal() {
+        return ((Content.Decided) last().content()).refusal();
+    }
+
+    List<String> events() {
+        List<String> events = new ArrayList<>();
+        for (Entry entry : log().range(Index.of(1), log().lastId().index())) {
+            if (entry.content() instanceof Content.Decided c) {
+                c.events().forEach(event -> events.add(event.utf8()));
+            }
+        }
+        return events;
+    }
+
+    List<String> fired() {
+        return events().stream()
+                .filter(event -> event.startsWith("timer "))
+                .map(event -> event.substring(6))
+                .toList();
+    }
+
+    PendingEffects pending() {
+        return LeaderCommands.deciding(leader.replication()).orElseThrow().effects();
+    }
+
+    EventId oldest(String outbox) {
+        return pending().outbox(outbox).oldest().orElseThrow().id();
+    }
+
+    List<Rejection> rejections() {
+        return leader.actions(LeaderAction.Reject.class).stream()
+                .map(LeaderAction.Reject::rejection)
+                .toList();
+    }
+}
