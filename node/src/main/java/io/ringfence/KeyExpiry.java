@@ -56,8 +56,9 @@ public final class KeyExpiry {
         lastState = Optional.of(state);
         dueMillis = state.ephemeral().lookAtMillis();
         boolean known = timeMillis > 0;
-        if (known && dueMillis != Long.MAX_VALUE)
-            { last = new ClockReading(timeMillis, System.nanoTime()); }
+        if (known && dueMillis != Long.MAX_VALUE) {
+            last = new ClockReading(timeMillis, System.nanoTime());
+        }
         checkSoon();
     }
 

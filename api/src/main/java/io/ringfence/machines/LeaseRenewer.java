@@ -68,8 +68,9 @@ final class LeaseRenewer {
                                             Duration pause =
                                                     granted ? interval : ttl.dividedBy(RETRIES);
                                             timer.after(pause, this::renew);
-                                            if (!granted)
-                                                { timer.after(Duration.ZERO, this::checkLost); }
+                                            if (!granted) {
+                                                timer.after(Duration.ZERO, this::checkLost);
+                                            }
                                         }));
     }
 

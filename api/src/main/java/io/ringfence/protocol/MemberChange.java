@@ -64,8 +64,9 @@ public sealed interface MemberChange {
     }
 
     private static SortedSet<ReplicaId> nonEmpty(SortedSet<ReplicaId> replicas) {
-        if (replicas.isEmpty())
-            { throw new IllegalArgumentException("a membership change needs at least one replica"); }
+        if (replicas.isEmpty()) {
+            throw new IllegalArgumentException("a membership change needs at least one replica");
+        }
         return Collections.unmodifiableSortedSet(new TreeSet<>(replicas));
     }
 }

@@ -13,7 +13,7 @@
  *   <li>{@code Message}: pre-vote, votes, bootstrap, log recovery, appends and snapshot transfer.
  *   <li>The rules: {@code ReplicaRules} for a replica, and {@code LeaderRules} for a candidate or a
  *       leader. {@code SafetyRules} names the decisions that safety depends on. {@code
- *       FoundingAnew} recovers a group that has lost a majority of its disks.
+ *       GroupRecovery} recovers a group that has lost a majority of its disks.
  *   <li>{@code Invariants}, which check what must always hold.
  * </ol>
  *

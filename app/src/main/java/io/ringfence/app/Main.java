@@ -36,8 +36,9 @@ public final class Main {
         DNS_CACHE_SECONDS.forEach(
                 (name, seconds) -> {
                     String set = Security.getProperty(name);
-                    if (set == null || set.equals(JDK_NEGATIVE_TTL))
-                        { Security.setProperty(name, seconds); }
+                    if (set == null || set.equals(JDK_NEGATIVE_TTL)) {
+                        Security.setProperty(name, seconds);
+                    }
                 });
     }
 }

@@ -39,8 +39,9 @@ public final class ClientSettings {
      * @throws IllegalArgumentException if there is no address, or an address is invalid
      */
     public static ClientSettings of(String... nodes) {
-        if (nodes.length == 0)
-            { throw new IllegalArgumentException("at least one node address is required"); }
+        if (nodes.length == 0) {
+            throw new IllegalArgumentException("at least one node address is required");
+        }
         List<URI> all = Stream.of(nodes).map(Nodes::address).toList();
         return new ClientSettings(all, Optional.empty(), Optional.empty(), TIMEOUT, true);
     }

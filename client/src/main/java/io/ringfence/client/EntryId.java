@@ -19,8 +19,9 @@ public record EntryId(long epoch, long index) implements Comparable<EntryId> {
      */
     public static EntryId parse(String text) {
         String[] parts = text.split("/", -1);
-        if (parts.length != 2)
-            { throw new IllegalArgumentException("invalid entry id, expected EPOCH/INDEX: " + text); }
+        if (parts.length != 2) {
+            throw new IllegalArgumentException("invalid entry id, expected EPOCH/INDEX: " + text);
+        }
         return new EntryId(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
     }
 

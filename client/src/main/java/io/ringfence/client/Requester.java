@@ -40,12 +40,14 @@ final class Requester implements Sender {
             Outcome<Response> outcome = send(node, request, tries, deadline);
             maybeApplied |= outcome instanceof Outcome.Unknown<Response>;
             if (outcome instanceof Outcome.Done<Response>) discovery.refreshIfDue(node);
-            if (!isTransient(outcome))
-                { return finalOutcome(outcome, maybeApplied && request.write()); }
+            if (!isTransient(outcome)) {
+                return finalOutcome(outcome, maybeApplied && request.write());
+            }
             if (!isOverloaded(outcome)) nodes.leave(node);
             boolean giveUp = maybeApplied && !request.repeatable();
-            if (giveUp || !backOff(outcome, tries, deadline))
-                { return unknownIfMaybeApplied(outcome, maybeApplied); }
+            if (giveUp || !backOff(outcome, tries, deadline)) {
+                return unknownIfMaybeApplied(outcome, maybeApplied);
+            }
         }
     }
 

@@ -97,8 +97,9 @@ final class HistorySegment<S, C, R> {
         if (line.containsKey(STATE)) {
             recorded = text(state(DataFormat.in(format, machine.snapshots()), line.get(STATE)));
         }
-        if (line.containsKey(FAILED))
-            { return new EntryResult(Map.of(FAILED, line.get(FAILED)), recorded); }
+        if (line.containsKey(FAILED)) {
+            return new EntryResult(Map.of(FAILED, line.get(FAILED)), recorded);
+        }
         if (!line.containsKey(REPLY)) return new EntryResult(Map.of(), recorded);
         R reply = reader.decodeReply(JsonText.bytes(line.get(REPLY)));
         return new EntryResult(replyField(reply), recorded);

@@ -22,8 +22,9 @@ final class UsedFields {
         Set<String> names = new TreeSet<>(Set.of(type));
         if (!value.getClass().isRecord()) return names;
         for (RecordComponent each : value.getClass().getRecordComponents()) {
-            if (hasNonDefaultValue(each.getAccessor(), value))
-                { names.add(type + "." + each.getName()); }
+            if (hasNonDefaultValue(each.getAccessor(), value)) {
+                names.add(type + "." + each.getName());
+            }
         }
         return names;
     }

@@ -86,8 +86,6 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     /** An event or a reply cannot be encoded, or is not read back as the same value. */
     public static final class EncodingFailure extends IllegalArgumentException {
-        private static final long serialVersionUID = 1L;
-
         private EncodingFailure(String message, Throwable cause) {
             super(FailureText.ERROR + message, cause);
         }

@@ -23,8 +23,9 @@ public final class MachineFormats {
 
     /** Null for a user's own codec. */
     static <C, R> JsonCommands<C, R> json(Codec<C, R> codec) {
-        if (codec instanceof JsonCodec<C, R> plain)
-            { return JsonCommands.of(plain.commands(), plain.replies()); }
+        if (codec instanceof JsonCodec<C, R> plain) {
+            return JsonCommands.of(plain.commands(), plain.replies());
+        }
         return codec instanceof JsonCommands<C, R> json ? json : null;
     }
 

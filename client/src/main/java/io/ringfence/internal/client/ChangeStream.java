@@ -28,8 +28,6 @@ public final class ChangeStream implements AutoCloseable {
 
     /** A node has rejected the watch, and so would every other. */
     public static final class Rejected extends Exception {
-        private static final long serialVersionUID = 1L;
-
         private final transient HttpResponse response;
 
         Rejected(HttpResponse response) {

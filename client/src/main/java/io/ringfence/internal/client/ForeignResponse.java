@@ -5,8 +5,6 @@ import java.net.URI;
 
 /** A proxy or another server has responded. It says nothing about what a node has done. */
 public final class ForeignResponse extends IOException {
-    private static final long serialVersionUID = 1L;
-
     ForeignResponse(URI node, HttpResponse response) {
         super(
                 "the response of %s is not from a Ringfence node (HTTP status %d%s)"

@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** A request failed before its first byte was sent, so no node can have applied it. */
 public final class NotSent extends IOException {
-    private static final long serialVersionUID = 1L;
-
     NotSent(String reason, Throwable cause) {
         super(reason, cause);
     }

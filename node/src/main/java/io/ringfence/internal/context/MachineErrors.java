@@ -62,8 +62,6 @@ public final class MachineErrors {
 
     /** A copy that is safe to log: the original's message may be huge, or may throw. */
     private static final class Abridged extends Exception {
-        private static final long serialVersionUID = 1L;
-
         Abridged(Throwable original, int causes) {
             super(FailureText.withClass(original));
             try {

@@ -136,13 +136,15 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
         boolean allLead = leaders.size() == groups.size();
         GroupContext any = groups.get(groups.firstKey()).shared();
         Set<ReplicaId> nodes = targets(any);
-        if (allLead)
-            { Balance.next(any.replica(), leaders, nodes, lastMoved).ifPresent(this::transfer); }
+        if (allLead) {
+            Balance.next(any.replica(), leaders, nodes, lastMoved).ifPresent(this::transfer);
+        }
         // While another node has the most leaders, this node may be the next to transfer one.
         boolean settled = allLead && Balance.isEven(leaders, nodes);
-        if (!settled)
-            { timers.startSingleTimer(
-                    new Check(), checks < FAST_CHECKS_MAX ? CHECK_INTERVAL : SLOW_CHECK_INTERVAL); }
+        if (!settled) {
+            timers.startSingleTimer(
+                    new Check(), checks < FAST_CHECKS_MAX ? CHECK_INTERVAL : SLOW_CHECK_INTERVAL);
+        }
         return this;
     }
 

@@ -316,8 +316,9 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
 
     private Behavior<LeaderMessage> onBatch(Batch m) {
         Optional<Requests.Caller> first = Requests.Caller.of(m.requests().get(0));
-        if (m.acceptsBatchedResponses())
-            { first.map(Requests.Caller::replyTo).ifPresent(responses::enableBatching); }
+        if (m.acceptsBatchedResponses()) {
+            first.map(Requests.Caller::replyTo).ifPresent(responses::enableBatching);
+        }
         return take(m.requests());
     }
 
@@ -337,8 +338,9 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     /** The response is sent when the new epoch is published as {@code Serving}. */
     private Behavior<LeaderMessage> onPromote(Promote m) {
         Requests.Caller caller = new Requests.Caller(m.id(), m.replyTo());
-        if (drain.started() || shared.published().fence().isEmpty())
-            { return rejectNotServing(caller); }
+        if (drain.started() || shared.published().fence().isEmpty()) {
+            return rejectNotServing(caller);
+        }
         requests.promotion(caller);
         decide(new Local.Promote());
         return onWake();

@@ -194,8 +194,9 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
             reportLeaderLost(lastLeader.orElseThrow().id().replica());
         }
         Optional<Candidacy.Observation> observation = observe();
-        if (localLeader.isEmpty() && !nodeLeaving && observation.isPresent())
-            { startIfDue(observation.get()); }
+        if (localLeader.isEmpty() && !nodeLeaving && observation.isPresent()) {
+            startIfDue(observation.get());
+        }
         boolean idle =
                 localLeader.isPresent()
                         ? !lastLeaderStatus.isLost()
@@ -383,8 +384,9 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                             replicaUnhealthy
                                     ? before.endedUnfit(observation.get())
                                     : before.attemptFailed(observation.get()));
-            if (own && !replicaUnhealthy)
-                { candidacy = candidacy.map(c -> c.resigned(observation.get())); }
+            if (own && !replicaUnhealthy) {
+                candidacy = candidacy.map(c -> c.resigned(observation.get()));
+            }
         }
         completeLeaveRequests();
         return onCheck();

@@ -130,9 +130,9 @@ public final class LeaderMetrics {
         if (late > 0) lateAnswers.increment((double) late);
         long leased = state.readsByLease() - before.map(LeaderState::readsByLease).orElse(0L);
         if (leased > 0) byLease.increment((double) leased);
-        if (state.replication().isPresent())
-            { registerPeerMeters(state.replication().get().membership()); }
-        else if (!peerMeters.isEmpty()) removePeerMeters();
+        if (state.replication().isPresent()) {
+            registerPeerMeters(state.replication().get().membership());
+        } else if (!peerMeters.isEmpty()) removePeerMeters();
     }
 
     /** Called when the leader has stopped. */

@@ -8,8 +8,6 @@ import io.ringfence.api.internal.FailureText;
  * says what to do.
  */
 final class CannotApply extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private static final String LATER = "the entry needs a later release than this one";
 
     private CannotApply(String message) {

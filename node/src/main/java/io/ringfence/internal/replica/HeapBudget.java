@@ -30,8 +30,6 @@ record HeapBudget(long maxBytes, long usedBytes, boolean copy) {
 
     /** Thrown instead of a record for which there is no room. */
     static final class Exhausted extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         Exhausted() {
             super("the heap has no room to decode the next record");
         }

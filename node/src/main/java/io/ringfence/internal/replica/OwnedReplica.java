@@ -32,8 +32,6 @@ public final class OwnedReplica {
 
     /** Thrown to restart the replica. */
     static final class DataLost extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         DataLost(String cause) {
             super(cause);
         }

@@ -21,8 +21,6 @@ final class SnapshotVerifier {
 
     /** The heap has no room for a second state, and the records cannot be decoded in slices. */
     static final class Unverifiable extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         Unverifiable(Throwable cause) {
             super(cause);
         }

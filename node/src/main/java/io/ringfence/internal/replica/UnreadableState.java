@@ -7,8 +7,6 @@ import io.ringfence.persistence.ChunkFailure;
  * nothing on disk: with the right release or more memory it continues as if nothing had happened.
  */
 final class UnreadableState extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     /**
      * @param written the codec version that wrote the snapshot
      * @param known the codec version of this node

@@ -268,8 +268,9 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         checkAll();
         boolean recentlyRead = now.nowMillis() - lastReadAt.nowMillis() < KEEP_POLLING.toMillis();
         if (readings.isEmpty() && !recentlyRead) timers.cancel(new Wake());
-        else if (now.nowMillis() - lastConfirmSent.nowMillis() >= POLL_INTERVAL.toMillis())
-            { confirm(); }
+        else if (now.nowMillis() - lastConfirmSent.nowMillis() >= POLL_INTERVAL.toMillis()) {
+            confirm();
+        }
         return this;
     }
 

@@ -266,8 +266,9 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     }
 
     private Behavior<RouterMessage> onServingChanged(ServingChanged m) {
-        if (pendingRequests.hasEnded(m.leader()) || ignoredLeaders.contains(m.leader()))
-            { return this; }
+        if (pendingRequests.hasEnded(m.leader()) || ignoredLeaders.contains(m.leader())) {
+            return this;
+        }
         onAnnouncement(m);
         // Arrives after all requests sent to that leader, and no more will be sent.
         if (m.draining()) {
@@ -295,8 +296,9 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
 
     @SuppressWarnings("ReferenceEquality") // compares identity on purpose
     private Behavior<RouterMessage> onLeaderLearnt(LeaderLearnt m) {
-        if (pendingRequests.hasEnded(m.leader()) || ignoredLeaders.contains(m.leader()))
-            { return this; }
+        if (pendingRequests.hasEnded(m.leader()) || ignoredLeaders.contains(m.leader())) {
+            return this;
+        }
         ServingState begins = new ServingState.NotServing("epoch " + m.epoch() + " begins");
         LeaderHint<Announcement> next =
                 hint.learnt(

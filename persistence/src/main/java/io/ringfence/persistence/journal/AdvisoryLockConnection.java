@@ -163,8 +163,9 @@ public final class AdvisoryLockConnection implements AutoCloseable {
     public void confirm() throws SQLException {
         try (ResultSet row = confirmation.executeQuery()) {
             row.next();
-            if (row.getInt(1) != pid)
-                { throw new SQLException("the connection has switched to another session"); }
+            if (row.getInt(1) != pid) {
+                throw new SQLException("the connection has switched to another session");
+            }
             if (row.getString(2).equals("off")) throw new SQLException(NO_FSYNC);
         }
     }

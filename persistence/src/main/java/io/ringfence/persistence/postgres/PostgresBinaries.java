@@ -154,8 +154,9 @@ public final class PostgresBinaries {
                         home,
                         COMMAND_LIMIT);
         Matcher version = VERSION.matcher(result.output());
-        if (!version.matches())
-            { throw new IOException("postgres --version says: " + result.output()); }
+        if (!version.matches()) {
+            throw new IOException("postgres --version says: " + result.output());
+        }
         return version.group(1);
     }
 

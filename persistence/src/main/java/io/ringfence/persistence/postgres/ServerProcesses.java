@@ -73,10 +73,12 @@ public record ServerProcesses(OptionalLong postmaster, List<Long> children, List
 
     private static boolean isOtherData(Path workingDirectory, Path directory) {
         try {
-            if (Files.readSymbolicLink(workingDirectory).toString().endsWith(" (deleted)"))
-                { return true; }
-            if (Files.exists(directory) && Files.isSameFile(workingDirectory, directory))
-                { return false; }
+            if (Files.readSymbolicLink(workingDirectory).toString().endsWith(" (deleted)")) {
+                return true;
+            }
+            if (Files.exists(directory) && Files.isSameFile(workingDirectory, directory)) {
+                return false;
+            }
             return Files.exists(workingDirectory.resolve("PG_VERSION"));
         } catch (IOException e) {
             return false;

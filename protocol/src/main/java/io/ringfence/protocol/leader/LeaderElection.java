@@ -49,8 +49,9 @@ final class LeaderElection {
         if (step.now() - s.election().askedAtMillis() < resendMillis(step)) return;
         // A replica that has not responded by now may never vote, so stop counting on it.
         if (s.phase() == LeaderPhase.CAMPAIGNING) giveUpIfLost(step, Collections.emptySortedSet());
-        if (step.state().phase() == s.phase() && step.state().id().equals(s.id()))
-            { sendRequests(step); }
+        if (step.state().phase() == s.phase() && step.state().id().equals(s.id())) {
+            sendRequests(step);
+        }
     }
 
     /** Pre-votes are resent sooner: they are cheap, and a starting node may have missed one. */

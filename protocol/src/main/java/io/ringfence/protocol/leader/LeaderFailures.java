@@ -57,8 +57,9 @@ final class LeaderFailures {
     void onLocalReplicaResponse(LeaderStep step, Response m) {
         RetryState retryState = step.state().retryState();
         boolean tried = retryState.retry().filter(RetryState.Retry::tried).isPresent();
-        if (tried && provesRecovery(step, m))
-            { step.become(step.state().with(retryState.recovered())); }
+        if (tried && provesRecovery(step, m)) {
+            step.become(step.state().with(retryState.recovered()));
+        }
     }
 
     private static boolean provesRecovery(LeaderStep step, Response m) {

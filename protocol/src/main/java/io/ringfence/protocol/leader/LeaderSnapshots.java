@@ -109,9 +109,9 @@ final class LeaderSnapshots {
         for (Progress p : r.progress().values()) {
             if (step.members().voter(p.replica()).isEmpty()) continue;
             Fingerprint reported = here.get(p.replica());
-            if (reported != null && reported.contradicts(snapshot.fingerprint()))
-                { contradicted = true; }
-            else if (reported != null && reported.state().equals(snapshot.state())) {
+            if (reported != null && reported.contradicts(snapshot.fingerprint())) {
+                contradicted = true;
+            } else if (reported != null && reported.state().equals(snapshot.state())) {
                 agreeing.add(p.replica());
             } else if (mayStillReport(step, p, snapshot.index())) open++;
         }
@@ -231,8 +231,9 @@ final class LeaderSnapshots {
     /** The transfer has to start over. Next time the leader keeps more of its log. */
     private static void overrun(LeaderStep step, Progress p) {
         Replication r = step.replication();
-        if (LeaderQuorum.isResponsive(step, p))
-            { step.become(r.with(r.history().overrun(p.replica()))); }
+        if (LeaderQuorum.isResponsive(step, p)) {
+            step.become(r.with(r.history().overrun(p.replica())));
+        }
     }
 
     /**
@@ -254,8 +255,9 @@ final class LeaderSnapshots {
         Replication r = step.replication();
         Index cut = r.log().base().index();
         for (Snapshot s : r.history().held().values()) {
-            if (mayCompactBehind(step, s))
-                { cut = cut.max(SnapshotPositions.compactionIndex(settings, r.log(), s.index())); }
+            if (mayCompactBehind(step, s)) {
+                cut = cut.max(SnapshotPositions.compactionIndex(settings, r.log(), s.index()));
+            }
         }
         // The local replica applies what its leader was asked for: nothing of that may pass it by.
         cut = cut.min(r.progress().get(step.localReplica()).match());

@@ -131,8 +131,9 @@ final class LeaderVersions {
             boolean voter = p.standing().filter(by -> isVoter(step, by)).isPresent();
             boolean responsive = p.open() && LeaderQuorum.isResponsive(step, p);
             boolean upToDate = !p.match().isBefore(r.fence());
-            if (!here && voter && responsive && upToDate && obstacle(step, p).isEmpty())
-                { return true; }
+            if (!here && voter && responsive && upToDate && obstacle(step, p).isEmpty()) {
+                return true;
+            }
         }
         return false;
     }

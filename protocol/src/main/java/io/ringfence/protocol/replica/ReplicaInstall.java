@@ -65,8 +65,9 @@ final class ReplicaInstall {
             return ReplicaRules.contradicted(s, volatileState, offered.at(), commit);
         }
         VolatileState heard = volatileState.leaderContact(Index.ZERO);
-        if (rules.covers(s, commit(s, volatileState), offered.at()))
-            { return acknowledgeCovered(s, heard, offered); }
+        if (rules.covers(s, commit(s, volatileState), offered.at())) {
+            return acknowledgeCovered(s, heard, offered);
+        }
         Optional<Transfer> running = volatileState.transfer();
         if (running.isPresent() && running.get().isOf(offered.id())) {
             Transfer same = running.get().from(m.source());
@@ -190,8 +191,9 @@ final class ReplicaInstall {
         Transfer t = awaitingTransfer(s, volatileState, m);
         if (t == null) return Decision.NOTHING;
         // This replica may have started or finished writing the same snapshot itself.
-        if (isCovered(s, volatileState, t))
-            { return acknowledgeCovered(s, volatileState, t.snapshot()); }
+        if (isCovered(s, volatileState, t)) {
+            return acknowledgeCovered(s, volatileState, t.snapshot());
+        }
         return Decision.act(
                 new Action.Keep(
                         volatileState.with(t.fetched(m.chunk(), volatileState.nowMillis()))),
@@ -229,8 +231,9 @@ final class ReplicaInstall {
         Transfer t = running(volatileState, m.snapshot(), Transfer.Stage.CHECKING);
         if (t == null) return diskCheck.onChecked(s, volatileState, m);
         // The entries may have arrived meanwhile, so the stored snapshot may be this replica's own.
-        if (isCovered(s, volatileState, t))
-            { return acknowledgeCovered(s, volatileState, t.snapshot()); }
+        if (isCovered(s, volatileState, t)) {
+            return acknowledgeCovered(s, volatileState, t.snapshot());
+        }
         if (!rules.isSound(m)) {
             return restartTransfer(s, volatileState, t, m.flaw().orElse("it is not sound"));
         }

@@ -374,8 +374,9 @@ public final class ReplicaRules {
         boolean founds =
                 s.founding().isEmpty() && !roster.isJoining() && !candidateRoster.isJoining();
         boolean sameName = candidateRoster.group().equals(roster.group());
-        if (candidateRoster.equals(roster) || (changes && sameName && !founds))
-            { return Optional.empty(); }
+        if (candidateRoster.equals(roster) || (changes && sameName && !founds)) {
+            return Optional.empty();
+        }
         return Optional.of(
                 "the configured groups differ: "
                         + s.replica()

@@ -382,8 +382,9 @@ final class SimCluster {
             if (!p.to().equals(n.id) || isCut(p)) continue;
             if (p.message() instanceof Message.Append m) waiting.add(m);
             Optional<Committed> early = rules(n).committedEarly(written, n.volatileState, waiting);
-            if (trace != null)
-                { early.ifPresent(c -> traceLine("  meanwhile apply up to " + c.index())); }
+            if (trace != null) {
+                early.ifPresent(c -> traceLine("  meanwhile apply up to " + c.index()));
+            }
             early.ifPresent(c -> applyUpTo(n, c.log(), c.index()));
         }
     }
@@ -411,8 +412,9 @@ final class SimCluster {
             traceLine("  " + ReplicaLines.action(action));
         }
         if (action instanceof Action.Reply a) {
-            if (received instanceof Message.FromLeader f)
-                { ledger.onResponse(n.state, f, a.response()); }
+            if (received instanceof Message.FromLeader f) {
+                ledger.onResponse(n.state, f, a.response());
+            }
             boolean local = received == null || received instanceof Local;
             ReplicaId to =
                     local || received instanceof SnapshotChunkMessage
@@ -465,15 +467,17 @@ final class SimCluster {
         LeaderDecision decision = rules.on(before, atOnce);
         boolean quiet = atOnce.get(0) instanceof Local.Tick && decision.actions().isEmpty();
         if (trace != null && !quiet) {
-            for (Message m : atOnce)
-                { traceLine("> leader at " + n + " receives " + SimShell.line(m)); }
+            for (Message m : atOnce) {
+                traceLine("> leader at " + n + " receives " + SimShell.line(m));
+            }
         }
         n.leader = decision.state();
         ledger.decisions().offer(n);
         ledger.onLeader(before, n.leader);
         for (LeaderAction action : decision.actions()) perform(n, action);
-        if (trace != null && before.phase() != n.leader.phase())
-            { traceLine(LeaderLines.leader(n.leader)); }
+        if (trace != null && before.phase() != n.leader.phase()) {
+            traceLine(LeaderLines.leader(n.leader));
+        }
     }
 
     private void perform(SimNode n, LeaderAction action) {

@@ -46,8 +46,9 @@ final class SimDisks {
      */
     boolean mayLose(SimNode n, boolean wipedBefore) {
         if (hasDisasterRecovery() && !originIsSpread()) return false;
-        if (world.nodes().size() > world.roster().voters().size())
-            { return mayLoseWithMemberChanges(n); }
+        if (world.nodes().size() > world.roster().voters().size()) {
+            return mayLoseWithMemberChanges(n);
+        }
         Term newest = newestFounding();
         int voters = 0;
         int empty = 0;

@@ -269,8 +269,9 @@ final class SimManager {
     /** Called after each message to the replica or the leader. */
     void onStep() {
         Optional<LeaderId> follows = node.volatileState.leader();
-        if (follows.isPresent() && !follows.equals(heard.map(KnownLeader::id)))
-            { onHeard(follows.get()); }
+        if (follows.isPresent() && !follows.equals(heard.map(KnownLeader::id))) {
+            onHeard(follows.get());
+        }
         if (!node.leading) return;
         if (ends || isDrained()) {
             ended();

@@ -163,8 +163,9 @@ public final class DeathWatch {
             ActorRef<?> watched = m.getRef();
             Address address = watched.path().address();
             if (address.hasLocalScope()) return reportTerminated(watched);
-            if (suspected.contains(watched) && !isAtMember(address))
-                { return reportTerminated(watched); }
+            if (suspected.contains(watched) && !isAtMember(address)) {
+                return reportTerminated(watched);
+            }
             unconfirmed.remove(watched);
             suspected.add(watched);
             poll(watched);

@@ -32,8 +32,6 @@ import org.pcollections.PStack;
  * of a persistent collection go straight into it, without a second collection in between.
  */
 final class ContainerReader extends DelegatingDeserializer {
-    private static final long serialVersionUID = 1L;
-
     /** Jackson's readers that can read into a container which they are given. */
     private static final Set<Class<?>> FILLING =
             Set.of(

@@ -18,8 +18,6 @@ import java.util.Map;
 
 /** Writes a map or a collection in its {@link CanonicalOrder}, and names its kind if need be. */
 final class ContainerWriter extends ContainerSerializer<Object> implements ContextualSerializer {
-    private static final long serialVersionUID = 1L;
-
     /** Notified of each container that is written. */
     interface Observer {
         /** Called before the container is written; the result, unless null, is run afterwards. */

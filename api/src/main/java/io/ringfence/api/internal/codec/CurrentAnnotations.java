@@ -7,8 +7,6 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 
 /** What the current data format assumes of types that have no annotations. */
 final class CurrentAnnotations extends SealedTypes {
-    private static final long serialVersionUID = 1L;
-
     private static final JsonInclude.Value ALWAYS =
             JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
 

@@ -12,8 +12,6 @@ import com.fasterxml.jackson.databind.ser.SerializerFactory;
  * of its own, so Jackson would forget the type of its elements.
  */
 final class DeclaredContents extends DefaultSerializerProvider {
-    private static final long serialVersionUID = 1L;
-
     DeclaredContents() {}
 
     private DeclaredContents(

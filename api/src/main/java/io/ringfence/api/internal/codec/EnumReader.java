@@ -12,8 +12,6 @@ import java.io.IOException;
  * are written as {@code {"Enum":"NAME"}}: both forms are read, so that a release may add bodies.
  */
 final class EnumReader extends DelegatingDeserializer {
-    private static final long serialVersionUID = 1L;
-
     EnumReader(JsonDeserializer<?> byName) {
         super(byName);
     }

@@ -7,8 +7,6 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 
 /** Defines which fields the first data format omits. Released bytes depend on every line. */
 final class FirstAnnotations extends SealedTypes {
-    private static final long serialVersionUID = 1L;
-
     private final JsonForm form;
 
     FirstAnnotations(JsonForm form) {

@@ -25,8 +25,6 @@ import org.pcollections.TreePVector;
 
 /** The collections of PCollections that the first data format reads in commands. */
 final class FirstCollections extends SimpleModule {
-    private static final long serialVersionUID = 1L;
-
     FirstCollections() {
         super("ringfence-persistent-collections");
     }

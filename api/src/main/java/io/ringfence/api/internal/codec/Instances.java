@@ -20,8 +20,6 @@ import java.util.concurrent.Callable;
  * {@code object} of Kotlin is its one instance.
  */
 final class Instances extends ValueInstantiator.Delegating {
-    private static final long serialVersionUID = 1L;
-
     private final Callable<?> create;
 
     /** The fields that are empty, and not null, if they are missing. */

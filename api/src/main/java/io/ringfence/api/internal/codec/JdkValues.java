@@ -38,8 +38,6 @@ import java.util.function.Function;
  * drop the zone of a time.
  */
 final class JdkValues extends SimpleModule {
-    private static final long serialVersionUID = 1L;
-
     private static final DateTimeFormatter YEAR_MONTH =
             DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT);
 
@@ -84,8 +82,6 @@ final class JdkValues extends SimpleModule {
     }
 
     private static final class TextWriter<T> extends StdScalarSerializer<T> {
-        private static final long serialVersionUID = 1L;
-
         private final Function<T, String> write;
 
         TextWriter(Class<T> type, Function<T, String> write) {
@@ -101,8 +97,6 @@ final class JdkValues extends SimpleModule {
     }
 
     private static final class TextReader<T> extends StdScalarDeserializer<T> {
-        private static final long serialVersionUID = 1L;
-
         private final Class<T> type;
         private final Function<String, T> read;
 

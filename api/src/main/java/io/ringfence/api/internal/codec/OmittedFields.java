@@ -84,8 +84,6 @@ final class OmittedFields {
     }
 
     private static final class Omitting extends BeanPropertyWriter {
-        private static final long serialVersionUID = 1L;
-
         private final Predicate<Object> omitted;
 
         Omitting(BeanPropertyWriter field, Predicate<Object> omitted) {

@@ -103,8 +103,6 @@ final class Optionals {
     }
 
     private static final class Writer extends ReferenceTypeSerializer<Object> {
-        private static final long serialVersionUID = 1L;
-
         Writer(ReferenceType type, TypeSerializer typed, JsonSerializer<Object> content) {
             super(type, false, typed, content);
         }
@@ -150,8 +148,6 @@ final class Optionals {
     }
 
     private static final class Reader extends ReferenceTypeDeserializer<Object> {
-        private static final long serialVersionUID = 1L;
-
         Reader(JavaType type, TypeDeserializer typed, JsonDeserializer<?> content) {
             super(type, null, typed, content);
         }

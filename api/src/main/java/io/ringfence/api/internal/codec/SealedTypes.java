@@ -13,8 +13,6 @@ import java.util.List;
  * types, which the JSON names by their simple names. Jackson's annotations take precedence.
  */
 class SealedTypes extends JacksonAnnotationIntrospector {
-    private static final long serialVersionUID = 1L;
-
     private static final JsonTypeInfo.Value BY_NAME =
             JsonTypeInfo.Value.construct(
                     JsonTypeInfo.Id.NAME, JsonTypeInfo.As.WRAPPER_OBJECT, null, null, false, true);

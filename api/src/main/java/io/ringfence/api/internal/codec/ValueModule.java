@@ -29,8 +29,6 @@ import java.util.Set;
 
 /** Installs the writers and readers of this package in Jackson. */
 final class ValueModule extends SimpleModule {
-    private static final long serialVersionUID = 1L;
-
     private final JsonForm form;
     private final boolean firstFormat;
 
@@ -69,8 +67,6 @@ final class ValueModule extends SimpleModule {
     }
 
     private final class Writers extends BeanSerializerModifier {
-        private static final long serialVersionUID = 1L;
-
         @Override
         public List<BeanPropertyWriter> changeProperties(
                 SerializationConfig config, BeanDescription type, List<BeanPropertyWriter> fields) {
@@ -102,8 +98,6 @@ final class ValueModule extends SimpleModule {
     }
 
     private final class Readers extends BeanDeserializerModifier {
-        private static final long serialVersionUID = 1L;
-
         @Override
         public JsonDeserializer<?> modifyMapDeserializer(
                 DeserializationConfig config,

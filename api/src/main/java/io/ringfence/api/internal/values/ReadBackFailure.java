@@ -5,8 +5,6 @@ package io.ringfence.api.internal.values;
  * a mistake, while any other exception of an encoder is a valid rejection.
  */
 public final class ReadBackFailure extends IllegalArgumentException {
-    private static final long serialVersionUID = 1L;
-
     public ReadBackFailure(String message, Throwable cause) {
         super(message, cause);
     }

@@ -103,8 +103,9 @@ public final class JournalCommand {
         private JournalInspection open() throws InterruptedException {
             boolean directory = spec.commandLine().getParseResult().hasMatchedOption("--data-dir");
             boolean database = spec.commandLine().getParseResult().hasMatchedOption("--jdbc-url");
-            if (directory && database)
-                { throw usageError("--data-dir and --jdbc-url exclude each other"); }
+            if (directory && database) {
+                throw usageError("--data-dir and --jdbc-url exclude each other");
+            }
             Optional<Database> named = directory ? Optional.empty() : externalDatabase();
             if (named.isPresent()) return JournalInspection.of(named.get());
             if (dataDirectory != null) {

@@ -4,8 +4,6 @@ import java.util.stream.Collectors;
 
 /** Ends a command with an exit code and a one-line message for the user. */
 public final class CommandFailure extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final int exit;
 
     public CommandFailure(int exit, String line) {

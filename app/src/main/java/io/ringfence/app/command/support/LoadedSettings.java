@@ -35,8 +35,9 @@ public final class LoadedSettings {
 
     /** Loads the operator's file, if any. Throws a {@link CommandFailure} if it is unreadable. */
     public static LoadedSettings of(Optional<File> path) {
-        if (path.isEmpty() && !hasSystemProperties())
-            { return new LoadedSettings(path, Optional.empty()); }
+        if (path.isEmpty() && !hasSystemProperties()) {
+            return new LoadedSettings(path, Optional.empty());
+        }
         try {
             return new LoadedSettings(path, Optional.of(read(path)));
         } catch (ConfigException e) {

@@ -62,8 +62,9 @@ public final class TypedText {
         Map<String, String> typed = new HashMap<>(read);
         read.forEach(
                 (name, value) -> {
-                    if (!name.startsWith(PREFIX) || value.indexOf(REPLACEMENT_CHARACTER) < 0)
-                        { return; }
+                    if (!name.startsWith(PREFIX) || value.indexOf(REPLACEMENT_CHARACTER) < 0) {
+                        return;
+                    }
                     typed.put(name, typed(name, value, variable(name)));
                 });
         return typed;

@@ -4,8 +4,6 @@ import java.util.function.Supplier;
 
 /** Ends a request with a {@link Problem} as its response. */
 public final class Refusal extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final transient Problem problem;
 
     public Refusal(Problem problem) {

@@ -155,8 +155,9 @@ public final class Exchanges {
         boolean closes = draining.closesAfterResponse() || last;
         if (closes) connections.markClosing(httpRequest.connection());
         String method = exchange.request().method();
-        if (!method.equals(httpRequest.method().name()))
-            { httpRequest.response().putHeader(METHOD, method); }
+        if (!method.equals(httpRequest.method().name())) {
+            httpRequest.response().putHeader(METHOD, method);
+        }
         if (response.stream().isPresent()) {
             // Each chunk is accounted for separately.
             hold.release();

@@ -91,8 +91,9 @@ final class ResponseWriter {
             OptionalLong bytes = stream.bytes();
             if (bytes.isPresent()) length(out, bytes.getAsLong());
             else out.setChunked(true);
-            if (!head)
-                { return StreamWriter.send(vertx.getOrCreateContext(), httpRequest, stream, memory); }
+            if (!head) {
+                return StreamWriter.send(vertx.getOrCreateContext(), httpRequest, stream, memory);
+            }
             stream.ended();
             return out.end();
         }
