@@ -130,6 +130,17 @@ class SessionsTest {
     }
 
     @Test
+    void aSessionThatWasClosedBeforeItsFirstCommandIsNeverOpened() {
+        restart("sessions { open = 1 }");
+        GroupSession<String, Long> session = node.group().session();
+        session.close(TestNode.TIMEOUT).toCompletableFuture().join();
+        assertThat(session.submit("1", TestNode.TIMEOUT).toCompletableFuture().join())
+                .isEqualTo(
+                        new Outcome.Rejected<>(new Rejection.BadRequest("the session was closed")));
+        assertThat(opened()).isInstanceOf(Outcome.Done.class);
+    }
+
+    @Test
     void aClosedSessionFreesItsSlotAtOnce() {
         restart("sessions { open = 1 }");
         EntryId one = open();

@@ -70,7 +70,11 @@ final class Discovery {
      */
     static boolean isUsable(String page, URI node) {
         if (!page.startsWith(node.getScheme() + "://")) return false;
-        boolean local = LOOPBACK.contains(URI.create(page).getHost());
-        return !local || LOOPBACK.contains(node.getHost());
+        try {
+            boolean local = LOOPBACK.contains(Nodes.address(page).getHost());
+            return !local || LOOPBACK.contains(node.getHost());
+        } catch (IllegalArgumentException malformed) {
+            return false;
+        }
     }
 }

@@ -82,6 +82,9 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
 
     /** Starts to open the session at the first command, and again after a failed attempt. */
     private synchronized CompletableFuture<Outcome<OpenedSession>> opening() {
+        if (closedWith.isPresent()) {
+            return CompletableFuture.completedFuture(new Outcome.Rejected<>(closedWith.get()));
+        }
         boolean failed =
                 opening != null
                         && opening.isDone()
