@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.internal.config.HostPort;
+import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.persistence.Database;
 import io.ringfence.protocol.ReplicaId;

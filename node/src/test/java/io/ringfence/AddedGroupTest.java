@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.internal.config.HostPort;
 import io.ringfence.internal.membership.ReachabilityState;
+import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.IsolationMonitor;
 import io.ringfence.internal.runtime.NodePlace;
 import io.ringfence.protocol.ReplicaId;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Recovery of a group of three nodes in this JVM, two of which lost their disks. */
 class GroupRecoveryTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
-    private static final Local.FoundAnew COMMAND = new Local.FoundAnew("nonce");
+    private static final Local.FoundAnew COMMAND = new Local.FoundAnew("nonce", false, 0);
 
     /** The disk of r1, and the id of its group, after all counted to 3 and crashed. */
     private static Disk ofEndedGroup;

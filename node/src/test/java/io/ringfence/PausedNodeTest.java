@@ -16,7 +16,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.GroupClient;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
-import io.ringfence.internal.config.HostPort;
+import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.IsolationMonitor;
 import io.ringfence.internal.runtime.NodePlace;
 import io.ringfence.protocol.ReplicaId;

@@ -20,7 +20,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
-import io.ringfence.internal.config.HostPort;
+import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.IsolationMonitor;
 import io.ringfence.internal.runtime.NodePlace;
 import io.ringfence.protocol.EntryId;

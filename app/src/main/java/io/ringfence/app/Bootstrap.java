@@ -19,7 +19,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.app.NodeSettings.HttpAddress;
 import io.ringfence.http.Peers;
 import io.ringfence.http.tls.Tls;
-import io.ringfence.internal.config.HostPort;
+import io.ringfence.internal.runtime.HostPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -23,7 +23,7 @@ import io.ringfence.http.Token;
 import io.ringfence.http.tls.Authority;
 import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.ServerTls;
-import io.ringfence.internal.config.HostPort;
+import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.IsolationMonitor;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.app.NodeSettings.HttpAddress;
 import io.ringfence.http.Token;
 import io.ringfence.http.tls.PemFiles;
-import io.ringfence.internal.config.HostPort;
+import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.protocol.ReplicaId;
 import java.nio.file.Path;
 import java.util.List;

@@ -16,7 +16,6 @@ import io.ringfence.http.internal.server.EmbeddedGroup;
 import io.ringfence.http.internal.server.Exchanges;
 import io.ringfence.http.internal.server.GroupPaths;
 import io.ringfence.http.internal.server.Guard;
-import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.server.Site;
 import io.ringfence.http.internal.server.TlsEngines;

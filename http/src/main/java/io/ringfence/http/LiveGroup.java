@@ -3,8 +3,6 @@ package io.ringfence.http;
 import io.ringfence.GroupHandle;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
-import io.ringfence.http.internal.server.OperatedGroup;
-import io.ringfence.http.internal.server.ServingLog;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.protocol.ServingState;

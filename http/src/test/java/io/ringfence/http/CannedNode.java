@@ -5,7 +5,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ringfence.FailoverBound;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.http.internal.server.ServingLog;
 import io.ringfence.http.internal.status.PageRoutes;
 import io.ringfence.http.internal.status.StatusJson;
 import java.io.IOException;

@@ -66,7 +66,7 @@ class HouseRulesTest {
 
     @Test
     void testsThatADocumentNamesAreThere() throws IOException {
-        String text = Files.readString(Path.of("..", "docs", "internals/testing.md"));
+        String text = Files.readString(Path.of("SCENARIOS.md"));
         Matcher named = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`").matcher(text);
         int found = 0;
         for (; named.find(); found++) {

@@ -45,7 +45,8 @@ class BatchTest {
                                 Samples.PREVIOUS,
                                 List.of(entries),
                                 Samples.COMMIT,
-                                Samples.ROUND));
+                                Samples.ROUND,
+                                false));
         assertThatThrownBy(() -> MessageCodec.decode(append))
                 .isInstanceOf(CorruptRecord.class)
                 .hasMessageMatching("corrupt record M1:Append: entry .* does not follow .*");

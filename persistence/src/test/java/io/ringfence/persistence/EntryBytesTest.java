@@ -149,7 +149,8 @@ class EntryBytesTest {
                 Samples.PREVIOUS,
                 entries,
                 Samples.COMMIT,
-                Samples.ROUND);
+                Samples.ROUND,
+                false);
     }
 
     private static Event event(List<Entry> entries) {

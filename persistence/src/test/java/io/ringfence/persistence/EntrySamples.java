@@ -34,7 +34,7 @@ final class EntrySamples {
                 Entry.of(
                         EntryId.of(7, 42),
                         1_700_000_000_000L,
-                        new Content.OpenSession(Samples.LIMITS)),
+                        new Content.OpenSession(Samples.LIMITS, false)),
                 Entry.of(EntryId.of(7, 43), 1_700_000_000_001L, command));
     }
 

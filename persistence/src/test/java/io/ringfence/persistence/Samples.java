@@ -213,9 +213,17 @@ public final class Samples {
                         new Message.RequestVote(TERM, L1, ROSTER, false),
                         new Message.Found(TERM, L1, FOUNDING),
                         new Message.FetchLog(TERM, L1, THIRD, EntryId.of(6, 43), PREVIOUS, 64, 900),
-                        new Message.OpenStream(TERM, L1, STREAM, FOUNDING),
+                        new Message.OpenStream(
+                                TERM, L1, STREAM, FOUNDING, Optional.empty(), Optional.empty()),
                         new Message.Append(
-                                TERM, L1, STREAM, PREVIOUS, EntrySamples.entries(), COMMIT, ROUND),
+                                TERM,
+                                L1,
+                                STREAM,
+                                PREVIOUS,
+                                EntrySamples.entries(),
+                                COMMIT,
+                                ROUND,
+                                false),
                         new Response.ProbeAnswer(
                                 VOTER,
                                 TERM,
@@ -223,7 +231,8 @@ public final class Samples {
                                 new Nonce(-5),
                                 PREVIOUS,
                                 Optional.of(L2),
-                                Optional.of(FOUNDING)),
+                                Optional.of(FOUNDING),
+                                Optional.empty()),
                         new Response.Granted(
                                 VOTER,
                                 TERM,
@@ -247,12 +256,15 @@ public final class Samples {
                         new Response.Fenced(VOTER, TERM, L1, Boundary.APPLY, Term.of(6)),
                         new Response.Refused(
                                 PATIENT, TERM, L1, Boundary.FETCH, "a patient hands out no log"),
-                        new Response.FoundAccepted(VOTER, TERM, L1, FOUNDING.group(), 0),
+                        new Response.FoundAccepted(VOTER, TERM, L1, FOUNDING.group(), 0, 0),
                         new Response.LogFetched(VOTER, TERM, L1, PREVIOUS, EntrySamples.entries()),
-                        new Response.FetchMismatch(VOTER, TERM, L1, PREVIOUS, Index.of(38)),
-                        new Response.StreamOpened(VOTER, TERM, L1, STREAM, PREVIOUS, COMMIT),
+                        new Response.FetchMismatch(
+                                VOTER, TERM, L1, PREVIOUS, Index.of(38), LogPosition.ZERO),
+                        new Response.StreamOpened(
+                                VOTER, TERM, L1, STREAM, PREVIOUS, COMMIT, Program.VOTER),
                         new Response.StreamUnknown(VOTER, TERM, L1, STREAM),
-                        new Response.Appended(VOTER, TERM, L1, STREAM, Index.of(45), ROUND),
+                        new Response.Appended(
+                                VOTER, TERM, L1, STREAM, Index.of(45), ROUND, Report.NONE),
                         new Response.Mismatch(VOTER, TERM, L1, STREAM, Index.of(38), ROUND));
         all.put(
                 "Appended-report",
@@ -295,7 +307,7 @@ public final class Samples {
                         changes, TERM, L1, STREAM, PREVIOUS, COMMIT, new Program(false, 2)));
         all.put(
                 "FoundAccepted-version",
-                new Response.FoundAccepted(changes, TERM, L1, FOUNDING.group(), 2));
+                new Response.FoundAccepted(changes, TERM, L1, FOUNDING.group(), 2, 0));
         all.put(
                 "InstallSnapshot-version",
                 new Message.InstallSnapshot(TERM, L1, STREAM, VERSIONED, R2));
@@ -357,7 +369,7 @@ public final class Samples {
                         Optional.of("r1 does not hold it")));
         all.put(
                 "Append-heartbeat",
-                new Message.Append(TERM, L1, STREAM, PREVIOUS, List.of(), COMMIT, ROUND));
+                new Message.Append(TERM, L1, STREAM, PREVIOUS, List.of(), COMMIT, ROUND, false));
         all.put(
                 "ProbeAnswer-blank",
                 new Response.ProbeAnswer(
@@ -366,6 +378,7 @@ public final class Samples {
                         L1,
                         new Nonce(0),
                         EntryId.ZERO,
+                        Optional.empty(),
                         Optional.empty(),
                         Optional.empty()));
         all.put(
@@ -446,7 +459,7 @@ public final class Samples {
         return List.of(
                 new Local.Start("9f2c"),
                 new Local.Recovered(),
-                new Local.FoundAnew("77ab"),
+                new Local.FoundAnew("77ab", false, 0),
                 new Local.RestoreBackup("77ac", FOUNDING, SNAPSHOT),
                 new Local.LocalReplicaFailed(new Failure.Transient("away")),
                 new Local.FingerprintTaken(SNAPSHOT.fingerprint()),
@@ -459,7 +472,7 @@ public final class Samples {
                 new Local.MarkSnapshot(8),
                 new Local.Promote(),
                 new Local.Propose(1, Payload.utf8("x")),
-                new Local.OpenSession(1, LIMITS),
+                new Local.OpenSession(1, LIMITS, false),
                 new Local.CloseSession(1, EntryId.of(7, 42)),
                 new Local.LeaseRead(2, 3, 4),
                 new Local.EndLease(),

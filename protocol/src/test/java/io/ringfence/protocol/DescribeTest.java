@@ -7,8 +7,8 @@ import static io.ringfence.protocol.Replicas.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.leader.LeaderAction;
-import io.ringfence.protocol.leader.LeaderLines;
 import io.ringfence.protocol.leader.LeaderFixture;
+import io.ringfence.protocol.leader.LeaderLines;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -103,7 +103,8 @@ class DescribeTest {
                         id("1/2"),
                         entries("5/3"),
                         Index.of(2),
-                        new Round(9));
+                        new Round(9),
+                        false);
         assertThat(MessageLines.message(append))
                 .isEqualTo("Append term=5 stream=2 after=1/2 commit=2 round=9 entries=[5/3 5/3]");
     }

@@ -17,12 +17,14 @@ import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Action;
@@ -59,9 +61,10 @@ public final class Samples {
                 new Message.Found(term, leader, FOUNDING),
                 new Message.FetchLog(
                         term, leader, incarnation(R2), id("1/2"), id("1/1"), 10, 10_000),
-                new Message.OpenStream(term, leader, STREAM, FOUNDING),
+                new Message.OpenStream(
+                        term, leader, STREAM, FOUNDING, Optional.empty(), Optional.empty()),
                 new Message.Append(
-                        term, leader, STREAM, id("1/2"), entries("1/3"), Index.of(2), ROUND),
+                        term, leader, STREAM, id("1/2"), entries("1/3"), Index.of(2), ROUND, false),
                 new Message.InstallSnapshot(term, leader, STREAM, SNAPSHOT, R3),
                 new Message.Quarantine(term, leader, STREAM, "it differs from r1 and r3"),
                 new Message.HoldVote(term, leader, STREAM, ROUND, 400));
@@ -77,7 +80,8 @@ public final class Samples {
                         new Nonce(7),
                         id("1/2"),
                         Optional.of(L2),
-                        Optional.of(FOUNDING)),
+                        Optional.of(FOUNDING),
+                        Optional.empty()),
                 new Response.Granted(
                         r2,
                         term,
@@ -90,12 +94,14 @@ public final class Samples {
                 new Response.Fenced(r2, term, leader, Boundary.APPLY, Term.of(4)),
                 new Response.Refused(
                         r2, term, leader, Boundary.VOTE, "a recovering replica grants nothing"),
-                new Response.FoundAccepted(r2, term, leader, FOUNDING.group(), 0),
+                new Response.FoundAccepted(r2, term, leader, FOUNDING.group(), 0, 0),
                 new Response.LogFetched(r2, term, leader, id("1/1"), entries("1/2")),
-                new Response.FetchMismatch(r2, term, leader, id("1/3"), Index.of(2)),
-                new Response.StreamOpened(r2, term, leader, STREAM, id("1/2"), Index.of(1)),
+                new Response.FetchMismatch(
+                        r2, term, leader, id("1/3"), Index.of(2), LogPosition.ZERO),
+                new Response.StreamOpened(
+                        r2, term, leader, STREAM, id("1/2"), Index.of(1), Program.VOTER),
                 new Response.StreamUnknown(r2, term, leader, STREAM),
-                new Response.Appended(r2, term, leader, STREAM, Index.of(2), ROUND),
+                new Response.Appended(r2, term, leader, STREAM, Index.of(2), ROUND, Report.NONE),
                 new Response.Mismatch(r2, term, leader, STREAM, Index.of(1), ROUND),
                 new Response.VoteHeld(r2, term, leader, STREAM, ROUND),
                 new Response.SnapshotProgress(
@@ -118,7 +124,7 @@ public final class Samples {
         messages.add(new Local.Start("r2i1"));
         messages.add(new Local.Tick(10, 20, 30));
         messages.add(new Local.Propose(1, Payload.utf8("x")));
-        messages.add(new Local.OpenSession(9, new SessionLimits(1_000, 2, 3, 4)));
+        messages.add(new Local.OpenSession(9, new SessionLimits(1_000, 2, 3, 4), false));
         messages.add(new Local.CloseSession(9, EntryId.of(1, 2)));
         messages.add(new MachineMessage.StateTaken(id("1/2"), SpeculativeState.COMMANDS));
         messages.add(new MachineMessage.Halted(id("1/2"), "it needs a later release"));
@@ -143,7 +149,7 @@ public final class Samples {
     static List<Local> snapshotLocals() {
         return List.of(
                 new Local.Recovered(),
-                new Local.FoundAnew("r2i2"),
+                new Local.FoundAnew("r2i2", false, 0),
                 new Local.RestoreBackup("r2i3", FOUNDING, SNAPSHOT),
                 new Local.FingerprintTaken(SNAPSHOT.fingerprint()),
                 new Local.SnapshotWritten(SNAPSHOT),
@@ -234,7 +240,7 @@ public final class Samples {
         return List.of(
                 new Content.NoOp(),
                 new Content.SnapshotMarker(),
-                new Content.OpenSession(new SessionLimits(1_000, 2, 3, 4)),
+                new Content.OpenSession(new SessionLimits(1_000, 2, 3, 4), false),
                 new Content.CloseSession(EntryId.of(1, 2)),
                 entry("1/1").content(),
                 new Content.Decided(

@@ -142,7 +142,8 @@ class HistoryTest {
                 .isInstanceOf(AssertionError.class)
                 .hasMessage(
                         """
-                        entry 2 results in a different state than in the previous release. Raise version(),\
+                        entry 2 results in a different state than in the previous release.\
+                         Raise version(),\
                          and keep the old rule for version 1.
                           %s:3: {"millis":20,"command":{"quantity":5,"sku":"tea"},"reply":8,\
                         "state":[{"left":{"tea":8}}]}
@@ -173,7 +174,7 @@ class HistoryTest {
         assertFound(
                 Change.REPLIES_WITH_THE_ORDER,
                 "entry 2 results in a different reply than in the previous release. Raise"
-                    + " version(), and keep the old rule for version 1.");
+                        + " version(), and keep the old rule for version 1.");
     }
 
     @Test
@@ -195,7 +196,7 @@ class HistoryTest {
         assertFound(
                 Change.SMALL_ORDERS_ONLY_FOR_ALL_VERSIONS,
                 "entry 2 results in a different state than in the previous release. Keep the old"
-                    + " rule for version 1.");
+                        + " rule for version 1.");
     }
 
     @Test

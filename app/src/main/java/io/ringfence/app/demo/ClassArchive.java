@@ -2,7 +2,7 @@ package io.ringfence.app.demo;
 
 import io.ringfence.app.LogConfiguration;
 import io.ringfence.fence.internal.DurableFile;
-import io.ringfence.internal.config.HostPort;
+import io.ringfence.internal.runtime.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

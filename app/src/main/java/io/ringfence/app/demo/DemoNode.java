@@ -1,7 +1,7 @@
 package io.ringfence.app.demo;
 
 import io.ringfence.app.NodeSettings;
-import io.ringfence.internal.config.HostPort;
+import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.persistence.EmbeddedPostgres;
 import java.io.File;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.TypedText;
-import io.ringfence.internal.config.HostPort;
+import io.ringfence.internal.runtime.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
-import io.ringfence.multijvm.harness.Link.State;
 import io.ringfence.multijvm.harness.Incarnations;
+import io.ringfence.multijvm.harness.Link.State;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;

@@ -10,14 +10,18 @@ import japicmp.config.Options;
 import japicmp.filter.ClassFilter;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
+import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javassist.CtClass;
+import javassist.Modifier;
+import javassist.NotFoundException;
 import org.junit.jupiter.api.Test;
 
 /** Programs that were written for the release still compile and link, as checked by japicmp. */
@@ -28,8 +32,11 @@ class ReleasedApiIT {
             Pattern.compile(
                     ".*\\.(internal|proto)(\\..*)?|io\\.ringfence\\.(protocol|persistence)\\..*");
 
-    /** It is in an internal package, but a released method of {@code SessionLock} takes it. */
-    private static final String EXPOSED = "io.ringfence.persistence.snapshot.ChunkConnections$Work";
+    /** These are in internal packages, but appear in the signatures of released methods. */
+    private static final Set<String> EXPOSED =
+            Set.of(
+                    "io.ringfence.internal.runtime.HostPort",
+                    "io.ringfence.persistence.snapshot.ChunkConnections$Work");
 
     @BuildsAhead.Build
     static ReleasedBuild released() throws IOException {
@@ -58,15 +65,13 @@ class ReleasedApiIT {
         options.getFilters().getExcludes().add((ClassFilter) ReleasedApiIT::isInternal);
         List<JApiClass> broken =
                 new JarArchiveComparator(options).compare(jars(before), jars(after));
-        broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
-        if (broken.isEmpty()) return "";
         Options report = Options.newDefault();
         report.setOutputOnlyModifications(true);
+        // This also removes the members that are neither public nor protected.
+        new OutputFilter(report).filter(broken);
+        broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
+        if (broken.isEmpty()) return "";
         return new StdoutOutputGenerator(report, broken).generate();
-    }
-
-    private static boolean isInternal(CtClass type) {
-        return INTERNAL.matcher(type.getPackageName()).matches() && !type.getName().equals(EXPOSED);
     }
 
     /** The jars of the published modules of a checkout. */
@@ -81,6 +86,24 @@ class ReleasedApiIT {
                                         && file.getParent().endsWith("target")
                                         && file.getFileName().toString().matches(name))) {
             return files.map(jar -> new JApiCmpArchive(jar.toFile(), "n.a.")).toList();
+        }
+    }
+
+    private static boolean isInternal(CtClass type) {
+        if (EXPOSED.contains(type.getName())) return false;
+        return INTERNAL.matcher(type.getPackageName()).matches() || isInHiddenClass(type);
+    }
+
+    /**
+     * A public member of a package-private class is not accessible, but japicmp would compare it.
+     */
+    private static boolean isInHiddenClass(CtClass type) {
+        try {
+            CtClass outer = type.getDeclaringClass();
+            return outer != null
+                    && (!Modifier.isPublic(outer.getModifiers()) || isInHiddenClass(outer));
+        } catch (NotFoundException e) {
+            throw new AssertionError(type.getName(), e);
         }
     }
 }

@@ -37,16 +37,6 @@ public record GroupContext(
         this(roster, settings, timers, published, metrics, decisions, false);
     }
 
-    /** For a group whose leader does not decode commands. */
-    public GroupContext(
-            Roster roster,
-            Settings settings,
-            Timers timers,
-            PublishedState published,
-            GroupMetrics metrics) {
-        this(roster, settings, timers, published, metrics, LeaderDecisions.none());
-    }
-
     /** A warm-up group, whose only voter is named like this node's replica. */
     public static GroupContext forWarmup(Settings settings) {
         return new GroupContext(

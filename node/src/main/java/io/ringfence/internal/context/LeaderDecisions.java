@@ -61,10 +61,6 @@ public final class LeaderDecisions {
                 false);
     }
 
-    public static LeaderDecisions of(String group, StateMachine<?, ?, ?> machine) {
-        return of(group, machine, GroupEffects.none());
-    }
-
     public static LeaderDecisions of(
             String group, StateMachine<?, ?, ?> machine, GroupEffects effects) {
         MachineErrors errors = new MachineErrors(group);

@@ -8,7 +8,6 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.internal.config.GuestConfig;
-import io.ringfence.internal.config.HostPort;
 import io.ringfence.internal.membership.OtherCluster;
 import io.ringfence.internal.membership.OtherCluster.Response;
 import io.ringfence.internal.membership.ReachabilityState;

@@ -1,6 +1,5 @@
 package io.ringfence.internal.runtime;
 
-import io.ringfence.internal.config.HostPort;
 import io.ringfence.persistence.Journal;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;

@@ -4,7 +4,6 @@ import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
-import io.ringfence.internal.config.HostPort;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.List;
 import java.util.function.Function;

@@ -3,7 +3,6 @@ package io.ringfence.internal.runtime;
 import com.typesafe.config.Config;
 import io.ringfence.Ringfence.Afterwards;
 import io.ringfence.internal.config.GuestConfig;
-import io.ringfence.internal.config.HostPort;
 import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.replica.StoredState;
 import io.ringfence.persistence.Database;

@@ -23,7 +23,8 @@ class LeaderDecisionsTest {
         return new DecidingState<>(
                 (now, command, version, format) -> Decision.refused("no", now),
                 state,
-                Sessions.NONE);
+                Sessions.NONE,
+                0);
     }
 
     @Test
@@ -47,15 +48,24 @@ class LeaderDecisionsTest {
 
     @Test
     void builtInStateMachinesReportNoDataFormat() {
-        assertThat(LeaderDecisions.of("group", AtomicCounter.machine()).format()).isZero();
-        assertThat(LeaderDecisions.of("group", Suite.machine()).format()).isZero();
-        assertThat(LeaderDecisions.of("group", new KeyExpiry().machine()).format()).isZero();
+        assertThat(
+                        LeaderDecisions.of("group", AtomicCounter.machine(), GroupEffects.none())
+                                .format())
+                .isZero();
+        assertThat(LeaderDecisions.of("group", Suite.machine(), GroupEffects.none()).format())
+                .isZero();
+        assertThat(
+                        LeaderDecisions.of("group", new KeyExpiry().machine(), GroupEffects.none())
+                                .format())
+                .isZero();
     }
 
     @Test
     void anUndecodableCommandIsRejectedOnceAVersionIsActive() {
         SpeculativeState reads =
-                LeaderDecisions.of("counter", AtomicCounter.machine()).fixedState().orElseThrow();
+                LeaderDecisions.of("counter", AtomicCounter.machine(), GroupEffects.none())
+                        .fixedState()
+                        .orElseThrow();
         Entry command = Entry.of(EntryId.of(1, 1), 5, new Content.Command(Payload.utf8("draw")));
         assertThat(reads.decide(command, 0, 0).entry()).isSameAs(command);
         Entry refused = reads.decide(command, 1, 0).entry();

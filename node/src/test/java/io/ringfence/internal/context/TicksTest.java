@@ -38,7 +38,8 @@ class TicksTest {
                     Settings.of(config),
                     Timers.system(),
                     new PublishedState(),
-                    GroupMetrics.none());
+                    GroupMetrics.none(),
+                    LeaderDecisions.none());
 
     @AfterEach
     void stop() {

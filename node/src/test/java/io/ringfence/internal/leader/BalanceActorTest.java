@@ -15,6 +15,7 @@ import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.TestNode;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.membership.ClusterStates;
@@ -130,7 +131,8 @@ class BalanceActorTest {
                         Settings.of(CONFIG),
                         Timers.system(),
                         published,
-                        GroupMetrics.none());
+                        GroupMetrics.none(),
+                        LeaderDecisions.none());
         balance.tell(new BalanceActor.Started(shared, leadership.getRef()));
     }
 }

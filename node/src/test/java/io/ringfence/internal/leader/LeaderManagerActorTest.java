@@ -53,6 +53,7 @@ import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Event;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
@@ -134,7 +135,8 @@ class LeaderManagerActorTest {
                         Settings.of(config),
                         new Clock(nowMillis),
                         new PublishedState(),
-                        GroupMetrics.none());
+                        GroupMetrics.none(),
+                        LeaderDecisions.none());
         ActorRef<GroupActorMessage> group = kit.spawn(Behaviors.ignore());
         replica = spawnReplica(config, group);
         Term term = Term.of(1);
@@ -142,7 +144,9 @@ class LeaderManagerActorTest {
         for (ReplicaId voter : ROSTER.voters()) voters.put(voter, Incarnation.first(voter.name()));
         voters.put(R3, say(new Message.RequestVote(term, L1, ROSTER)).from().incarnation());
         Founding founding = new Founding(new GroupId("g", "first"), term, voters);
-        say(new Message.OpenStream(term, L1, new StreamId(1), founding));
+        say(
+                new Message.OpenStream(
+                        term, L1, new StreamId(1), founding, Optional.empty(), Optional.empty()));
         // The replica has published its state when it handles the next message.
         probe(L2);
         manager = kit.spawn(LeaderManagerActor.create(shared, replica, group));

@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.membership.ClusterStates;
@@ -44,7 +45,8 @@ class NoSuccessorTest {
                         SETTINGS,
                         Timers.system(),
                         new PublishedState(),
-                        GroupMetrics.none());
+                        GroupMetrics.none(),
+                        LeaderDecisions.none());
         GroupNodes groupNodes =
                 GroupNodes.of(ClusterStates.of(List.of(members), List.of()), KIT.system(), shared);
         LeaderState leader = LeaderState.blank(roster, SETTINGS.replica(), SETTINGS.leader());

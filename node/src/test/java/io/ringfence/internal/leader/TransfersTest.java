@@ -18,6 +18,7 @@ import io.ringfence.Settings;
 import io.ringfence.TestNode;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.LeadershipTransferMessage;
@@ -54,7 +55,8 @@ class TransfersTest {
                     SETTINGS,
                     clock,
                     new PublishedState(),
-                    GroupMetrics.none());
+                    GroupMetrics.none(),
+                    LeaderDecisions.none());
     private Optional<ActorTestKit> started = Optional.empty();
 
     @AfterEach

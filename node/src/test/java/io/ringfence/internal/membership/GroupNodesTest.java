@@ -12,6 +12,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.metrics.GroupMetrics;
@@ -38,7 +39,8 @@ class GroupNodesTest {
                     Settings.of(CONFIG),
                     Timers.system(),
                     new PublishedState(),
-                    GroupMetrics.none());
+                    GroupMetrics.none(),
+                    LeaderDecisions.none());
 
     private final Member one = hosting("r1", 1, 1);
     private final Member two = hosting("r2", 2, 2);

@@ -6,6 +6,7 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.EntryId;
@@ -31,7 +32,8 @@ final class MachineDriver<S, C, R> {
         this.machine = Machines.of(rules, BYTES_MAX);
         this.format = format;
         machine.apply(next(new Content.VersionRaised(1, format)));
-        machine.apply(next(new Content.OpenSession(new SessionLimits(100, 1, 100, BYTES_MAX))));
+        machine.apply(
+                next(new Content.OpenSession(new SessionLimits(100, 1, 100, BYTES_MAX), false)));
     }
 
     MachineDriver(EventSourced<S, C, ?, R> rules, int format) {
@@ -59,7 +61,13 @@ final class MachineDriver<S, C, R> {
     Entry decide(Entry command) {
         SpeculativeState leader =
                 machine.speculativeState(BYTES_MAX, GroupMetrics.none().replica())
-                        .or(() -> LeaderDecisions.of("counter", machine.rules()).fixedState())
+                        .or(
+                                () ->
+                                        LeaderDecisions.of(
+                                                        "counter",
+                                                        machine.rules(),
+                                                        GroupEffects.none())
+                                                .fixedState())
                         .orElseThrow();
         return leader.decide(command, 1, format).entry();
     }

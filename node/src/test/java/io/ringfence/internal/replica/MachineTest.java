@@ -94,7 +94,7 @@ class MachineTest {
 
     private Entry opening(long index, long stampMillis) {
         SessionLimits limits = new SessionLimits(100, 1, 10, 1_000);
-        return Entry.of(EntryId.of(1, index), stampMillis, new Content.OpenSession(limits));
+        return Entry.of(EntryId.of(1, index), stampMillis, new Content.OpenSession(limits, false));
     }
 
     private static Entry inSession(long index, long stampMillis, long sequence, String command) {

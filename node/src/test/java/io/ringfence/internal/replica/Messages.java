@@ -22,6 +22,7 @@ import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Event;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Short factories for the messages of leaders. */
@@ -37,7 +38,13 @@ public final class Messages {
     }
 
     public static Message.OpenStream open(long term, LeaderId leader, Founding founding) {
-        return new Message.OpenStream(Term.of(term), leader, new StreamId(1), founding);
+        return new Message.OpenStream(
+                Term.of(term),
+                leader,
+                new StreamId(1),
+                founding,
+                Optional.empty(),
+                Optional.empty());
     }
 
     static Message.Append append(
@@ -49,7 +56,8 @@ public final class Messages {
                 previous,
                 List.of(entries),
                 Index.of(commit),
-                Round.ZERO);
+                Round.ZERO,
+                false);
     }
 
     public static SnapshotChunkMessage piece() {

@@ -18,6 +18,7 @@ import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderMessage;
@@ -90,7 +91,8 @@ public final class ReplicaFixture implements AutoCloseable {
                         Settings.of(config),
                         clock,
                         new PublishedState(),
-                        GroupMetrics.none());
+                        GroupMetrics.none(),
+                        LeaderDecisions.none());
         start();
     }
 

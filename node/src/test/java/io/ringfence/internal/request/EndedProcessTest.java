@@ -15,6 +15,7 @@ import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.LeaderMessage;
@@ -61,7 +62,8 @@ class EndedProcessTest {
                                     SETTINGS,
                                     Timers.system(),
                                     published,
-                                    GroupMetrics.none())));
+                                    GroupMetrics.none(),
+                                    LeaderDecisions.none())));
 
     @AfterAll
     static void stop() {

@@ -11,6 +11,7 @@ import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.LeaderMessage;
@@ -63,7 +64,8 @@ class GoneLeaderTest {
                                         SETTINGS,
                                         Timers.system(),
                                         published,
-                                        GroupMetrics.none())));
+                                        GroupMetrics.none(),
+                                        LeaderDecisions.none())));
 
         private final RouterMessage lastWord;
 

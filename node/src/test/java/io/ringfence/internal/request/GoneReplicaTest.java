@@ -12,6 +12,7 @@ import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.ReaderMessage;
@@ -40,7 +41,8 @@ class GoneReplicaTest {
                     Settings.of(config),
                     Timers.system(),
                     published,
-                    GroupMetrics.none());
+                    GroupMetrics.none(),
+                    LeaderDecisions.none());
     private final ActorRef<ReplicaMessage> replica = kit.<ReplicaMessage>createTestProbe().getRef();
     private final ActorRef<RouterMessage> router = kit.<RouterMessage>createTestProbe().getRef();
     private final ActorRef<ReaderMessage> reader =

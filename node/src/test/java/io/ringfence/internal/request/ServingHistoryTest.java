@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.WatchFormat;
-import io.ringfence.api.internal.wire.WatchFormat.ServingWatch;
 import io.ringfence.api.internal.wire.WatchFormat.ServingStates;
+import io.ringfence.api.internal.wire.WatchFormat.ServingWatch;
 import io.ringfence.internal.replica.PendingWatch;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;

@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.LeaderMessage;
@@ -46,7 +47,8 @@ class SilentLeaderTest {
                     Settings.of(config),
                     Timers.system(),
                     new PublishedState(),
-                    GroupMetrics.none());
+                    GroupMetrics.none(),
+                    LeaderDecisions.none());
     private final ActorRef<RouterMessage> router = kit.spawn(RouterActor.create(shared));
     private final TestProbe<ServingState> told = kit.createTestProbe();
     private final TestProbe<LeaderMessage> leader = kit.createTestProbe();

@@ -2,7 +2,6 @@ package io.ringfence.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.internal.config.HostPort;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import java.io.IOException;

@@ -33,11 +33,7 @@ public sealed interface Content {
      * @param evictsIdle whether an idle session may be evicted at the session limit, see {@link
      *     SessionLimits#silentMillis}. False in entries from releases without eviction
      */
-    record OpenSession(SessionLimits limits, boolean evictsIdle) implements Content {
-        public OpenSession(SessionLimits limits) {
-            this(limits, false);
-        }
-    }
+    record OpenSession(SessionLimits limits, boolean evictsIdle) implements Content {}
 
     /**
      * The leader's decision on a command. Replicas apply it, and do not run the command again.

@@ -19,11 +19,7 @@ public sealed interface Local extends Message {
     record Start(String nonce) implements Local {}
 
     /** To a stopped replica, even a quarantined one: become the group's recovery source. */
-    record FoundAnew(String nonce, boolean quarantined, long wallMillis) implements Local {
-        public FoundAnew(String nonce) {
-            this(nonce, false, 0);
-        }
-    }
+    record FoundAnew(String nonce, boolean quarantined, long wallMillis) implements Local {}
 
     /** To an empty replica: start a group from a backup. {@code nonce} is random. */
     record RestoreBackup(String nonce, Founding founding, Snapshot snapshot) implements Local {}
@@ -49,11 +45,7 @@ public sealed interface Local extends Message {
      *
      * @param evictsIdle see {@link Content.OpenSession}. Set only if every replica supports it
      */
-    record OpenSession(long request, SessionLimits limits, boolean evictsIdle) implements Local {
-        public OpenSession(long request, SessionLimits limits) {
-            this(request, limits, false);
-        }
-    }
+    record OpenSession(long request, SessionLimits limits, boolean evictsIdle) implements Local {}
 
     /** To a leader: close a session. Sent only if every replica supports such entries. */
     record CloseSession(long request, EntryId session) implements Local {}

@@ -112,9 +112,6 @@ public sealed interface Message
             Optional<Incarnation> rebuilds,
             Optional<EntryId> joins)
             implements FromLeader {
-        public OpenStream(Term term, LeaderId leader, StreamId stream, Founding founding) {
-            this(term, leader, stream, founding, Optional.empty(), Optional.empty());
-        }
 
         @Override
         public Boundary boundary() {
@@ -141,17 +138,6 @@ public sealed interface Message
             implements FromLeader {
         public Append {
             entries = List.copyOf(entries);
-        }
-
-        public Append(
-                Term term,
-                LeaderId leader,
-                StreamId stream,
-                EntryId previous,
-                List<Entry> entries,
-                Index commitIndex,
-                Round round) {
-            this(term, leader, stream, previous, entries, commitIndex, round, false);
         }
 
         @Override

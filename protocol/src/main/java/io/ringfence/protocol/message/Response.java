@@ -49,18 +49,7 @@ public sealed interface Response extends Message {
             Optional<LeaderId> hears,
             Optional<Founding> founding,
             Optional<Members> members)
-            implements Response {
-        public ProbeAnswer(
-                Standing from,
-                Term term,
-                LeaderId leader,
-                Nonce nonce,
-                EntryId last,
-                Optional<LeaderId> hears,
-                Optional<Founding> founding) {
-            this(from, term, leader, nonce, last, hears, founding, Optional.empty());
-        }
-    }
+            implements Response {}
 
     /**
      * The replica has durably granted its vote in {@code term} to this leader.
@@ -111,11 +100,7 @@ public sealed interface Response extends Message {
     /** The bootstrap record is durable. The version and the format are those of {@link Program}. */
     record FoundAccepted(
             Standing from, Term term, LeaderId leader, GroupId group, int version, int format)
-            implements Response {
-        public FoundAccepted(Standing from, Term term, LeaderId leader, GroupId id, int version) {
-            this(from, term, leader, id, version, 0);
-        }
-    }
+            implements Response {}
 
     /** The requested entries, which follow {@code after}. */
     record LogFetched(Standing from, Term term, LeaderId leader, EntryId after, List<Entry> entries)
@@ -131,11 +116,7 @@ public sealed interface Response extends Message {
      */
     record FetchMismatch(
             Standing from, Term term, LeaderId leader, EntryId after, Index hint, LogPosition base)
-            implements Response {
-        public FetchMismatch(Standing from, Term term, LeaderId leader, EntryId after, Index hint) {
-            this(from, term, leader, after, hint, LogPosition.ZERO);
-        }
-    }
+            implements Response {}
 
     /** The stream is open. {@code program} describes the replica's mode and versions. */
     record StreamOpened(
@@ -146,17 +127,7 @@ public sealed interface Response extends Message {
             EntryId last,
             Index commitIndex,
             Program program)
-            implements Response {
-        public StreamOpened(
-                Standing from,
-                Term term,
-                LeaderId leader,
-                StreamId stream,
-                EntryId last,
-                Index commitIndex) {
-            this(from, term, leader, stream, last, commitIndex, Program.VOTER);
-        }
-    }
+            implements Response {}
 
     /** The stream is not open here, for example after a restart. Open another one. */
     record StreamUnknown(Standing from, Term term, LeaderId leader, StreamId stream)
@@ -171,17 +142,7 @@ public sealed interface Response extends Message {
             Index match,
             Round round,
             Report report)
-            implements Response {
-        public Appended(
-                Standing from,
-                Term term,
-                LeaderId leader,
-                StreamId stream,
-                Index match,
-                Round round) {
-            this(from, term, leader, stream, match, round, Report.NONE);
-        }
-    }
+            implements Response {}
 
     /** The replica's log lacks the append's previous entry. Resend from {@code hint}. */
     record Mismatch(

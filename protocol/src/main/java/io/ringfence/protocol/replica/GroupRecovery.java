@@ -28,11 +28,6 @@ public final class GroupRecovery {
 
     private GroupRecovery() {}
 
-    /** Why the replica cannot be a recovery source; empty if it can. */
-    public static Optional<String> refusal(ReplicaState s) {
-        return refusal(s, false);
-    }
-
     /**
      * Why the replica cannot be a recovery source; empty if it can.
      *

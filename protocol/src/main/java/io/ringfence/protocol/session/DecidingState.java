@@ -30,11 +30,6 @@ public record DecidingState<S>(
         this(machine, state, sessions, format, PendingEffects.NONE);
     }
 
-    /** In the first data format. */
-    public DecidingState(Decider<S> machine, S state, Sessions sessions) {
-        this(machine, state, sessions, 0);
-    }
-
     /** Decides on commands. It need not be deterministic, because no replica repeats a decision. */
     public interface Decider<S> {
         /**

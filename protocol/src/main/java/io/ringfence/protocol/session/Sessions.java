@@ -68,11 +68,6 @@ public final class Sessions {
         record Refuse(Sessions after, Rejection rejection) implements Verdict {}
     }
 
-    /** Opens a session without evicting an idle one. */
-    public Verdict open(EntryId id, long stampMillis, SessionLimits limits) {
-        return open(id, stampMillis, limits, false);
-    }
-
     /**
      * Opens a session, and removes the expired ones.
      *

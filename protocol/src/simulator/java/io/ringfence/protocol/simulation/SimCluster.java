@@ -226,7 +226,7 @@ final class SimCluster {
     void makeRecoverySource(SimNode n) {
         n.crash = SimNode.Crash.NONE;
         n.state = n.recovered();
-        atReplica(n, n.id, new Local.FoundAnew(n.id + "a" + n.starts));
+        atReplica(n, n.id, new Local.FoundAnew(n.id + "a" + n.starts, false, 0));
     }
 
     /** Runs one step of the node's background jobs; returns false if there is none. */

@@ -18,6 +18,7 @@ import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +69,8 @@ class CandidatesTest {
     }
 
     private Response appended(ReplicaId by) {
-        return new Response.Appended(HERE, term, on(by), new StreamId(1), Index.ZERO, Round.ZERO);
+        return new Response.Appended(
+                HERE, term, on(by), new StreamId(1), Index.ZERO, Round.ZERO, Report.NONE);
     }
 
     /** Sends the answer a moment later. Returns whether that gave its candidate a new timeout. */

@@ -186,7 +186,8 @@ class LeaderCampaignTest {
                         probed.nonce(),
                         probed.last(),
                         probed.hears(),
-                        founding));
+                        founding,
+                        Optional.empty()));
         assertThat(alone.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
         alone.on(alone.granted(asVoter(R1), "0/0", 0, founding));
         assertThat(alone.phase()).isEqualTo(LeaderPhase.FENCING);

@@ -3,8 +3,8 @@ package io.ringfence.protocol.leader;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
-import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asReadmitted;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.id;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,8 +19,10 @@ import io.ringfence.protocol.Round;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,7 +111,8 @@ class LeaderCommitTest {
                         Replicas.L2,
                         leader.progress(R2).stream(),
                         Index.of(3),
-                        Round.ZERO));
+                        Round.ZERO,
+                        Report.NONE));
         assertThat(leader.commitIndex()).isEqualTo(2);
         assertLate(1);
     }
@@ -127,7 +130,8 @@ class LeaderCommitTest {
                         leader.state().id(),
                         old,
                         Index.of(3),
-                        Round.ZERO));
+                        Round.ZERO,
+                        Report.NONE));
         assertThat(leader.commitIndex()).isEqualTo(2);
         assertLate(1);
     }
@@ -178,7 +182,9 @@ class LeaderCommitTest {
                                         Term.of(5),
                                         leader.state().id(),
                                         p.stream(),
-                                        Replicas.FOUNDING)));
+                                        Replicas.FOUNDING,
+                                        Optional.empty(),
+                                        Optional.empty())));
         leader.propose(1);
         assertThat(leader.sentTo(R2)).isEmpty();
     }

@@ -127,7 +127,7 @@ class LeaderDataFormatTest {
                         DecidingState.Decision.refused("format " + format, state);
         scene.on(
                 new MachineMessage.StateTaken(
-                        id("5/4"), new DecidingState<>(namesFormat, "", Sessions.NONE)));
+                        id("5/4"), new DecidingState<>(namesFormat, "", Sessions.NONE, 0)));
         scene.on(new Local.Propose(1, Payload.utf8("x")));
         assertThat(last(scene)).isEqualTo(Content.Decided.refused("format 0", Optional.empty()));
         restart(scene, R3, LATER);

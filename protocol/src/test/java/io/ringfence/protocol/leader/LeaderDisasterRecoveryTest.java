@@ -44,7 +44,8 @@ class LeaderDisasterRecoveryTest {
                         leader.state().election().nonce(),
                         id(last),
                         Optional.empty(),
-                        Optional.of(founding)));
+                        Optional.of(founding),
+                        Optional.empty()));
     }
 
     private void granted(ReplicaId from, String last, long commit) {
@@ -63,6 +64,7 @@ class LeaderDisasterRecoveryTest {
                         leader.state().term(),
                         leader.state().id(),
                         founding.group(),
+                        0,
                         0));
     }
 

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
+import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Round;
@@ -22,6 +23,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +102,8 @@ class LeaderFencingTest {
                         leader.state().id(),
                         new StreamId(2),
                         Index.of(4),
-                        Round.ZERO);
+                        Round.ZERO,
+                        Report.NONE);
         leader.on(last);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.WAITING);
         assertThat(leader.published()).isEmpty();
@@ -194,7 +197,8 @@ class LeaderFencingTest {
                         leader.state().id(),
                         new StreamId(77),
                         id("2/3"),
-                        Index.ZERO));
+                        Index.ZERO,
+                        Program.VOTER));
         assertThat(leader.progress(R3).open()).isFalse();
         assertThat(leader.state().lateAnswers()).isEqualTo(2);
     }

@@ -229,7 +229,8 @@ public final class LeaderFixture {
                 state.election().nonce(),
                 id(last),
                 hears,
-                unfounded ? Optional.empty() : Optional.of(FOUNDING));
+                unfounded ? Optional.empty() : Optional.of(FOUNDING),
+                Optional.empty());
     }
 
     public Response.Granted granted(Standing from, String last) {
@@ -292,7 +293,8 @@ public final class LeaderFixture {
                         state.id(),
                         progress(from.replica()).stream(),
                         Index.of(match),
-                        round));
+                        round,
+                        Report.NONE));
     }
 
     /** The replica responds to a heartbeat with that report. */

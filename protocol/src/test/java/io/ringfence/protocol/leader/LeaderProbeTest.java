@@ -133,7 +133,8 @@ class LeaderProbeTest {
                         new Nonce(99),
                         fresh.last(),
                         fresh.hears(),
-                        fresh.founding()));
+                        fresh.founding(),
+                        Optional.empty()));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.PROBING);
         leader.on(
                 new Response.ProbeAnswer(
@@ -143,7 +144,8 @@ class LeaderProbeTest {
                         fresh.nonce(),
                         fresh.last(),
                         fresh.hears(),
-                        fresh.founding()));
+                        fresh.founding(),
+                        Optional.empty()));
         assertThat(leader.phase()).isEqualTo(LeaderPhase.PROBING);
         assertThat(leader.state().lateAnswers()).isEqualTo(1);
     }
@@ -302,7 +304,8 @@ class LeaderProbeTest {
                 leader.state().election().nonce(),
                 Replicas.id(last),
                 Optional.empty(),
-                Optional.of(founding));
+                Optional.of(founding),
+                Optional.empty());
     }
 
     private void silentLocalReplica(Standing... others) {

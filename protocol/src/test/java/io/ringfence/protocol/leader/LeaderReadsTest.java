@@ -3,8 +3,8 @@ package io.ringfence.protocol.leader;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
-import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asReadmitted;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +15,7 @@ import io.ringfence.protocol.Round;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -160,7 +161,8 @@ class LeaderReadsTest {
                         leader.state().id(),
                         old,
                         Index.of(2),
-                        leader.state().reads().round()));
+                        leader.state().reads().round(),
+                        Report.NONE));
         assertThat(answered()).isEmpty();
         leader.confirmed(R2);
         assertThat(answered()).isEqualTo(List.of(at(1, 2)));

@@ -13,6 +13,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import org.junit.jupiter.api.DisplayName;
@@ -139,7 +140,8 @@ class LeaderRecoveryBaseTest {
                         leader.state().term(),
                         leader.state().id(),
                         id("1/6"),
-                        Index.of(2)));
+                        Index.of(2),
+                        LogPosition.ZERO));
         assertThat(asked(R2)).isEqualTo(id("1/4"));
     }
 }

@@ -22,6 +22,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
@@ -56,7 +57,8 @@ class LeaderRecoveryTest {
                         leader.state().term(),
                         leader.state().id(),
                         id(after),
-                        Index.of(hint)));
+                        Index.of(hint),
+                        LogPosition.ZERO));
     }
 
     private Log adopted() {

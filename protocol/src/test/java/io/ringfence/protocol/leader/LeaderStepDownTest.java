@@ -22,6 +22,7 @@ import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.Optional;
@@ -239,7 +240,13 @@ class LeaderStepDownTest {
         leader.on(new Response.StreamUnknown(stranger, Term.of(5), id, new StreamId(1)));
         leader.on(
                 new Response.Appended(
-                        stranger, Term.of(5), id, new StreamId(1), Index.of(2), Round.ZERO));
+                        stranger,
+                        Term.of(5),
+                        id,
+                        new StreamId(1),
+                        Index.of(2),
+                        Round.ZERO,
+                        Report.NONE));
         leader.on(new Response.VoteTaken(stranger, Term.of(9), id, Replicas.L3));
         assertThat(leader.state().lateAnswers()).isEqualTo(3);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.SERVING);

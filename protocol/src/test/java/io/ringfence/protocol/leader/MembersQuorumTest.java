@@ -2,8 +2,8 @@ package io.ringfence.protocol.leader;
 
 import static io.ringfence.protocol.Replicas.FOUNDING;
 import static io.ringfence.protocol.Replicas.R1;
-import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asReadmitted;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +13,7 @@ import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Members;
+import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Round;
@@ -22,6 +23,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.MembershipMessage.ReplicasPresent;
+import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -196,10 +198,22 @@ class MembersQuorumTest {
             Term term = leader.state().term();
             leader.on(
                     new Response.StreamOpened(
-                            each, term, leader.state().id(), stream, LAST, Index.ZERO));
+                            each,
+                            term,
+                            leader.state().id(),
+                            stream,
+                            LAST,
+                            Index.ZERO,
+                            Program.VOTER));
             leader.on(
                     new Response.Appended(
-                            each, term, leader.state().id(), stream, Index.of(fence), Round.ZERO));
+                            each,
+                            term,
+                            leader.state().id(),
+                            stream,
+                            Index.of(fence),
+                            Round.ZERO,
+                            Report.NONE));
         }
         return leader.commitIndex() >= fence;
     }

@@ -48,7 +48,7 @@ class GroupRecoveryTest {
     private static final ReplicaState CHOSEN = voter(R2, 5, Optional.of(L1), "1/1 3/2 5/3", 2);
 
     private static ReplicaScene apart() {
-        return ReplicaScene.of(CHOSEN).on(new Local.FoundAnew("r2i2"));
+        return ReplicaScene.of(CHOSEN).on(new Local.FoundAnew("r2i2", false, 0));
     }
 
     /** A bootstrap by L1 in that term, which names r2's current incarnation. */
@@ -67,10 +67,10 @@ class GroupRecoveryTest {
     }
 
     private static void assertRefused(ReplicaState state, String why) {
-        ReplicaScene replica = ReplicaScene.of(state).on(new Local.FoundAnew("r2i3"));
+        ReplicaScene replica = ReplicaScene.of(state).on(new Local.FoundAnew("r2i3", false, 0));
         assertThat(replica.events()).isEmpty();
         assertThat(replica.actions(Action.Report.class).get(0).sentence()).contains(why);
-        assertThat(GroupRecovery.refusal(state).orElseThrow()).contains(why);
+        assertThat(GroupRecovery.refusal(state, false).orElseThrow()).contains(why);
     }
 
     @Test
@@ -93,7 +93,7 @@ class GroupRecoveryTest {
     @Test
     void theNewTermIsAboveAllKnownTerms() {
         ReplicaState floored = voter(R2, 3, "1/1 5/2");
-        ReplicaScene r2 = ReplicaScene.of(floored).on(new Local.FoundAnew("r2i2"));
+        ReplicaScene r2 = ReplicaScene.of(floored).on(new Local.FoundAnew("r2i2", false, 0));
         assertThat(r2.state().term()).isEqualTo(GroupRecovery.term(floored));
         assertThat(r2.state().term()).isEqualTo(Term.of(TERM));
         ReplicaState free = voter(R2, 5, "1/1 5/2");
@@ -180,7 +180,12 @@ class GroupRecoveryTest {
         ReplicaScene r2 =
                 apart().on(
                                 new Message.OpenStream(
-                                        Term.of(TERM + 9), L1, new StreamId(1), FOUNDING));
+                                        Term.of(TERM + 9),
+                                        L1,
+                                        new StreamId(1),
+                                        FOUNDING,
+                                        Optional.empty(),
+                                        Optional.empty()));
         assertThat(r2.response(Response.Refused.class).reason())
                 .contains("r2 is a recovery source", "g:g1");
         assertThat(r2.state().log()).isEqualTo(CHOSEN.log());
@@ -188,7 +193,7 @@ class GroupRecoveryTest {
 
     @Test
     void theSourceMayBeChosenAgainAfterAFailedBootstrap() {
-        ReplicaScene r2 = founded().on(new Local.FoundAnew("r2i3"));
+        ReplicaScene r2 = founded().on(new Local.FoundAnew("r2i3", false, 0));
         assertThat(r2.state().isRecoverySource()).isTrue();
         assertThat(r2.state().log()).isEqualTo(CHOSEN.log());
     }

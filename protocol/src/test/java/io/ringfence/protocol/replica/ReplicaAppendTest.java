@@ -25,6 +25,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -56,7 +57,8 @@ class ReplicaAppendTest {
                                 L1,
                                 new StreamId(1),
                                 Index.of(4),
-                                Round.ZERO));
+                                Round.ZERO,
+                                Report.NONE));
         assertThat(r2.state().log()).isEqualTo(log("1/1 1/2 5/3 5/4"));
         assertThat(r2.volatileState().heardAtMillis()).isEqualTo(70);
     }
@@ -305,11 +307,25 @@ class ReplicaAppendTest {
         ReplicaScene r2 = r2("1/1", 0);
         r2.on(
                 new Message.Append(
-                        Term.of(5), L1, new StreamId(1), id("1/1"), List.of(), Index.ZERO, round));
+                        Term.of(5),
+                        L1,
+                        new StreamId(1),
+                        id("1/1"),
+                        List.of(),
+                        Index.ZERO,
+                        round,
+                        false));
         assertThat(r2.response(Response.Appended.class).round()).isEqualTo(round);
         r2.on(
                 new Message.Append(
-                        Term.of(5), L1, new StreamId(1), id("5/9"), List.of(), Index.ZERO, round));
+                        Term.of(5),
+                        L1,
+                        new StreamId(1),
+                        id("5/9"),
+                        List.of(),
+                        Index.ZERO,
+                        round,
+                        false));
         assertThat(r2.response(Response.Mismatch.class).round()).isEqualTo(round);
     }
 

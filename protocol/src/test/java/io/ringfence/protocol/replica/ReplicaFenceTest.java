@@ -232,7 +232,13 @@ class ReplicaFenceTest {
                                 EntryId.ZERO,
                                 9,
                                 999),
-                        new Message.OpenStream(Term.of(8), L2, new StreamId(1), other));
+                        new Message.OpenStream(
+                                Term.of(8),
+                                L2,
+                                new StreamId(1),
+                                other,
+                                Optional.empty(),
+                                Optional.empty()));
         for (Message message : refused) {
             ReplicaScene r2 = following(5, "1/1 1/2", 1).on(message);
             assertThat(r2.response()).isInstanceOf(Response.Refused.class);

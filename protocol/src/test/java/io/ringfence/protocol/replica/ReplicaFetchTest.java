@@ -19,6 +19,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import java.util.Optional;
@@ -89,7 +90,12 @@ class ReplicaFetchTest {
         assertThat(r2.response())
                 .isEqualTo(
                         new Response.FetchMismatch(
-                                asVoter(R2), Term.of(5), L1, id(after), Index.of(hint)));
+                                asVoter(R2),
+                                Term.of(5),
+                                L1,
+                                id(after),
+                                Index.of(hint),
+                                LogPosition.ZERO));
     }
 
     @Test

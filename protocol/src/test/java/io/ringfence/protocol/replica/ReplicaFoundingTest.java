@@ -47,7 +47,8 @@ class ReplicaFoundingTest {
         assertThat(r2.events()).isEqualTo(List.of(new Event.GroupFounded(OF_5)));
         assertThat(r2.response())
                 .isEqualTo(
-                        new Response.FoundAccepted(asVoter(R2), Term.of(5), L1, OF_5.group(), 0));
+                        new Response.FoundAccepted(
+                                asVoter(R2), Term.of(5), L1, OF_5.group(), 0, 0));
         assertThat(r2.state().standing().isVoter()).isTrue();
     }
 

@@ -17,6 +17,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.StreamId;
@@ -32,7 +33,8 @@ import org.junit.jupiter.api.Test;
 /** The handshake establishes the leader, the group, and where the replica's log ends. */
 class ReplicaHandshakeTest {
     private static Message.OpenStream openOf(Founding founding) {
-        return new Message.OpenStream(Term.of(7), L1, new StreamId(1), founding);
+        return new Message.OpenStream(
+                Term.of(7), L1, new StreamId(1), founding, Optional.empty(), Optional.empty());
     }
 
     @Test
@@ -48,7 +50,8 @@ class ReplicaHandshakeTest {
                                 L1,
                                 new StreamId(4),
                                 id("3/3"),
-                                Index.of(2)));
+                                Index.of(2),
+                                Program.VOTER));
         assertThat(r2.volatileState())
                 .isEqualTo(
                         new VolatileState(

@@ -75,7 +75,12 @@ public final class ReplicaScene {
 
     public static Message.OpenStream open(long term, LeaderId leader, long stream) {
         return new Message.OpenStream(
-                Term.of(term), leader, new StreamId(stream), Replicas.FOUNDING);
+                Term.of(term),
+                leader,
+                new StreamId(stream),
+                Replicas.FOUNDING,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** A handshake that lets that incarnation of a recovering replica drop its log. */
@@ -104,7 +109,8 @@ public final class ReplicaScene {
                 Replicas.id(previous),
                 entries,
                 Index.of(commit),
-                Round.ZERO);
+                Round.ZERO,
+                false);
     }
 
     /** Decides, folds the events and updates the volatile state. Other actions are not run. */

@@ -210,7 +210,8 @@ class ReplicaVoteTest {
                                 new Nonce(42),
                                 id("1/2"),
                                 Optional.of(L1),
-                                Optional.of(Replicas.FOUNDING)));
+                                Optional.of(Replicas.FOUNDING),
+                                Optional.empty()));
     }
 
     @Test

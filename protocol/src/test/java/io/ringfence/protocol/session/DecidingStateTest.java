@@ -21,7 +21,7 @@ class DecidingStateTest {
     private static final EntryId SESSION = EntryId.of(1, 1);
 
     private SpeculativeState state =
-            new DecidingState<>(DecidingStateTest::append, "", Sessions.NONE);
+            new DecidingState<>(DecidingStateTest::append, "", Sessions.NONE, 0);
     private long index;
 
     private static Decision<String> append(String state, Entry command, int version, int format) {
@@ -42,7 +42,12 @@ class DecidingStateTest {
     }
 
     private void openSession() {
-        state = state.after(Entry.of(EntryId.of(1, ++index), 10, new Content.OpenSession(LIMITS)));
+        state =
+                state.after(
+                        Entry.of(
+                                EntryId.of(1, ++index),
+                                10,
+                                new Content.OpenSession(LIMITS, false)));
     }
 
     private static Optional<InSession> numbered(long sequence) {

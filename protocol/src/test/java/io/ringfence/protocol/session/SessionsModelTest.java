@@ -47,8 +47,8 @@ class SessionsModelTest {
         }
 
         private void open(EntryId id) {
-            Verdict verdict = sessions.open(id, stampMillis, LIMITS);
-            restored = restored.open(id, stampMillis, LIMITS).after();
+            Verdict verdict = sessions.open(id, stampMillis, LIMITS, false);
+            restored = restored.open(id, stampMillis, LIMITS, false).after();
             sessions = verdict.after();
             long alive = aliveAt.values().stream().filter(this::isAlive).count();
             assertThat(verdict instanceof Verdict.Opened).isEqualTo(alive < LIMITS.sessionsMax());

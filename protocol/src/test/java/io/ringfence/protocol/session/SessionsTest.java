@@ -24,7 +24,7 @@ class SessionsTest {
     private Sessions sessions = Sessions.NONE;
 
     private Verdict open(EntryId id, long stampMillis) {
-        Verdict verdict = sessions.open(id, stampMillis, LIMITS);
+        Verdict verdict = sessions.open(id, stampMillis, LIMITS, false);
         sessions = verdict.after();
         return verdict;
     }
@@ -151,17 +151,18 @@ class SessionsTest {
     @Test
     void aRejectionAtTheLimitSaysWhenTheNextSessionMayExpire() {
         SessionLimits one = new SessionLimits(60_000, 1, 3, 1_000);
-        Sessions open = Sessions.NONE.open(S, 0, one).after();
-        Verdict refused = open.open(OTHER, 20_000, one);
+        Sessions open = Sessions.NONE.open(S, 0, one, false).after();
+        Verdict refused = open.open(OTHER, 20_000, one, false);
         assertThat(((Rejection.SessionsFull) rejection(refused)).retryAfterMillis())
                 .isEqualTo(40_001);
-        assertThat(refused.after().open(OTHER, 60_001, one)).isInstanceOf(Verdict.Opened.class);
+        assertThat(refused.after().open(OTHER, 60_001, one, false))
+                .isInstanceOf(Verdict.Opened.class);
     }
 
     @Test
     void anIdleSessionIsEvictedForANewOne() {
         SessionLimits two = new SessionLimits(60_000, 2, 3, 1_000);
-        sessions = Sessions.NONE.open(S, 0, two).after().open(OTHER, 0, two).after();
+        sessions = Sessions.NONE.open(S, 0, two, false).after().open(OTHER, 0, two, false).after();
         apply(command(1, 1), 7, 500);
         EntryId third = EntryId.of(3, 9);
         Verdict early = sessions.open(third, 999, two, true);
@@ -245,7 +246,7 @@ class SessionsTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new SessionLimits(0, 1, 1, 1))
                 .isInstanceOf(IllegalArgumentException.class);
-        Session one = sessions.open(S, 0, LIMITS).after().all().get(0);
+        Session one = sessions.open(S, 0, LIMITS, false).after().all().get(0);
         assertThatThrownBy(() -> Sessions.of(List.of(one, one)))
                 .isInstanceOf(IllegalArgumentException.class);
     }

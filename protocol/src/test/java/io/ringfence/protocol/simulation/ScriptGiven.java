@@ -208,7 +208,8 @@ final class ScriptGiven {
                 return new Message.RequestVote(term, by, roster(world, w));
             }
             case "OpenStream" -> {
-                return new Message.OpenStream(term, by, stream, founding(world, w));
+                return new Message.OpenStream(
+                        term, by, stream, founding(world, w), Optional.empty(), Optional.empty());
             }
             case "Found" -> {
                 return new Message.Found(term, by, founding(world, w));
@@ -226,7 +227,8 @@ final class ScriptGiven {
                         after,
                         entries(w, "entries"),
                         Index.of(number(w, "commit", 0)),
-                        new Round(number(w, "round", 0)));
+                        new Round(number(w, "round", 0)),
+                        false);
             }
             case "InstallSnapshot" -> {
                 ReplicaId source = ReplicaId.of(value(w, "source").orElse("r1"));

@@ -14,7 +14,7 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.LoadedSettings;
 import io.ringfence.http.HttpException;
 import io.ringfence.http.tls.TlsException;
-import io.ringfence.internal.config.HostPort;
+import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ReplicaId;

@@ -1,7 +1,7 @@
 package io.ringfence.http.internal.routes;
 
 import io.ringfence.ReplicaStatus;
-import io.ringfence.http.internal.server.OperatedGroup;
+import io.ringfence.http.OperatedGroup;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -2,6 +2,8 @@ package io.ringfence.http.internal.server;
 
 import io.ringfence.GroupHandle;
 import io.ringfence.HostedGroup;
+import io.ringfence.http.OperatedGroup;
+import io.ringfence.http.ServingLog;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.protocol.ServingState;

@@ -2,11 +2,11 @@ package io.ringfence.http.internal.status;
 
 import io.ringfence.Readiness;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
-import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.protocol.ServingState;
 import java.util.LinkedHashMap;

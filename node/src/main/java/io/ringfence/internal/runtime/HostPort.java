@@ -1,4 +1,4 @@
-package io.ringfence.internal.config;
+package io.ringfence.internal.runtime;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

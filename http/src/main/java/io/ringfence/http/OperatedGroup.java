@@ -1,4 +1,4 @@
-package io.ringfence.http.internal.server;
+package io.ringfence.http;
 
 import io.ringfence.GroupHandle;
 import io.ringfence.http.internal.message.Refusal;
@@ -6,7 +6,11 @@ import io.ringfence.protocol.ServingState;
 import java.util.List;
 import java.util.Optional;
 
-/** A group as the HTTP server uses it, whatever its state machine. Thread-safe. */
+/**
+ * A group as the HTTP server uses it, whatever its state machine. Thread-safe.
+ *
+ * @hidden
+ */
 public interface OperatedGroup<C, R> {
     /**
      * @throws Refusal 503 while the node has no actor system

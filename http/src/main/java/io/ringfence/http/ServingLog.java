@@ -1,4 +1,4 @@
-package io.ringfence.http.internal.server;
+package io.ringfence.http;
 
 import io.ringfence.protocol.ServingState;
 import java.util.ArrayDeque;
@@ -6,7 +6,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** The recent history of this node's serving state. Thread-safe. */
+/**
+ * The recent history of this node's serving state. Thread-safe.
+ *
+ * @hidden
+ */
 public final class ServingLog {
     private static final int KEPT_MAX = 50;
 
