@@ -29,7 +29,7 @@
     </modules>
 
     <properties>
-        <!-- Tests are over before it pays to compile well. -->
+        <!-- Tests end before the optimizing compiler pays off. -->
         <tests.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</tests.jvm>
         <!-- Tests copy their databases from a template in this directory. -->
         <tests.postgres>${maven.multiModuleProjectDirectory}/target/postgres</tests.postgres>
@@ -272,10 +272,10 @@
                     <version>3.15.0</version>
                     <configuration>
                         <showWarnings>true</showWarnings>
-                        <!-- The protocol module alone has one; so there is no lint about them. -->
+                        <!-- Only the protocol module uses an annotation processor. -->
                         <proc>none</proc>
                         <compilerArgs>
-                            <!-- Akka's functions are serializable by type, and nobody serializes one. -->
+                            <!-- Akka's functions are serializable by type, but are never serialized. -->
                             <arg>-Xlint:all,-serial</arg>
                             <!-- Joins strings by code of the class, not by code that each JVM first has to generate. -->
                             <arg>-XDstringConcat=inline</arg>
@@ -357,7 +357,7 @@
                                     <!--
                                         Error Prone, for main and test code. Off are: what the formatter and the documentation decide (MissingSummary, InvalidParam, BadImport), what asks
                                         for another library (StringSplitter, ImmutableEnumChecker), and what is meant here: records with bytes are never
-                                        compared (ArrayRecordComponent), what Akka says of an ended actor has no type (EqualsIncompatibleType), addresses are those that somebody named (AddressSelection), a callback that ends
+                                        compared (ArrayRecordComponent), Akka's Terminated has an untyped reference (EqualsIncompatibleType), addresses are configured explicitly (AddressSelection), a callback that ends
                                         a chain has no waiter (FutureReturnValueIgnored), and the JDK is 17 (SystemConsoleNull).
                                     -->
                                     <arg>-XDcompilePolicy=simple</arg>
@@ -463,7 +463,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- The next four run tests that mvn verify leaves out; multi-jvm-tests says which stories. -->
+        <!-- The next four run tests that mvn verify leaves out; multi-jvm-tests says which. -->
         <profile>
             <id>ci</id>
             <properties>
@@ -511,7 +511,7 @@
             </build>
         </profile>
         <profile>
-            <!-- Whoever names a test gets it, whatever its tags. -->
+            <!-- A named test runs regardless of its tags. -->
             <id>named-tests</id>
             <activation>
                 <property>

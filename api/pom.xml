@@ -41,7 +41,7 @@
             <artifactId>slf4j-api</artifactId>
         </dependency>
         <dependency>
-            <!-- For JsonCodec alone: a service that uses it names Jackson itself, and others go without. -->
+            <!-- Only JsonCodec needs Jackson. A service that uses JsonCodec declares the dependency itself. -->
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
             <scope>provided</scope>
@@ -78,7 +78,7 @@
                 <artifactId>protobuf-maven-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- src/main/protobuf/*.proto: what services and nodes say to each other, and the machines' commands. -->
+                        <!-- src/main/protobuf/*.proto: the messages between services and nodes, and the built-in state machines' commands. -->
                         <id>client-format</id>
                         <goals>
                             <goal>generate</goal>

@@ -84,7 +84,7 @@
                 <artifactId>maven-clean-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- Shade writes over the old file in place, under the feet of a node that runs from it. -->
+                        <!-- Shade overwrites the old file in place, which would break a node that runs from it. -->
                         <id>unlink-the-jar-in-use</id>
                         <phase>prepare-package</phase>
                         <goals>
@@ -110,7 +110,7 @@
                 <artifactId>maven-shade-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- The whole application in one file, where it has always been. -->
+                        <!-- The whole application in one file, at its released path. -->
                         <id>application</id>
                         <phase>package</phase>
                         <goals>
@@ -124,7 +124,7 @@
                                 <filter>
                                     <artifact>*:*</artifact>
                                     <excludes>
-                                        <!-- Signatures, manifests and module names hold for the jar they came in, not for the sum. -->
+                                        <!-- Signatures, manifests and module names are valid only for their original jar. -->
                                         <exclude>META-INF/*.SF</exclude>
                                         <exclude>META-INF/*.DSA</exclude>
                                         <exclude>META-INF/*.RSA</exclude>
@@ -149,7 +149,7 @@
                                         <Implementation-Title>Ringfence</Implementation-Title>
                                         <Implementation-Version>${project.version}</Implementation-Version>
                                         <Multi-Release>true</Multi-Release>
-                                        <!-- To see that nobody reads a watch any more: see Console. -->
+                                        <!-- Console needs this to detect that the output pipe of a watch was closed. -->
                                         <Add-Opens>java.base/sun.nio.ch</Add-Opens>
                                     </manifestEntries>
                                 </transformer>

@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd" child.project.url.inherit.append.path="false">
     <modelVersion>4.0.0</modelVersion>
 
-    <!-- The parent of ringfence-parent, so that who imports it gets no version of any other library. -->
+    <!-- The parent of ringfence-parent, so that importing it manages the versions of no other libraries. -->
     <groupId>io.ringfence</groupId>
     <artifactId>ringfence-bom</artifactId>
     <version>0.1.0-SNAPSHOT</version>
@@ -210,7 +210,7 @@
             </build>
         </profile>
         <profile>
-            <!-- Also for who installs from a clone: an IDE then shows the sources and their comments. -->
+            <!-- Also for an installation from a clone: an IDE then shows the sources and their comments. -->
             <id>sources</id>
             <activation>
                 <property>

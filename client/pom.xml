@@ -23,7 +23,7 @@
         </dependency>
 
         <dependency>
-            <!-- The tests talk to a real one. -->
+            <!-- The tests use a real server. -->
             <groupId>io.ringfence</groupId>
             <artifactId>ringfence-http</artifactId>
             <scope>test</scope>

@@ -13,24 +13,24 @@
     <description>Clusters of real JVMs with real databases, under faults; and the rules of the house.</description>
 
     <properties>
-        <!-- Tags of the stories to run, and of those to leave out. These are the ones that show the promises. -->
+        <!-- The tags of the multi-JVM tests to run, and to leave out. The default tests the main guarantees. -->
         <stories>promise</stories>
         <stories.excluded>soak</stories.excluded>
-        <!-- Whether two stories run at a time. What they measure is then slower than on a machine of their own. -->
+        <!-- Whether two tests run at a time. What they measure is then slower than on a machine of their own. -->
         <stories.parallel>false</stories.parallel>
-        <!-- Here are only tests: there is no artifact to install or deploy. -->
+        <!-- This module has only tests, so there is no artifact to install or deploy. -->
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
     </properties>
 
     <dependencies>
-        <!-- In test scope: here is no product, only its tests. It also orders this module after the jar. -->
+        <!-- This dependency also orders this module after the jar. -->
         <dependency>
             <groupId>io.ringfence</groupId>
             <artifactId>ringfence-app</artifactId>
             <scope>test</scope>
             <exclusions>
-                <!-- Nodes have their own logs, and these tests say what they have to say. -->
+                <!-- Nodes have their own logs, and these tests print their own reports. -->
                 <exclusion>
                     <groupId>ch.qos.logback</groupId>
                     <artifactId>logback-classic</artifactId>
@@ -88,14 +88,14 @@
                             <goal>verify</goal>
                         </goals>
                         <configuration>
-                            <!-- So that stories of one cluster follow one another. -->
+                            <!-- Tests that share a cluster run one after another. -->
                             <runOrder>alphabetical</runOrder>
                             <excludedGroups>${stories.excluded}</excludedGroups>
                             <groups>${stories}</groups>
                             <systemPropertyVariables>
                                 <junit.jupiter.execution.parallel.enabled>${stories.parallel}</junit.jupiter.execution.parallel.enabled>
                                 <ringfence.jar>${project.basedir}/../node/target/ringfence.jar</ringfence.jar>
-                                <!-- The tutorial has a project of its own built. -->
+                                <!-- The test of the tutorial builds a separate Maven project. -->
                                 <maven.home>${maven.home}</maven.home>
                             </systemPropertyVariables>
                         </configuration>
@@ -150,7 +150,7 @@
             </properties>
         </profile>
         <profile>
-            <!-- The long stories, and only those. -->
+            <!-- Only the soak tests. -->
             <id>soak</id>
             <properties>
                 <stories>soak</stories>
@@ -158,7 +158,7 @@
             </properties>
         </profile>
         <profile>
-            <!-- Whoever names a story gets it, whatever its tags. -->
+            <!-- A named test runs regardless of its tags. -->
             <id>named-stories</id>
             <activation>
                 <property>

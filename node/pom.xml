@@ -66,7 +66,7 @@
             <scope>test</scope>
         </dependency>
         <dependency>
-            <!-- By which the cluster of a guest may be found. -->
+            <!-- A guest's cluster may use it for discovery. -->
             <groupId>com.lightbend.akka.management</groupId>
             <artifactId>akka-management-cluster-bootstrap_${scala.binary.version}</artifactId>
             <scope>test</scope>
@@ -102,13 +102,13 @@
                 <artifactId>protobuf-maven-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- src/main/protobuf/*.proto: what goes from node to node. -->
+                        <!-- src/main/protobuf/*.proto: the messages between nodes. -->
                         <id>formats</id>
                         <goals>
                             <goal>generate</goal>
                         </goals>
                         <configuration>
-                            <!-- common.proto is the protocol's. -->
+                            <!-- common.proto is in the api module. -->
                             <importPaths>
                                 <importPath>${project.basedir}/../api/src/main/protobuf</importPath>
                             </importPaths>

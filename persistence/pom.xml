@@ -117,7 +117,7 @@
                         </goals>
                         <configuration>
                             <failOnMissingSources>false</failOnMissingSources>
-                            <!-- common.proto is the protocol's. -->
+                            <!-- common.proto is in the api module. -->
                             <importPaths>
                                 <importPath>${project.basedir}/../api/src/main/protobuf</importPath>
                             </importPaths>

@@ -1,17 +1,17 @@
-# A group of three on Kubernetes: each replica a pod with a name, a volume and a PostgreSQL of its own, which the node runs.
+# Three replicas on Kubernetes. Each replica is a pod with its own volume and embedded PostgreSQL.
 #
 #   kubectl create secret generic ringfence --from-literal=token="$(openssl rand -hex 32)"
 #   kubectl apply -f kubernetes.yaml
 #
-# A replica's id is its pod's name, so it is for ever the same for the same volume. RINGFENCE_VOTERS says who founded the
-# group: leave it as it is. docs/operate/members.md tells how to scale.
+# A replica's id is its pod's name, so it never changes for a volume. RINGFENCE_VOTERS lists the initial voters:
+# do not change it. docs/operate/members.md explains how to scale.
 apiVersion: v1
 kind: Service
 metadata:
   name: ringfence-nodes
   labels: {app: ringfence}
 spec:
-  # Names for nodes among themselves, also before they are ready: they have to find each other to become so.
+  # DNS names for the nodes. They resolve before a pod is ready, because nodes must find each other to become ready.
   clusterIP: None
   publishNotReadyAddresses: true
   selector: {app: ringfence}
@@ -46,7 +46,7 @@ metadata:
 spec:
   serviceName: ringfence-nodes
   replicas: 3
-  # At once: a group is founded by all of its voters.
+  # Start all pods at once, because the bootstrap needs all voters.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: ringfence}
@@ -59,7 +59,7 @@ spec:
         prometheus.io/path: /metrics
     spec:
       terminationGracePeriodSeconds: 75
-      # They would name a variable RINGFENCE_PORT after the service above, and it is an option's.
+      # Service links would set RINGFENCE_PORT, which the node reads as its option --port.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -69,7 +69,7 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
       affinity:
         podAntiAffinity:
-          # Replicas that share a machine share its fate.
+          # Replicas on the same machine would fail together.
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
@@ -107,7 +107,7 @@ spec:
           ports:
             - {name: nodes, containerPort: 25520}
             - {name: http, containerPort: 8081}
-          # Not ready is no reason to be killed: a group without a quorum would be killed for ever.
+          # Liveness must not depend on readiness, or the pods of a group without a quorum would restart endlessly.
           startupProbe:
             httpGet: {path: /health/alive, port: http}
             periodSeconds: 2
@@ -133,7 +133,7 @@ spec:
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
-        # From Kubernetes 1.32 on. Before, take ReadWriteOnce: the other mode does not heed fsGroup there, and no pod starts.
+        # This needs Kubernetes 1.32. Earlier versions ignore fsGroup in this mode, so use ReadWriteOnce there.
         accessModes: [ReadWriteOncePod]
         resources:
           requests: {storage: 10Gi}
