@@ -192,7 +192,7 @@ class RegistryHttpTest {
                     PUT    | /k                     | If-None-Match: "1" | 400 | can only be *
                     DELETE | /k                     | If-Match: "1e3"    | 400 | a version
                     GET    | /k?consistency=at-least |                   | 400 | needs the index
-                    GET    | /k?consistency=at-least&index=0 |           | 400 | from 1 on
+                    GET    | /k?consistency=at-least&index=0 |           | 400 | 1 or more
                     GET    | /k?consistency=at-least&index=1000000 |     | 400 | another history
                     GET    | /k?consistency=local&index=1 |              | 400 | at-least' only
                     GET    | /k?consistency=strong  |                    | 400 | unknown consistency

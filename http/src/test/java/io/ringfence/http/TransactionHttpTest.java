@@ -109,14 +109,14 @@ class TransactionHttpTest {
                 "{'then':{}} | then is not an array",
                 "{'when':[]} | 'when' is not an allowed field; allowed are else, if, then",
                 "{'then':[{'put':'a'}]} | either value or valueBase64",
-                "{'then':[{'put':'a','value':1}]} | value is no text",
+                "{'then':[{'put':'a','value':1}]} | value is not a string",
                 "{'then':[{'put':'a','valueBase64':'?'}]} | valueBase64 is not valid Base64",
                 "{'then':[{'del':'a'}]} | 'del' is not an allowed field; allowed are get",
                 "{'then':[{'get':''}]} | a key has 1 to 512 bytes",
                 "{'if':[{'key':'a','version':'x'}]} | version is \"x\", which is not a number",
-                "{'if':[{'key':'a','version':1,'value':'b'}]} | 'value' cannot be there",
+                "{'if':[{'key':'a','version':1,'value':'b'}]} | 'value' is not an allowed",
                 "{'if':[{'lease':'a','token':'x'}]} | token is 'x'",
-                "{'if':['a']} | key is no text",
+                "{'if':['a']} | key is not a string",
                 "[] | this is not a JSON object",
                 "{ | the body is not JSON"
             })

@@ -140,9 +140,9 @@ public final class Schema {
                 String table = row.getString(1);
                 if (!COLUMNS.containsKey(table)) continue;
                 throw new StartupException(
-                        "the table %s in %s is unlogged and would be lost in a crash:"
-                                + " run ALTER TABLE %s SET LOGGED"
-                                        .formatted(table, database, table));
+                        ("the table %s in %s is unlogged and would be lost in a crash:"
+                                        + " run ALTER TABLE %s SET LOGGED")
+                                .formatted(table, database, table));
             }
         }
     }

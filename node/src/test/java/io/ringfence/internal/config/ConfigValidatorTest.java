@@ -54,7 +54,7 @@ class ConfigValidatorTest {
                 "ringfence.chunk-store.connections = 0 | connections is 0, but must be from 1",
                 "ringfence.chunk-store.connection-timeout = 9 ms | timeout in ms is 9, but must",
                 "ringfence.chunk-store.piece-chunks = many | piece-chunks has type STRING",
-                "ringfence.chunk-store.provider = nowhere.Chunks | names no provider"
+                "ringfence.chunk-store.provider = nowhere.Chunks | is not a chunk store provider"
             })
     void aDangerousSettingIsReportedWithTheReason(String settings, String named) {
         assertThat(ConfigValidator.in(with(settings)))

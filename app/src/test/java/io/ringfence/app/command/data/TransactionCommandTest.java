@@ -41,6 +41,6 @@ class TransactionCommandTest extends ServedCommands {
     @Test
     void anInvalidTransactionIsRejectedWithTheReason() throws IOException {
         assertThat(submit("{'then':[{'putt':'a'}]}")).isEqualTo(Exit.USAGE);
-        assertThat(terminal.err()).contains("'putt' cannot be there");
+        assertThat(terminal.err()).contains("'putt' is not an allowed field");
     }
 }
