@@ -11,6 +11,7 @@ import java.util.Optional;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // the linter does not know the standard tag "hidden"
 public interface OperatedGroup<C, R> {
     /**
      * @throws Refusal 503 while the node has no actor system

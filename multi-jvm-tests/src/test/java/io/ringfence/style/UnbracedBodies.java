@@ -87,7 +87,7 @@ final class UnbracedBodies extends TreeScanner<Void, Void> {
         if (tree instanceof ForLoopTree t) check(t.getStatement());
         if (tree instanceof EnhancedForLoopTree t) check(t.getStatement());
         if (tree instanceof WhileLoopTree t) check(t.getStatement());
-        return super.scan(tree, unused);
+        return super.scan(tree, null);
     }
 
     private void check(Tree body) {
