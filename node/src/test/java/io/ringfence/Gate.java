@@ -29,9 +29,9 @@ public final class Gate implements AutoCloseable {
 
     /** Opens a gate for a node that will start with its {@link #settings}. */
     public static Gate open() {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try {
             ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-            Gate gate = new Gate(listener, free.getLocalPort());
+            Gate gate = new Gate(listener, TestPorts.free());
             daemon(gate::accept);
             return gate;
         } catch (IOException e) {

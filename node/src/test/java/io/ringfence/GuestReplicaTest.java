@@ -20,9 +20,6 @@ import io.ringfence.machines.Registry;
 import io.ringfence.machines.RegistryCommand;
 import io.ringfence.machines.RegistryReply;
 import io.ringfence.persistence.StartupException;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -45,15 +42,7 @@ class GuestReplicaTest {
 
     @TempDir Path root;
 
-    private final int port = freePort();
-
-    private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
-    }
+    private final int port = TestPorts.free();
 
     private String own() {
         return "akka://shop@127.0.0.1:" + port;
@@ -144,7 +133,7 @@ class GuestReplicaTest {
     @ValueSource(strings = {"shared", "guest"})
     @Tag("ci")
     void itsClusterCanBeFoundByClusterBootstrap(String system) throws Exception {
-        int http = freePort();
+        int http = TestPorts.free();
         String bootstrap =
                 """
                 ringfence.actor-system = %s

@@ -6,8 +6,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Three nodes in this JVM, each with its PostgreSQL, for measurements. */
 final class MeasuredGroup<C, R> implements AutoCloseable {
@@ -97,15 +96,7 @@ final class MeasuredGroup<C, R> implements AutoCloseable {
                 group.withVoters(VOTERS), root.resolve(group.name() + VOTERS[number]), settings);
     }
 
-    static List<Integer> ports() throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < VOTERS.length; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) socket.close();
-        }
+    static List<Integer> ports() {
+        return Stream.generate(TestPorts::free).limit(VOTERS.length).toList();
     }
 }

@@ -12,8 +12,6 @@ import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.persistence.Schema;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +53,7 @@ class PgBouncerTest {
     void aHostWritesTakesSnapshotsAndRestarts() throws Exception {
         try (var directory = DataDirectory.open(root.resolve("db"), "any", ReplicaId.of("r1"))) {
             EmbeddedPostgres server = EmbeddedPostgres.start(directory);
-            int port = freePort();
+            int port = TestPorts.free();
             Process pooler = pooler(server.database(), port);
             try {
                 Database direct = server.database();
@@ -83,7 +81,7 @@ class PgBouncerTest {
     }
 
     private void add(Database database, long expected) throws Exception {
-        String address = "127.0.0.1:" + freePort();
+        String address = "127.0.0.1:" + TestPorts.free();
         var group = Group.of("counter", AtomicCounter.machine()).withVoters("r1");
         try (var host =
                 ReplicaSetup.of(group, root.resolve("r1"))
@@ -113,11 +111,5 @@ class PgBouncerTest {
                 .directory(root.toFile())
                 .redirectError(root.resolve("log").toFile())
                 .start();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

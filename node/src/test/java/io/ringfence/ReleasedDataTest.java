@@ -18,8 +18,6 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -134,19 +132,17 @@ class ReleasedDataTest {
     }
 
     private static Config settings() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            int port = socket.getLocalPort();
-            return ConfigFactory.parseString(
-                    """
-                    ringfence {
-                      replica = r1
-                      snapshots { every-entries = 20, fingerprint-every-entries = 10 }
-                      snapshots { tail-entries = 2, tail-size = 100 }
-                    }
-                    akka.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
-                    akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%d"]
-                    """
-                            .formatted(port, port));
-        }
+        int port = TestPorts.free();
+        return ConfigFactory.parseString(
+                """
+                ringfence {
+                  replica = r1
+                  snapshots { every-entries = 20, fingerprint-every-entries = 10 }
+                  snapshots { tail-entries = 2, tail-size = 100 }
+                }
+                akka.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
+                akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%d"]
+                """
+                        .formatted(port, port));
     }
 }

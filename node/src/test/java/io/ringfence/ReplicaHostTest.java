@@ -384,16 +384,14 @@ class ReplicaHostTest {
     }
 
     private static Config settings() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            int port = socket.getLocalPort();
-            return ConfigFactory.parseString(
-                            """
-                            akka.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
-                            akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%d"]
-                            """
-                                    .formatted(port, port))
-                    .withFallback(TestSettings.QUICK_CLUSTER);
-        }
+        int port = TestPorts.free();
+        return ConfigFactory.parseString(
+                        """
+                        akka.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
+                        akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%d"]
+                        """
+                                .formatted(port, port))
+                .withFallback(TestSettings.QUICK_CLUSTER);
     }
 
     /** Settings with which the search for a cluster times out at once. */

@@ -6,8 +6,6 @@ import io.ringfence.machines.CounterReply;
 import io.ringfence.persistence.EmbeddedPostgres;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,10 +50,7 @@ class ShutdownHookTest {
     }
 
     private Process start(Class<?> program, String settings) throws IOException {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = TestPorts.free();
         String all =
                 """
                 ringfence.replica = r1

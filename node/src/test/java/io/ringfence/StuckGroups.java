@@ -16,8 +16,6 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -243,15 +241,13 @@ final class StuckGroups {
     }
 
     private static ReplicaSetup<?, ?> setup(Path directory) throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            String address = "127.0.0.1:" + socket.getLocalPort();
-            String shortTail = "ringfence.snapshots { tail-entries = 1, tail-size = 1 }";
-            return ReplicaSetup.of(LONG_KEY, directory)
-                    .withOverrides(ConfigFactory.parseString(shortTail))
-                    .withoutShutdownHook()
-                    .withNode("r1", address)
-                    .withSeeds(address);
-        }
+        String address = "127.0.0.1:" + TestPorts.free();
+        String shortTail = "ringfence.snapshots { tail-entries = 1, tail-size = 1 }";
+        return ReplicaSetup.of(LONG_KEY, directory)
+                .withOverrides(ConfigFactory.parseString(shortTail))
+                .withoutShutdownHook()
+                .withNode("r1", address)
+                .withSeeds(address);
     }
 
     static <R> Outcome.Done<R> done(CompletionStage<Outcome<R>> request) {

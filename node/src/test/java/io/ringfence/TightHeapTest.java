@@ -9,8 +9,6 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.persistence.EmbeddedPostgres;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,10 +73,7 @@ class TightHeapTest {
         private Program() {}
 
         public static void main(String[] args) throws Exception {
-            String address;
-            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                address = "127.0.0.1:" + free.getLocalPort();
-            }
+            String address = "127.0.0.1:" + TestPorts.free();
             var independent = Group.of("independent", new Blocks(false)).withVoters("r1");
             var counted = Group.of("counted", new Blocks(true)).withVoters("r1");
             var setup = ReplicaSetup.of(independent, Path.of(args[0])).withGroup(counted);

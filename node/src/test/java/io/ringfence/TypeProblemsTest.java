@@ -14,8 +14,6 @@ import io.ringfence.api.Outcome;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.replica.Event.GroupFounded;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,11 +152,9 @@ class TypeProblemsTest {
     }
 
     private ReplicaSetup<String, Long> setup(Group<Long, String, Long> group) throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            String address = "127.0.0.1:" + free.getLocalPort();
-            return ReplicaSetup.of(group, root.resolve("r1"))
-                    .withNode("r1", address)
-                    .withSeeds(address);
-        }
+        String address = "127.0.0.1:" + TestPorts.free();
+        return ReplicaSetup.of(group, root.resolve("r1"))
+                .withNode("r1", address)
+                .withSeeds(address);
     }
 }

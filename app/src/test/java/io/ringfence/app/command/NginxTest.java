@@ -2,6 +2,7 @@ package io.ringfence.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.TestPorts;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.client.ClientSettings;
 import io.ringfence.client.Outcome;
@@ -61,7 +62,7 @@ class NginxTest extends ServedCommands {
                   location / { proxy_pass http://127.0.0.1:%d; }
                 }
                 """
-                        .formatted(freePort()));
+                        .formatted(TestPorts.free()));
         assertThat(command(url, "get", "k")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.out()).isEmpty();
         assertThat(terminal.err()).contains("is not from a Ringfence node");
@@ -139,7 +140,7 @@ class NginxTest extends ServedCommands {
     }
 
     private void start(String servers) throws IOException {
-        int port = freePort();
+        int port = TestPorts.free();
         url = "http://127.0.0.1:" + port;
         String text =
                 servers.replace("LISTEN", "127.0.0.1:" + port)
@@ -154,12 +155,6 @@ class NginxTest extends ServedCommands {
 
     private String log() {
         return assertThat(directory.resolve("log")).content().actual();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private int command(String at, String... line) {

@@ -8,6 +8,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
+import io.ringfence.TestPorts;
 import io.ringfence.api.Outcome;
 import io.ringfence.client.RegistryClient;
 import io.ringfence.http.HttpListening;
@@ -18,8 +19,6 @@ import io.ringfence.machines.CounterCommand;
 import io.ringfence.machines.CounterReply;
 import io.ringfence.machines.Suite;
 import io.ringfence.protocol.ServingState;
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -60,7 +59,7 @@ class OperatorHttpTest {
 
     @BeforeAll
     static void start() throws Exception {
-        String address = "127.0.0.1:" + freePort();
+        String address = "127.0.0.1:" + TestPorts.free();
         host =
                 ReplicaSetup.of(
                                 Group.of("stock", Suite.machine()).withVoters("r1"),
@@ -80,12 +79,6 @@ class OperatorHttpTest {
                         .toCompletableFuture()
                         .join();
         assertThat(added).isInstanceOf(Outcome.Done.class);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0)) {
-            return free.getLocalPort();
-        }
     }
 
     @AfterAll

@@ -11,6 +11,7 @@ import io.ringfence.Group;
 import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
+import io.ringfence.TestPorts;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
@@ -20,7 +21,6 @@ import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.WatchRoute;
 import io.ringfence.outbox.Outbox;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -93,10 +93,7 @@ class OwnMachineHttpTest {
 
     @BeforeAll
     static void start() throws Exception {
-        String address;
-        try (ServerSocket free = new ServerSocket(0)) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        String address = "127.0.0.1:" + TestPorts.free();
         Notes machine = new Notes();
         var group = Group.of("notes", machine).withVoters("r1");
         host =

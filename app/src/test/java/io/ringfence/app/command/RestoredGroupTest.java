@@ -7,6 +7,7 @@ import io.ringfence.Group;
 import io.ringfence.GroupBackup;
 import io.ringfence.GroupHandle;
 import io.ringfence.ReplicaHost;
+import io.ringfence.TestPorts;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.machines.LeaseCommand;
@@ -22,10 +23,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,13 +98,7 @@ class RestoredGroupTest {
         return ReplicaHost.start(
                 Group.of("registry", Suite.machine()).withVoters("r1"),
                 root.resolve(directory),
-                ConfigFactory.parseString(settings.formatted(freePort())));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+                ConfigFactory.parseString(settings.formatted(TestPorts.free())));
     }
 
     private static GroupHandle<SuiteCommand, SuiteReply> handle(

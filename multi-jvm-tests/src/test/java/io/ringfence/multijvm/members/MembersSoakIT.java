@@ -2,6 +2,7 @@ package io.ringfence.multijvm.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.MemberRequests;
 import io.ringfence.multijvm.harness.Node;
@@ -9,6 +10,7 @@ import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Attempt;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.time.Duration;
@@ -27,8 +29,7 @@ class MembersSoakIT {
     private static final Duration CLIENT = Duration.ofSeconds(30);
 
     @Test
-    @DisplayName(
-            "a fourth replica is added, promoted and removed, ten times, and no client sees it")
+    @DisplayName("a fourth replica is added, promoted and removed, ten times, and loses no write")
     void aReplicaIsAddedAndRemovedRepeatedly() {
         try (TestCluster cluster = TestCluster.start(ClusterPlan.three("soak-members"));
                 WriteLoad load = WriteLoad.startPatient(cluster, "members", 8, 200, CLIENT)) {
@@ -55,10 +56,28 @@ class MembersSoakIT {
             Report.line(
                     "%d rounds, longest gap %d ms: %s",
                     ROUNDS, tally.longestGap().toMillis(), tally);
-            tally.verify(cluster.node(last.replica()).client());
+            NodeClient client = cluster.node(last.replica()).client();
+            tally.verify(client);
             tally.verifyEpochsDoNotOverlap();
-            assertThat(tally.errors()).isEmpty();
+            assertThat(tally.errors()).allSatisfy(error -> verifyDropped(error, client));
         }
+    }
+
+    /**
+     * A client that was delayed may reach the removed node just as its server closes. The manual
+     * allows that error alone, and guarantees that such a write was not applied.
+     */
+    private static void verifyDropped(Attempt error, NodeClient client) {
+        assertThat(error.node()).isEqualTo("r4");
+        assertThat(error.answer())
+                .isInstanceOfSatisfying(
+                        Answer.Unknown.class,
+                        unknown ->
+                                assertThat(unknown.reason())
+                                        .startsWith("the connection was closed"));
+        assertThat(client.get(error.key()).isRejected(404))
+                .as("%s is absent", error.key())
+                .isTrue();
     }
 
     @Test

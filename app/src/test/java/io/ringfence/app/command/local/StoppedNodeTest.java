@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.GroupBackup;
 import io.ringfence.ReplicaHost;
+import io.ringfence.TestPorts;
 import io.ringfence.api.Outcome;
 import io.ringfence.app.Main;
 import io.ringfence.app.command.Terminal;
@@ -19,8 +20,6 @@ import io.ringfence.machines.CounterReply;
 import io.ringfence.protocol.Payload;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -65,10 +64,7 @@ class StoppedNodeTest {
 
     private static ReplicaHost<CounterCommand, CounterReply> start(Path directory)
             throws Exception {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = TestPorts.free();
         Config settings =
                 ConfigFactory.parseString(
                         """
