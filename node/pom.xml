@@ -128,7 +128,7 @@
                 </configuration>
                 <executions>
                     <execution>
-                        <!-- For the tests of http. -->
+                        <!-- For the tests of http and app. -->
                         <id>memory-chunks</id>
                         <goals>
                             <goal>test-jar</goal>
@@ -136,6 +136,7 @@
                         <configuration>
                             <includes>
                                 <include>io/ringfence/persistence/**</include>
+                                <include>io/ringfence/TestPorts.class</include>
                             </includes>
                         </configuration>
                     </execution>
