@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 class GuestSettingsTest {
     /** Nodes find replicas by their roles. The join check rejects incompatible nodes. */
     static final String[] ADDED = {
-        "akka.cluster.configuration-compatibility-check.checkers.ringfence", "akka.cluster.roles"
+        "akka.cluster.configuration-compatibility-check.checkers.ringfence",
+        "akka.remote.artery.advanced.compression.actor-refs.max",
+        "akka.cluster.roles"
     };
 
     private static final String APPLICATION =
@@ -50,7 +52,7 @@ class GuestSettingsTest {
     }
 
     @Test
-    void onlyRolesAndTheJoinCheckAreAdded() {
+    void onlyRolesTheJoinCheckAndCompressionAreSet() {
         Config application = ConfigFactory.parseString(APPLICATION);
         Config before = ConfigFactory.load(application);
         Config after =
