@@ -62,6 +62,18 @@ class EmbeddedPostgresTest {
         assertThat(written(second.database())).containsExactly(7);
     }
 
+    @Test
+    void anInterruptedThreadStopsTheServerCleanly() throws Exception {
+        EmbeddedPostgres server = EmbeddedPostgres.start(directory);
+        Thread.currentThread().interrupt();
+        server.stop();
+        assertThat(Thread.interrupted()).as("the interrupt is kept").isTrue();
+        assertThat(temporary.resolve("postgres/postgres.log"))
+                .content()
+                .contains("received fast shutdown request")
+                .doesNotContain("immediate shutdown");
+    }
+
     /** {@code initdb} and {@code pg_ctl} start the server through a shell. */
     @Test
     void theDirectoryMayHaveAnyName() throws Exception {

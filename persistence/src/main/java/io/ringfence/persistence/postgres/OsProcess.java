@@ -91,15 +91,17 @@ public record OsProcess(long pid, List<String> words) {
                 .isPresent();
     }
 
-    /** Sends a signal to the processes, ignoring those that have exited. */
+    /**
+     * Sends a signal to the processes, ignoring those that have exited. An interrupt may end the
+     * shell before it has sent the signal, so the signal is then sent again.
+     */
     public static void signal(String signal, List<Long> pids) {
         String names = pids.stream().map(String::valueOf).collect(Collectors.joining(" "));
+        List<String> kill = List.of("/bin/sh", "-c", "kill -s " + signal + " " + names);
         try {
-            Command.run(
-                    List.of("/bin/sh", "-c", "kill -s " + signal + " " + names),
-                    Path.of("/"),
-                    SIGNAL_LIMIT);
+            Command.run(kill, Path.of("/"), SIGNAL_LIMIT);
         } catch (InterruptedException e) {
+            signal(signal, pids);
             Thread.currentThread().interrupt();
         }
     }
