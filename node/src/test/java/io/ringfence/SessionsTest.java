@@ -15,6 +15,7 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.replica.Event;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -138,6 +139,22 @@ class SessionsTest {
                 .isEqualTo(
                         new Outcome.Rejected<>(new Rejection.BadRequest("the session was closed")));
         assertThat(opened()).isInstanceOf(Outcome.Done.class);
+    }
+
+    @Test
+    void aSessionThatIsStillOpeningWhenCloseTimesOutIsClosedLater() {
+        restart("sessions { open = 1 }");
+        assertThat(node.get()).isZero();
+        disk.hold(Event.EntriesAppended.class);
+        GroupSession<String, Long> session = node.group().session();
+        session.submit("1", Duration.ofMillis(1)).toCompletableFuture().join();
+        node.await(() -> assertThat(disk.isWriting()).isTrue());
+
+        assertThat(session.close(Duration.ofMillis(1)).toCompletableFuture().join())
+                .isInstanceOf(Outcome.Unknown.class);
+        disk.heal();
+        node.await(() -> assertThat(opened()).isInstanceOf(Outcome.Done.class));
+        assertThat(node.get()).isZero();
     }
 
     @Test

@@ -62,14 +62,22 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
                 .completeOnTimeout(started.copy(), null, limit.toNanos())
                 .thenCompose(
                         open ->
-                                open instanceof Outcome.Done<OpenedSession> o
-                                        ? close(o.result().id(), left(limit, startedNanos))
-                                        : nothingToClose());
+                                open == null
+                                        ? closeOnceOpen(started)
+                                        : close(open, left(limit, startedNanos)));
     }
 
-    private CompletionStage<Outcome<EntryId>> close(EntryId session, Duration within) {
-        requester.sessions().remove(session);
-        return requester.closeSession(session, within);
+    private CompletionStage<Outcome<EntryId>> close(Outcome<OpenedSession> open, Duration within) {
+        if (!(open instanceof Outcome.Done<OpenedSession> done)) return nothingToClose();
+        requester.sessions().remove(done.result().id());
+        return requester.closeSession(done.result().id(), within);
+    }
+
+    private CompletionStage<Outcome<EntryId>> closeOnceOpen(
+            CompletionStage<Outcome<OpenedSession>> started) {
+        started.thenAccept(open -> close(open, OPEN_TIMEOUT));
+        return CompletableFuture.completedFuture(
+                new Outcome.Unknown<>("the session is still opening, and will be closed later"));
     }
 
     private static CompletionStage<Outcome<EntryId>> nothingToClose() {
@@ -90,16 +98,20 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
                         && opening.isDone()
                         && !(opening.join() instanceof Outcome.Done<OpenedSession>);
         if (opening == null || failed) {
-            opening = requester.openSession(OPEN_TIMEOUT).toCompletableFuture();
-            opening.thenAccept(this::opened);
+            opening =
+                    requester
+                            .openSession(OPEN_TIMEOUT)
+                            .thenApply(this::opened)
+                            .toCompletableFuture();
         }
         return opening;
     }
 
-    private void opened(Outcome<OpenedSession> outcome) {
+    private Outcome<OpenedSession> opened(Outcome<OpenedSession> outcome) {
         if (outcome instanceof Outcome.Done<OpenedSession> o) {
             requester.sessions().add(o.result().id());
         }
+        return outcome;
     }
 
     /** A rejection even if the session may have been opened, because the command was not sent. */
