@@ -190,7 +190,8 @@ final class LeaderSnapshots {
             step.become(step.replication().with(heard.behind(moved)));
             return;
         }
-        step.act(new LeaderAction.Report(m.from().replica() + ": " + m.trouble().get()));
+        String failure = m.from().replica() + " cannot fetch a snapshot from " + m.source();
+        step.act(new LeaderAction.Report(failure + ": " + m.trouble().get()));
         offer(step, heard.behind(catchUp.without(catchUp.offer().orElseThrow().source())));
     }
 

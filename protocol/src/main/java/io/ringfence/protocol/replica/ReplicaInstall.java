@@ -235,7 +235,7 @@ final class ReplicaInstall {
             return acknowledgeCovered(s, volatileState, t.snapshot());
         }
         if (!rules.isSound(m)) {
-            return restartTransfer(s, volatileState, t, m.flaw().orElse("it is not sound"));
+            return restartTransfer(s, volatileState, t, m.flaw().orElse("it failed verification"));
         }
         return install(s, volatileState, t.snapshot());
     }
