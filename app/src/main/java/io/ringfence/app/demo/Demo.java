@@ -160,7 +160,7 @@ public final class Demo {
             printWithTime(
                     "leader",
                     Map.of("replica", leader, "epoch", epoch),
-                    "%s leads now, in epoch %d".formatted(leader, epoch));
+                    "%s is now the leader, in epoch %d".formatted(leader, epoch));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -53,7 +53,7 @@ final class DemoGuide {
                                     node.pid(),
                                     node.url(),
                                     node.log(),
-                                    leads(node) ? "  leads" : ""));
+                                    leads(node) ? "  leader" : ""));
         }
         boolean plain = settings.httpPort() == URL_DEFAULT_PORT;
         String url = plain ? "" : " --url " + nodes.get(0).url();

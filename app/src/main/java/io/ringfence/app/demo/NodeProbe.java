@@ -26,10 +26,10 @@ final class NodeProbe {
     Readiness readiness(DemoNode node) {
         if (!node.alive()) return new Readiness(false, "is not running");
         Optional<HttpResponse> response = get(node, "/health/ready");
-        if (response.isEmpty()) return new Readiness(false, "starts");
+        if (response.isEmpty()) return new Readiness(false, "is starting");
         if (response.get().isOk()) return new Readiness(true, "is ready");
         String reason = json(response.get()).path("detail").asText("not ready");
-        return new Readiness(false, "waits: " + reason);
+        return new Readiness(false, "is not ready (" + reason + ")");
     }
 
     /** The leader as the node knows it; empty if the group is not serving, or the node is down. */

@@ -27,7 +27,7 @@ public final class PublishedState {
 
     private volatile Optional<View> replica = Optional.empty();
     private volatile Candidates candidates = Candidates.NONE;
-    private volatile ServingState serving = new ServingState.NotServing("no leader was heard yet");
+    private volatile ServingState serving = new ServingState.NotServing("no leader is known yet");
     private volatile Optional<LeaderState> leader = Optional.empty();
     private volatile Optional<EntryId> fence = Optional.empty();
     private volatile Optional<Failover> lastFailover = Optional.empty();

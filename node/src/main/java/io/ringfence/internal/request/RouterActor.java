@@ -129,7 +129,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     private final Map<String, Set<ActorRef<LeaderMessage>>> leadersAtExit = new HashMap<>();
 
     private LeaderHint<Announcement> hint =
-            new LeaderHint<>(Term.ZERO, Announcement.none("no leader was heard yet"));
+            new LeaderHint<>(Term.ZERO, Announcement.none("no leader is known yet"));
 
     public static Behavior<RouterMessage> create(GroupContext shared) {
         Set<ActorRef<ServingState>> subscribers = new LinkedHashSet<>();

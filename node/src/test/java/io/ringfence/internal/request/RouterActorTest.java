@@ -34,7 +34,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class RouterActorTest {
-    private static final NotServing BEGUN = new NotServing("no leader was heard yet");
+    private static final NotServing BEGUN = new NotServing("no leader is known yet");
 
     private final Config config =
             RingfenceConfig.load(
