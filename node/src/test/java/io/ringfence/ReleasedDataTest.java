@@ -17,7 +17,6 @@ import io.ringfence.machines.TimestampReply;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,12 +125,12 @@ class ReleasedDataTest {
                 settings());
     }
 
-    private DirectoryDump dump(String directory) throws IOException {
+    private DirectoryDump dump(String directory) {
         Config config = RingfenceConfig.load(settings());
         return new DirectoryDump(root.resolve(directory), GROUP, REPLICA, config);
     }
 
-    private static Config settings() throws IOException {
+    private static Config settings() {
         int port = TestPorts.free();
         return ConfigFactory.parseString(
                 """

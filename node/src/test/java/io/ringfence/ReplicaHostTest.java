@@ -42,7 +42,6 @@ import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -358,7 +357,7 @@ class ReplicaHostTest {
         assertThat(databases()).isZero();
     }
 
-    private ReplicaSetup<CounterCommand, CounterReply> shop(String name) throws IOException {
+    private ReplicaSetup<CounterCommand, CounterReply> shop(String name) {
         Config own = settings();
         String seed = own.getStringList("akka.cluster.seed-nodes").get(0);
         Config seeds =
@@ -383,7 +382,7 @@ class ReplicaHostTest {
                 ConfigFactory.parseString("ringfence.replica = " + replica).withFallback(settings));
     }
 
-    private static Config settings() throws IOException {
+    private static Config settings() {
         int port = TestPorts.free();
         return ConfigFactory.parseString(
                         """

@@ -14,7 +14,6 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.protocol.ReplicaId;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -229,18 +228,18 @@ final class StuckGroups {
     }
 
     /** All groups on one node. */
-    static ReplicaHost<?, ?> start(Path directory) throws IOException, InterruptedException {
+    static ReplicaHost<?, ?> start(Path directory) throws InterruptedException {
         ReplicaSetup<?, ?> setup = setup(directory).withGroup(HALF_KEY).withGroup(BANK);
         for (Group<?, ?, ?> group : GUEST_LISTS) setup = setup.withGroup(group);
         return ReplicaHost.start(setup);
     }
 
-    static DirectoryDump dump(Path directory) throws IOException {
+    static DirectoryDump dump(Path directory) {
         var config = RingfenceConfig.load(setup(directory).overrides());
         return new DirectoryDump(directory, LONG_KEY.name(), ReplicaId.of("r1"), config);
     }
 
-    private static ReplicaSetup<?, ?> setup(Path directory) throws IOException {
+    private static ReplicaSetup<?, ?> setup(Path directory) {
         String address = "127.0.0.1:" + TestPorts.free();
         String shortTail = "ringfence.snapshots { tail-entries = 1, tail-size = 1 }";
         return ReplicaSetup.of(LONG_KEY, directory)

@@ -13,7 +13,6 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.replica.Event.GroupFounded;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,7 +150,7 @@ class TypeProblemsTest {
         }
     }
 
-    private ReplicaSetup<String, Long> setup(Group<Long, String, Long> group) throws IOException {
+    private ReplicaSetup<String, Long> setup(Group<Long, String, Long> group) {
         String address = "127.0.0.1:" + TestPorts.free();
         return ReplicaSetup.of(group, root.resolve("r1"))
                 .withNode("r1", address)
