@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The code samples in {@code docs/use/java-client.md}. */
+@Tag("ci")
 class DocumentedClientTest {
     private static final String ADDRESS = "http://127.0.0.1:8081";
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes whose responses are lost, with and without a session. */
@@ -104,6 +105,7 @@ class SessionTest {
     }
 
     @Test
+    @Tag("ci")
     void theRejectionAtTheSessionLimitAdvisesSharingOne() {
         List<Session> sessions = new ArrayList<>();
         try {

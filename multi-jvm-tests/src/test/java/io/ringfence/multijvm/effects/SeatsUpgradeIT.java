@@ -13,11 +13,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Upgrades the service under load, starting from a release and a Ringfence without timers. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("release")
 class SeatsUpgradeIT {
     private static SeatsCluster cluster;
     private static SeatsPartners partners;

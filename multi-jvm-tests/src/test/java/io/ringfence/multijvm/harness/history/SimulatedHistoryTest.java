@@ -6,12 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Generated linearizable histories, and forgeries of them. */
 @DisplayName("C5 the checker of histories")
+@Tag("ci")
 class SimulatedHistoryTest {
     private static final int SEEDS = 300;
     private static final int CLIENTS = 6;
