@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A cluster that keeps Akka's Split Brain Resolver, set to down no node during the test. */
+@Tag("release")
 class ResolverIT {
     private static final int KILLS = Integer.getInteger("kills", 2);
 

@@ -13,10 +13,12 @@ import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @SharesCluster
+@Tag("release")
 class RollingRestartIT {
     /** The exit code of a JVM after SIGTERM. */
     private static final int TERMINATED = 143;
