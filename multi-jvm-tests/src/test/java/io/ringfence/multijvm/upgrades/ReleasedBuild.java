@@ -21,7 +21,7 @@ import java.util.List;
  */
 public record ReleasedBuild(Path root) {
     /** What today's build has to go on with. A release puts its own here. */
-    private static final String COMMIT = "c9f8fa4d";
+    private static final String COMMIT = "e596c5c9";
 
     private static final Path BUILDS = Path.of("target", "released").toAbsolutePath();
     private static final Duration GIT = Duration.ofMinutes(1);
