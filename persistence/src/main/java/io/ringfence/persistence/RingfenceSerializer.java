@@ -15,7 +15,8 @@ import io.ringfence.protocol.replica.ReplicaState;
  * <p>A manifest consists of a format and a kind, such as {@code E1:EntriesAppended}. The base
  * formats are {@link EventCodec#FORMAT}, {@link StateCodec#FORMAT} and {@link MessageCodec#FORMAT}.
  * A record has version 2 if it contains members, 3 if it contains a state machine version, and 4 if
- * it contains a data format. A {@link Checkpoint} has version 5, and is read as a state.
+ * it contains a data format. A {@link Checkpoint} has version 5, and is read as a state. Any record
+ * with a sum of clock steps has version 6.
  */
 public final class RingfenceSerializer extends SerializerWithStringManifest {
     /** "RF_" followed by 1. Stored in every journal row, so it must never change. */
@@ -31,7 +32,7 @@ public final class RingfenceSerializer extends SerializerWithStringManifest {
         if (value instanceof Event event) return EventCodec.manifest(event);
         if (value instanceof Message message) return MessageCodec.manifest(message);
         if (value instanceof ReplicaState state) return StateCodec.manifest(state);
-        if (value instanceof Checkpoint) return StateCodec.CHECKPOINT;
+        if (value instanceof Checkpoint c) return StateCodec.checkpointManifest(c.state());
         throw unknown(value);
     }
 
@@ -48,21 +49,27 @@ public final class RingfenceSerializer extends SerializerWithStringManifest {
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
         return switch (format(manifest)) {
-            case EventCodec.FORMAT, EventCodec.FORMAT_2, EventCodec.FORMAT_3, EventCodec.FORMAT_4 ->
+            case EventCodec.FORMAT,
+                    EventCodec.FORMAT_2,
+                    EventCodec.FORMAT_3,
+                    EventCodec.FORMAT_4,
+                    EventCodec.FORMAT_6 ->
                     EventCodec.decode(manifest, bytes);
             case MessageCodec.FORMAT,
                     MessageCodec.FORMAT_2,
                     MessageCodec.FORMAT_3,
-                    MessageCodec.FORMAT_4 ->
+                    MessageCodec.FORMAT_4,
+                    MessageCodec.FORMAT_6 ->
                     MessageCodec.decode(manifest, bytes);
             case StateCodec.FORMAT,
                     StateCodec.FORMAT_2,
                     StateCodec.FORMAT_3,
                     StateCodec.FORMAT_4,
-                    StateCodec.FORMAT_5 ->
+                    StateCodec.FORMAT_5,
+                    StateCodec.FORMAT_6 ->
                     StateCodec.decode(manifest, bytes);
             default -> {
-                String known = "this version reads E1 to E4, M1 to M4 and S1 to S5 only";
+                String known = "this version reads E1 to E6, M1 to M6 and S1 to S6 only";
                 throw new CorruptRecord(manifest, known);
             }
         };

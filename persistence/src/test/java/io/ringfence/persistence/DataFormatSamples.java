@@ -32,6 +32,24 @@ final class DataFormatSamples {
                     3,
                     786_433);
 
+    static final Snapshot AFTER_STEPS =
+            new Snapshot(
+                    new LogPosition(
+                            EntryId.of(3, 2),
+                            1_700_000_000_001L,
+                            987,
+                            List.of(),
+                            Optional.empty(),
+                            2,
+                            List.of(),
+                            3,
+                            86_400_000),
+                    Samples.SNAPSHOT.chain(),
+                    Samples.SNAPSHOT.state(),
+                    Samples.SNAPSHOT.content(),
+                    3,
+                    786_433);
+
     private DataFormatSamples() {}
 
     static void addEvents(Map<String, Event> all) {
@@ -42,6 +60,11 @@ final class DataFormatSamples {
                 new Event.EntriesAppended(Samples.PREVIOUS, entries, Samples.COMMIT));
         all.put("SnapshotTaken-format", new Event.SnapshotTaken(SNAPSHOT, EntryId.of(3, 1)));
         all.put("SnapshotInstalled-format", new Event.SnapshotInstalled(SNAPSHOT));
+        all.put(
+                "EntriesAppended-step",
+                new Event.EntriesAppended(
+                        Samples.PREVIOUS, EntrySamples.stepEntries(), Samples.COMMIT));
+        all.put("SnapshotTaken-steps", new Event.SnapshotTaken(AFTER_STEPS, EntryId.of(3, 1)));
     }
 
     static void addMessages(Map<String, Message> all) {
@@ -63,5 +86,9 @@ final class DataFormatSamples {
                 "InstallSnapshot-format",
                 new Message.InstallSnapshot(
                         Samples.TERM, Samples.L1, Samples.STREAM, SNAPSHOT, Samples.R2));
+        all.put(
+                "InstallSnapshot-steps",
+                new Message.InstallSnapshot(
+                        Samples.TERM, Samples.L1, Samples.STREAM, AFTER_STEPS, Samples.R2));
     }
 }

@@ -76,6 +76,11 @@ final class EntrySamples {
                 Entry.of(EntryId.of(7, 44), 1_700_000_000_001L, refused));
     }
 
+    static List<Entry> stepEntries() {
+        Content step = new Content.ClockStep(86_400_000);
+        return List.of(Entry.of(EntryId.of(7, 42), 1_700_000_000_000L, step));
+    }
+
     static Content command(String text) {
         return new Content.Command(Payload.utf8(text));
     }

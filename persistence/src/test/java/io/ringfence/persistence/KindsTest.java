@@ -48,7 +48,8 @@ class KindsTest {
                                 EntrySamples.sessionEntries(),
                                 EntrySamples.endOfSessionEntries(),
                                 EntrySamples.changingEntries(),
-                                EntrySamples.decidedEntries())
+                                EntrySamples.decidedEntries(),
+                                EntrySamples.stepEntries())
                         .flatMap(List::stream);
         assertThat(kindsOf(all.map(Entry::content).toList()))
                 .containsExactlyInAnyOrderElementsOf(kinds(Content.class).toList());

@@ -441,6 +441,9 @@ public final class Samples {
                 "FollowerState-format",
                 founded.apply(new Event.SnapshotInstalled(DataFormatSamples.SNAPSHOT)));
         states.put(
+                "FollowerState-steps",
+                founded.apply(new Event.SnapshotInstalled(DataFormatSamples.AFTER_STEPS)));
+        states.put(
                 "FollowerState-quarantined",
                 writing.apply(new Event.TermAdvanced(TERM))
                         .apply(new Event.Quarantined("digests differ at 2"))

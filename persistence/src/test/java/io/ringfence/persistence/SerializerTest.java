@@ -9,6 +9,8 @@ import akka.serialization.SerializationExtension;
 import akka.serialization.Serializers;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.replica.Checkpoint;
+import io.ringfence.protocol.replica.ReplicaState;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -51,6 +53,18 @@ class SerializerTest {
                                     .get())
                     .isEqualTo(value);
         }
+    }
+
+    @Test
+    void aCheckpointWithClockStepsHasAVersionThatEarlierBuildsReject() {
+        RingfenceSerializer serializer = new RingfenceSerializer();
+        ReplicaState state = Samples.states().get("FollowerState-steps");
+        Checkpoint checkpoint = new Checkpoint(7, state);
+        assertThat(serializer.manifest(checkpoint)).isEqualTo("S6:Checkpoint");
+        byte[] bytes = serializer.toBinary(checkpoint);
+        assertThat(serializer.fromBinary(bytes, "S6:Checkpoint")).isEqualTo(state);
+        assertThatThrownBy(() -> serializer.fromBinary(bytes, "S5:Checkpoint"))
+                .isInstanceOf(CorruptRecord.class);
     }
 
     @Test

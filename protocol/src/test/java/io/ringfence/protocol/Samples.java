@@ -249,6 +249,7 @@ public final class Samples {
                         Optional.empty(),
                         Optional.empty()),
                 new Content.VersionRaised(2),
+                new Content.ClockStep(1_500),
                 new Content.Readmitted(R2, Replicas.secondIncarnation(R2)),
                 new Content.MembersChanged(Members.of(FOUNDING)));
     }

@@ -63,6 +63,8 @@ final class AppliedDigest {
             sha256.update(Payload.utf8(text(changed.members())).buffer());
         } else if (entry.content() instanceof Content.Decided decided) {
             add(decided);
+        } else if (entry.content() instanceof Content.ClockStep step) {
+            sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(step.millis()).flip());
         } else if (entry.content() instanceof Content.VersionRaised raised) {
             sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.version()).flip());
             // Entries that earlier builds can write must keep their digest.
@@ -142,6 +144,7 @@ final class AppliedDigest {
         if (content instanceof Content.MembersChanged) return 7;
         if (content instanceof Content.Decided c) return (byte) (c.effects().isEmpty() ? 8 : 10);
         if (content instanceof Content.VersionRaised) return 9;
+        if (content instanceof Content.ClockStep) return 11;
         throw new AssertionError("no kind of " + content);
     }
 

@@ -105,7 +105,8 @@ public final class EntryCodec {
 
     private static void checkFollows(EntryId last, long stampMillis, Entry entry) {
         boolean next = entry.index().equals(last.index().next());
-        if (!next || entry.epoch().isBefore(last.epoch()) || entry.stampMillis() < stampMillis) {
+        boolean earlier = entry.isEarlierThan(stampMillis);
+        if (!next || entry.epoch().isBefore(last.epoch()) || earlier) {
             throw new IllegalArgumentException(
                     "entry " + entry.id() + " does not follow " + last + ", stamp " + stampMillis);
         }
@@ -150,6 +151,9 @@ public final class EntryCodec {
         }
         if (content instanceof Content.SnapshotMarker) {
             return record.setMark(Proto.Mark.getDefaultInstance());
+        }
+        if (content instanceof Content.ClockStep c) {
+            return record.setClockStep(Proto.ClockStep.newBuilder().setMillis(c.millis()));
         }
         if (content instanceof Content.Readmitted c) {
             return record.setReadmitted(
@@ -234,6 +238,10 @@ public final class EntryCodec {
             case MEMBERS_CHANGED ->
                     new Content.MembersChanged(MembersCodec.members(true, p.getMembersChanged()));
             case MARK -> new Content.SnapshotMarker();
+            case CLOCK_STEP -> {
+                Proto.ClockStep s = p.getClockStep();
+                yield new Content.ClockStep(number(s.hasMillis(), s.getMillis(), "clock step"));
+            }
             case DECIDED -> decided(p.getDecided(), EntryEffects.NONE);
             case DECIDED_WITH_EFFECTS -> {
                 Proto.DecidedWithEffects d = p.getDecidedWithEffects();

@@ -12,16 +12,21 @@ import java.util.Optional;
 
 /**
  * The version in a record's manifest: 2 if the record contains members, 3 for a state machine
- * version, 4 for a data format, and otherwise 1. A build rejects unknown versions. Otherwise an
- * older build would skip those fields, and then count the bootstrap voters, apply commands with the
- * wrong state machine version, or misread the data. Entries need no version, because unknown
- * content is rejected.
+ * version, 4 for a data format, 6 for a sum of clock steps, and otherwise 1. A build rejects
+ * unknown versions. Otherwise an older build would skip those fields, and then count the bootstrap
+ * voters, apply commands with the wrong state machine version, misread the data, or end leases
+ * early. Entries need no version, because unknown content is rejected.
  */
 public final class FormatVersion {
     private static final int FIRST = 1;
     private static final int OF_MEMBERS = 2;
     private static final int OF_RULES = 3;
     private static final int OF_DATA_FORMAT = 4;
+
+    /** The lowest version of a checkpoint. No event or message has it. */
+    static final int OF_CHECKPOINTS = 5;
+
+    private static final int OF_STEPS = 6;
 
     private FormatVersion() {}
 
@@ -61,6 +66,7 @@ public final class FormatVersion {
     }
 
     private static int of(LogPosition position) {
+        if (position.stepsMillis() > 0) return OF_STEPS;
         if (position.format() > 0) return OF_DATA_FORMAT;
         return position.version() > 0 ? OF_RULES : ofMembers(position.members().isPresent());
     }

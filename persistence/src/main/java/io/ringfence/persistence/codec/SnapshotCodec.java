@@ -33,6 +33,7 @@ final class SnapshotCodec {
                         .setTotalBytes(position.totalBytes());
         if (position.version() > 0) record.setVersion(rules(position.version()));
         if (position.format() > 0) record.setFormat(dataFormat(position.format()));
+        if (position.stepsMillis() > 0) record.setStepsMillis(position.stepsMillis());
         for (Readmission each : position.readmissions()) record.addReadmissions(record(each));
         position.members().ifPresent(named -> record.setMembers(MembersCodec.record(named)));
         for (Gap gap : position.gaps()) {
@@ -51,7 +52,8 @@ final class SnapshotCodec {
                 optional(p.hasMembers(), p.getMembers(), MembersCodec::named),
                 rules(p.hasVersion(), p.getVersion()),
                 p.getGapsList().stream().map(SnapshotCodec::gap).toList(),
-                dataFormat(p.hasFormat(), p.getFormat()));
+                dataFormat(p.hasFormat(), p.getFormat()),
+                p.getStepsMillis());
     }
 
     private static Gap gap(Proto.Gap p) {

@@ -19,12 +19,13 @@ import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.replica.Checkpoint;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.Optional;
 
 /**
  * Encodes the persistent state of a replica for Akka's snapshot table, with a checksum. {@link
- * FormatVersion} explains versions 1 to 4.
+ * FormatVersion} explains the versions.
  */
 public final class StateCodec {
     public static final String FORMAT = "S1";
@@ -35,8 +36,9 @@ public final class StateCodec {
     /** Checkpoints, version 5. Earlier builds cannot replay the events after one. */
     public static final String FORMAT_5 = "S5";
 
-    /** The manifest of a {@link Checkpoint}, whose bytes are those of its state. */
-    public static final String CHECKPOINT = FORMAT_5 + ":Checkpoint";
+    public static final String FORMAT_6 = "S6";
+
+    private static final String CHECKPOINT = FORMAT_5 + ":Checkpoint";
 
     private static final String MANIFEST = FORMAT + ":FollowerState";
 
@@ -44,6 +46,12 @@ public final class StateCodec {
 
     public static String manifest(ReplicaState state) {
         return FormatVersion.manifest(MANIFEST, FormatVersion.of(state));
+    }
+
+    /** The manifest of a {@link Checkpoint}, whose bytes are those of its state. */
+    public static String checkpointManifest(ReplicaState state) {
+        int version = Math.max(FormatVersion.OF_CHECKPOINTS, FormatVersion.of(state));
+        return FormatVersion.manifest(CHECKPOINT, version);
     }
 
     /** May be called on any thread: a state is immutable. */
@@ -61,7 +69,8 @@ public final class StateCodec {
     /** Like {@link #decode(byte[])}. Also throws when the manifest names another kind. */
     public static ReplicaState decode(String manifest, byte[] bytes) {
         ReplicaState state = decode(bytes);
-        if (!manifest.equals(CHECKPOINT)) RecordDecoder.checkManifest(manifest, manifest(state));
+        boolean checkpoint = manifest.equals(checkpointManifest(state));
+        if (!checkpoint) RecordDecoder.checkManifest(manifest, manifest(state));
         return state;
     }
 

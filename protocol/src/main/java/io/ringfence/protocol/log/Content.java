@@ -7,6 +7,7 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SessionLimits;
+import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.effects.EntryEffects;
 import java.util.List;
 import java.util.Optional;
@@ -106,6 +107,17 @@ public sealed interface Content {
         /** In the first data format. */
         public VersionRaised(int version) {
             this(version, 0);
+        }
+    }
+
+    /**
+     * A step of the replicated clock: that much of the time since the previous entry did not
+     * elapse. The entry's stamp includes the step, so steady time does not jump. Only from {@link
+     * SteadyTime#FORMAT} on.
+     */
+    record ClockStep(long millis) implements Content {
+        public ClockStep {
+            if (millis < 1) throw new IllegalArgumentException("invalid step: " + millis + " ms");
         }
     }
 

@@ -97,6 +97,16 @@ public final class Entry {
         return stampMillis;
     }
 
+    /** The part of the time since the previous entry that is a step; 0 for most entries. */
+    public long stepMillis() {
+        return content instanceof Content.ClockStep step ? step.millis() : 0;
+    }
+
+    /** Whether the stamp or steady time would fall if this entry followed one with that stamp. */
+    public boolean isEarlierThan(long previousStampMillis) {
+        return stampMillis - stepMillis() < previousStampMillis;
+    }
+
     public Content content() {
         return content;
     }

@@ -6,6 +6,7 @@ import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.Term;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ public final class Log {
     private final EntryId lastId;
     private final NotedEntry noted;
     private final long stampMillis;
+    private final long stepsMillis;
     private final int version;
     private final int format;
 
@@ -41,6 +43,7 @@ public final class Log {
             EntryArray entries,
             NotedEntry noted,
             long stamp,
+            long steps,
             int version,
             int format) {
         this.origin = origin;
@@ -50,6 +53,7 @@ public final class Log {
         this.lastId = size == 0 ? base : at(size - 1).id();
         this.noted = noted;
         this.stampMillis = stamp;
+        this.stepsMillis = steps;
         this.version = version;
         this.format = format;
     }
@@ -59,7 +63,13 @@ public final class Log {
         EntryArray none = EntryArray.after(origin.index());
         NotedEntry noted = NotedEntry.upTo(origin);
         return new Log(
-                origin, none, noted, origin.stampMillis(), origin.version(), origin.format());
+                origin,
+                none,
+                noted,
+                origin.stampMillis(),
+                origin.stepsMillis(),
+                origin.version(),
+                origin.format());
     }
 
     /** The last compacted entry, or {@link EntryId#ZERO}. */
@@ -124,6 +134,25 @@ public final class Log {
         return index.equals(base.index()) ? origin.stampMillis() : entry(index).stampMillis();
     }
 
+    /** The sum of all clock steps up to the last entry, including compacted ones. */
+    public long stepsMillis() {
+        return stepsMillis;
+    }
+
+    /** The sum of all clock steps up to an entry in the log, or up to the base. */
+    public long stepsMillis(Index last) {
+        long steps = stepsMillis;
+        for (NotedEntry n = noted; n != null && n.at().index().isAfter(last); n = n.earlier()) {
+            if (n.content() instanceof Content.ClockStep step) steps -= step.millis();
+        }
+        return steps;
+    }
+
+    /** The steady time of the last entry: see {@link SteadyTime}. */
+    public long steadyMillis() {
+        return stampMillis - stepsMillis;
+    }
+
     /** The state machine version that is active after the last entry; 0 while there is none. */
     public int version() {
         return version;
@@ -171,7 +200,8 @@ public final class Log {
                 members,
                 version(index),
                 origin.gaps(),
-                format(index));
+                format(index),
+                stepsMillis(index));
     }
 
     /** Whether the log has that entry, and it is a snapshot marker. */
@@ -277,6 +307,7 @@ public final class Log {
         NotedEntry newest = noted;
         EntryId last = lastId;
         long stamp = stampMillis;
+        long steps = stepsMillis;
         int activeVersion = version;
         int activeFormat = format;
         for (Entry entry : more) {
@@ -289,6 +320,10 @@ public final class Log {
                 activeVersion = raised.version();
                 activeFormat = raised.format();
             }
+            if (entry.content() instanceof Content.ClockStep step) {
+                checkStep(activeFormat, entry.stampMillis() - stamp, step);
+                steps += step.millis();
+            }
             last = entry.id();
             stamp = entry.stampMillis();
         }
@@ -297,13 +332,14 @@ public final class Log {
                 entries.append(more, totalBytes(size)),
                 newest,
                 stamp,
+                steps,
                 activeVersion,
                 activeFormat);
     }
 
     /** A log with the same last entry. */
     private Log with(LogPosition start, EntryArray held, NotedEntry newest) {
-        return new Log(start, held, newest, stampMillis, version, format);
+        return new Log(start, held, newest, stampMillis, stepsMillis, version, format);
     }
 
     private static void checkFollows(EntryId last, long stamp, Entry entry) {
@@ -327,6 +363,15 @@ public final class Log {
         Invariants.check(raised.format() >= format, "data formats never fall", format, raised);
     }
 
+    private static void checkStep(int format, long advanceMillis, Content.ClockStep step) {
+        Invariants.check(format >= SteadyTime.FORMAT, "a step needs its data format", format, step);
+        Invariants.check(
+                step.millis() <= advanceMillis,
+                "steady time never falls along a log",
+                advanceMillis,
+                step);
+    }
+
     /** Truncates the entries after {@code last}, which must be in the log or be its base. */
     public Log truncateAfter(Index last) {
         int kept = (int) last.minus(base.index());
@@ -334,7 +379,13 @@ public final class Log {
         if (kept == size) return this;
         NotedEntry left = NotedEntry.upTo(noted, last);
         return new Log(
-                origin, entries.first(kept), left, stampAt(last), version(last), format(last));
+                origin,
+                entries.first(kept),
+                left,
+                stampAt(last),
+                stepsMillis(last),
+                version(last),
+                format(last));
     }
 
     /** Compacts the entries up to {@code last}, which must be in the log or be its base. */

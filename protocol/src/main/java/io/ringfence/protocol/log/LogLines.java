@@ -24,6 +24,7 @@ public final class LogLines {
             String format = c.format() > 0 ? ":format:" + c.format() : "";
             return "version:" + c.version() + format + (c.reorders() ? ":reorders" : "");
         }
+        if (content instanceof Content.ClockStep c) return "step:" + c.millis() + "ms";
         if (content instanceof Content.OpenSession) return "session";
         if (content instanceof Content.CloseSession c) return "close:" + c.session();
         if (content instanceof Content.SnapshotMarker) return "mark";

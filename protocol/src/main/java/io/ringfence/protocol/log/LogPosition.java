@@ -4,6 +4,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.Readmission;
+import io.ringfence.protocol.SteadyTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param version the active state machine version; 0 until all members have reported one
  * @param gaps in log order; earlier builds do not record them
  * @param format the data format of a snapshot at this position, and of the entries after it
+ * @param stepsMillis the sum of all steps of the replicated clock up to that entry
  */
 public record LogPosition(
         EntryId id,
@@ -30,7 +32,8 @@ public record LogPosition(
         Optional<NamedMembers> members,
         int version,
         List<Gap> gaps,
-        int format) {
+        int format,
+        long stepsMillis) {
     /** Before the first entry. */
     public static final LogPosition ZERO = new LogPosition(EntryId.ZERO, 0, 0, List.of());
 
@@ -50,6 +53,11 @@ public record LogPosition(
         if (format < 0 || (format > 0 && version == 0)) {
             throw new IllegalArgumentException("invalid data format at " + id + ": " + format);
         }
+        long stepsMax = format < SteadyTime.FORMAT ? 0 : stampMillis;
+        if (stepsMillis < 0 || stepsMillis > stepsMax) {
+            throw new IllegalArgumentException(
+                    "invalid sum of clock steps at " + id + ": " + stepsMillis + " ms");
+        }
         if (members.isPresent() && members.get().at().index().isAfter(id.index())) {
             throw new IllegalArgumentException("no members up to " + id);
         }
@@ -61,6 +69,19 @@ public record LogPosition(
                 throw new IllegalArgumentException("no readmissions up to " + id);
             }
         }
+    }
+
+    /** In a log without clock steps. */
+    public LogPosition(
+            EntryId id,
+            long stampMillis,
+            long totalBytes,
+            List<Readmission> readmissions,
+            Optional<NamedMembers> members,
+            int version,
+            List<Gap> gaps,
+            int format) {
+        this(id, stampMillis, totalBytes, readmissions, members, version, gaps, format, 0);
     }
 
     /** In the first data format. */
@@ -108,7 +129,7 @@ public record LogPosition(
         List<Gap> all = new ArrayList<>(gaps);
         all.add(new Gap(index(), later.index()));
         return new LogPosition(
-                later, stamp, totalBytes, readmissions, members, version, all, format);
+                later, stamp, totalBytes, readmissions, members, version, all, format, stepsMillis);
     }
 
     /** Equality that ignores gaps, which an earlier build may not have recorded. */
@@ -121,8 +142,14 @@ public record LogPosition(
                         members,
                         version,
                         other.gaps,
-                        format)
+                        format,
+                        stepsMillis)
                 .equals(other);
+    }
+
+    /** The steady time of the last entry: see {@link SteadyTime}. */
+    public long steadyMillis() {
+        return stampMillis - stepsMillis;
     }
 
     public Index index() {

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 
 /**
  * A linked list of the entries that the rules must find without scanning the log: readmissions,
- * membership changes, version changes and snapshot markers. Logs that grew from one another share
- * it.
+ * membership changes, version changes, clock steps and snapshot markers. Logs that grew from one
+ * another share it.
  *
  * @param earlier the next older one; null for the first
  */
@@ -20,6 +20,7 @@ record NotedEntry(NotedEntry earlier, EntryId at, Content content) {
         return content instanceof Content.Readmitted
                 || content instanceof Content.MembersChanged
                 || content instanceof Content.VersionRaised
+                || content instanceof Content.ClockStep
                 || content instanceof Content.SnapshotMarker;
     }
 

@@ -100,7 +100,7 @@ final class ReplicaAppend {
         long stamp = 0;
         for (Entry entry : m.entries()) {
             boolean follows = entry.index().equals(last.index().next());
-            boolean falls = entry.epoch().isBefore(last.epoch()) || entry.stampMillis() < stamp;
+            boolean falls = entry.epoch().isBefore(last.epoch()) || entry.isEarlierThan(stamp);
             if (!follows || falls) {
                 return Optional.of("entry " + entry.id() + " does not follow " + last);
             }
@@ -160,7 +160,7 @@ final class ReplicaAppend {
         List<Entry> fresh = beyond.entries().subList(held, beyond.entries().size());
         EntryId previous = held == 0 ? beyond.previous() : beyond.entries().get(held - 1).id();
         boolean truncates = !fresh.isEmpty() && previous.index().isBefore(s.log().lastId().index());
-        if (!fresh.isEmpty() && fresh.get(0).stampMillis() < s.log().stampAt(previous.index())) {
+        if (!fresh.isEmpty() && fresh.get(0).isEarlierThan(s.log().stampAt(previous.index()))) {
             String reason =
                     "the stamp of entry " + fresh.get(0).id() + " is older than what it follows";
             return ReplicaRules.reject(s, m.leader(), Boundary.APPLY, reason);

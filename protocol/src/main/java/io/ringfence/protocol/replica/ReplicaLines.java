@@ -33,6 +33,7 @@ public final class ReplicaLines {
                 + s.commitIndex().max(volatileState.commitIndex())
                 + s.snapshot().map(taken -> compaction(s.log(), taken)).orElse("")
                 + spare(s.snapshots())
+                + (s.log().stepsMillis() > 0 ? " steps=" + s.log().stepsMillis() + "ms" : "")
                 + standing;
     }
 

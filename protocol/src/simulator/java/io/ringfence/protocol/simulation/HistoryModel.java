@@ -30,6 +30,7 @@ final class HistoryModel {
     private final SimDecisions decisions = new SimDecisions(sessions);
     private int version;
     private int format;
+    private long stepsMillis;
 
     /** Discards the entries after {@code index}, from which the group was recovered. */
     void cutAfter(int index) {
@@ -71,6 +72,7 @@ final class HistoryModel {
             version = c.version();
             format = c.format();
         }
+        stepsMillis += entry.stepMillis();
         digests.add(digest);
         chain = Ledger.chain(chain, entry);
         chains.add(chain);
@@ -85,7 +87,8 @@ final class HistoryModel {
                         members,
                         version,
                         List.of(),
-                        format));
+                        format,
+                        stepsMillis));
     }
 
     /** The timestamp oracle's state after {@code applied} entries. */
