@@ -13,8 +13,8 @@ import java.util.function.ToIntFunction;
  * @param next the highest version that any replica supports
  * @param missing the replicas that do not support the next version, or do not respond
  * @param earlier the replicas whose log has commands of an earlier version than the active one
- * @param format the active data format. While it is 0, a node can go back to a build of Ringfence
- *     that is older than data formats
+ * @param format the active data format. A node can go back only to a build of Ringfence that
+ *     supports it
  * @param nextFormat the highest data format that any replica reports
  * @param missingFormat the replicas that do not report the next data format, or do not respond
  */

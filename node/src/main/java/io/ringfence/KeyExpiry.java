@@ -1,8 +1,11 @@
 package io.ringfence;
 
 import akka.actor.typed.ActorSystem;
+import io.ringfence.api.Context;
+import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.machines.EphemeralCommand.NextExpiry;
+import io.ringfence.machines.Lease;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
@@ -28,17 +31,23 @@ public final class KeyExpiry {
     private static final Duration SUBMIT_TIMEOUT = Duration.ofSeconds(1);
 
     private final StateMachine<Suite.State, SuiteCommand, SuiteReply> machine =
-            Suite.seenAt(this::onState);
+            Suite.seenIn(this::onState);
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
     private volatile Optional<Suite.State> lastState = Optional.empty();
     private volatile long dueMillis = Long.MAX_VALUE;
-    private volatile ClockReading last = new ClockReading(0, 0);
+    private volatile ClockReading last = new ClockReading(0, 0, 0);
+    private volatile long clockOffsetMillis;
+
+    /** How far this node's wall clock was ahead of the replicated clock, when it last led. */
+    private volatile long wallAheadMillis;
+
     private volatile Optional<Runnable> scheduleCheck = Optional.empty();
 
-    /** A reading of the replicated clock, and when it was read. */
-    private record ClockReading(long timeMillis, long atNanos) {
+    /** The steady time of a command, the sum of the steps before it, and when it was applied. */
+    private record ClockReading(long steadyMillis, long stepsMillis, long atNanos) {
         long nowMillis() {
-            return timeMillis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - atNanos);
+            if (steadyMillis == 0) return 0;
+            return steadyMillis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - atNanos);
         }
     }
 
@@ -52,12 +61,26 @@ public final class KeyExpiry {
         return lastState;
     }
 
-    private void onState(Suite.State state, long timeMillis) {
+    /**
+     * An estimate of the group's steady time, to compare with {@link Lease#expiresAtMillis} in
+     * {@link #state}. The last command may be an old one that was replayed, so the wall clock of
+     * this node counts too.
+     */
+    public long steadyMillis() {
+        ClockReading reading = last;
+        return Math.max(steadyByWallClock(reading) - wallAheadMillis, reading.nowMillis());
+    }
+
+    private long steadyByWallClock(ClockReading reading) {
+        return System.currentTimeMillis() + clockOffsetMillis - reading.stepsMillis();
+    }
+
+    private void onState(Suite.State state, Context context) {
         lastState = Optional.of(state);
         dueMillis = state.ephemeral().lookAtMillis();
-        boolean known = timeMillis > 0;
-        if (known && dueMillis != Long.MAX_VALUE) {
-            last = new ClockReading(timeMillis, System.nanoTime());
+        if (context.timeMillis() > 0 && !state.leases().isEmpty()) {
+            long steady = context.steadyMillis();
+            last = new ClockReading(steady, context.timeMillis() - steady, System.nanoTime());
         }
         checkSoon();
     }
@@ -76,13 +99,11 @@ public final class KeyExpiry {
      * @param group this node's handle of the group that runs {@link #machine}
      */
     public void keep(ActorSystem<?> system, GroupHandle<SuiteCommand, SuiteReply> group) {
-        long offsetMillis = Settings.of(system.settings().config()).clockOffset().toMillis();
+        clockOffsetMillis = Settings.of(system.settings().config()).clockOffset().toMillis();
         Runnable check =
                 () -> {
                     checkScheduled.set(false);
-                    // The replicated clock may be ahead of this node's. It continues from there.
-                    long wallMillis = System.currentTimeMillis() + offsetMillis;
-                    if (Math.max(wallMillis, last.nowMillis()) >= dueMillis) expire(group);
+                    if (steadyMillis() >= dueMillis) expire(group);
                     checkSoon();
                 };
         scheduleCheck =
@@ -95,13 +116,21 @@ public final class KeyExpiry {
     }
 
     /** A failed attempt is repeated, because the keys stay due until they are gone. */
-    private static void expire(GroupHandle<SuiteCommand, SuiteReply> group) {
+    private void expire(GroupHandle<SuiteCommand, SuiteReply> group) {
         group.status()
                 .thenAccept(
                         status -> {
                             if (status.replicaRole() == ReplicaRole.LEADER) {
-                                group.submit(new NextExpiry(), SUBMIT_TIMEOUT);
+                                group.submit(new NextExpiry(), SUBMIT_TIMEOUT)
+                                        .thenAccept(this::onOutcome);
                             }
                         });
+    }
+
+    /** The reading is fresh now, so a wrong wall clock causes no further entries. */
+    private void onOutcome(Outcome<SuiteReply> outcome) {
+        if (!(outcome instanceof Outcome.Done) || dueMillis == Long.MAX_VALUE) return;
+        ClockReading fresh = last;
+        wallAheadMillis = steadyByWallClock(fresh) - fresh.nowMillis();
     }
 }

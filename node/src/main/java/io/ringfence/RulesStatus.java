@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param oldest the lowest version of a command in its log
  * @param halted why the replica has stopped applying entries, if it met one that it cannot apply
  * @param knownFormat the highest data format that the replica reports. It is 0 for a build that is
- *     older than data formats, and for a built-in state machine
+ *     older than data formats, and for a built-in state machine on a build before format 3
  * @param format the active data format, as the replica's log says
  */
 public record RulesStatus(

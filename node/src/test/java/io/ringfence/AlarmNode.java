@@ -16,6 +16,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.SteadyTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -61,7 +62,7 @@ final class AlarmNode implements AutoCloseable {
                 .await(
                         () ->
                                 assertThat(nodes.get(0).status().rules().orElseThrow().format())
-                                        .isEqualTo(2));
+                                        .isEqualTo(SteadyTime.FORMAT));
         return nodes;
     }
 

@@ -9,6 +9,7 @@ import io.ringfence.StuckGroups.Bank;
 import io.ringfence.StuckGroups.Name;
 import io.ringfence.StuckGroups.Stock;
 import io.ringfence.api.Outcome;
+import io.ringfence.protocol.SteadyTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
@@ -41,7 +42,8 @@ class StuckDataTest {
                 done(host.group(group).submit(new Name("bob"), TIMEOUT));
             }
             for (HostedGroup<?, ?> group : host.groups()) {
-                assertThat(StuckGroups.status(group).rules().orElseThrow().format()).isEqualTo(1);
+                assertThat(StuckGroups.status(group).rules().orElseThrow().format())
+                        .isEqualTo(SteadyTime.FORMAT);
                 StuckGroups.snapshot(host, group);
             }
         }

@@ -13,8 +13,16 @@ import java.time.Instant;
  * @param version the state machine version that applies to the command: the highest {@link
  *     StateMachine#version} that all members supported when the leader accepted it. It never
  *     decreases
+ * @param steadyMillis {@code timeMillis} minus all steps of the replicated clock so far. It never
+ *     decreases, and advances only as time elapses, so use it for a TTL. It is not a date: compare
+ *     it only with other steady times of the same group
  */
-public record Context(EntryId entryId, long timeMillis, int version) {
+public record Context(EntryId entryId, long timeMillis, int version, long steadyMillis) {
+    /** Creates a context for a group whose clock was never stepped. */
+    public Context(EntryId entryId, long timeMillis, int version) {
+        this(entryId, timeMillis, version, timeMillis);
+    }
+
     /** Creates a context for state machine version 1. */
     public Context(EntryId entryId, long timeMillis) {
         this(entryId, timeMillis, 1);

@@ -31,6 +31,16 @@ public interface Reservation<S, C, R> {
     Optional<Use<S, C, R>> use(S state, long timeMillis, C query);
 
     /**
+     * Like {@link #use(Object, long, Object)}, which it calls unless it is overridden.
+     *
+     * @param steadyMillis the leader's steady time: see {@link Context#steadyMillis}. 0 if {@code
+     *     timeMillis} is 0
+     */
+    default Optional<Use<S, C, R>> use(S state, long timeMillis, long steadyMillis, C query) {
+        return use(state, timeMillis, query);
+    }
+
+    /**
      * Returns this reservation, extended by the reply to the command of {@link Use#reserve}. It is
      * called right after that command was applied.
      */

@@ -7,7 +7,8 @@ import io.ringfence.protocol.EntryId;
  *
  * @param token the id of the entry that acquired it
  * @param ttlMillis the TTL that was requested last
- * @param expiresAtMillis the first instant on the replicated clock at which it is expired
+ * @param expiresAtMillis the first instant at which it is expired, in steady time: see {@link
+ *     io.ringfence.api.Context#steadyMillis}
  */
 public record Lease(String holder, EntryId token, long ttlMillis, long expiresAtMillis) {
     static Lease granted(String holder, EntryId token, long ttlMillis, long nowMillis) {

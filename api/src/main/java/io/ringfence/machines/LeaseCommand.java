@@ -4,9 +4,9 @@ import io.ringfence.protocol.EntryId;
 import java.util.OptionalLong;
 
 /**
- * A command of writer leases. Times are on the replicated clock, which only log entries advance, so
- * none of these is a query, not even {@code Check}. The constructors throw {@link
- * IllegalArgumentException} if an argument is invalid.
+ * A command of writer leases. Times are in steady time, which only log entries advance, so none of
+ * these is a query, not even {@code Check}. The constructors throw {@link IllegalArgumentException}
+ * if an argument is invalid.
  */
 public sealed interface LeaseCommand extends SuiteCommand {
     /** The maximum length of a lease name, in UTF-8 bytes. The minimum is 1. */

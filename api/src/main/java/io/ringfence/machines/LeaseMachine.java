@@ -43,7 +43,7 @@ final class LeaseMachine
     @Override
     public Applied<TreePMap<String, Lease>, LeaseReply> apply(
             TreePMap<String, Lease> state, Context context, LeaseCommand command) {
-        long now = context.timeMillis();
+        long now = context.steadyMillis();
         if (command instanceof Acquire c) return acquire(state, context, c);
         if (command instanceof Renew c) return renew(state, now, c);
         if (command instanceof Release c) return release(state, c);
@@ -59,7 +59,7 @@ final class LeaseMachine
 
     private static Applied<TreePMap<String, Lease>, LeaseReply> acquire(
             TreePMap<String, Lease> state, Context context, Acquire c) {
-        long now = context.timeMillis();
+        long now = context.steadyMillis();
         Lease before = state.get(c.name());
         if (before != null && !before.isExpired(now) && !before.holder().equals(c.holder())) {
             return new Applied<>(state, new Held(before.holder(), before.expiresInMillis(now)));

@@ -3,7 +3,7 @@ package io.ringfence.machines;
 import io.ringfence.protocol.EntryId;
 import java.util.Optional;
 
-/** A reply of writer leases. Times are on the replicated clock. */
+/** A reply of writer leases. Times are in steady time, which no step of a clock changes. */
 public sealed interface LeaseReply extends SuiteReply {
     /**
      * The lease is held under this token.

@@ -1,9 +1,11 @@
 package io.ringfence.machines;
 
 import io.ringfence.api.Codec;
+import io.ringfence.api.Context;
 import io.ringfence.api.StateMachine;
 import io.ringfence.machines.RegistryReply.Value;
 import io.ringfence.protocol.Payload;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.pcollections.TreePMap;
@@ -99,7 +101,7 @@ public final class Suite {
      * @param observer called by the replica's threads; must not block
      */
     public static StateMachine<State, SuiteCommand, SuiteReply> seenBy(Consumer<State> observer) {
-        return new SuiteMachine((state, timeMillis) -> observer.accept(state));
+        return new SuiteMachine((state, context) -> observer.accept(state));
     }
 
     /**
@@ -110,6 +112,17 @@ public final class Suite {
      */
     public static StateMachine<State, SuiteCommand, SuiteReply> seenAt(
             ObjLongConsumer<State> observer) {
+        return new SuiteMachine((state, context) -> observer.accept(state, context.timeMillis()));
+    }
+
+    /**
+     * Like {@link #seenAt}, but the observer receives the whole context. Its steady time is the one
+     * to compare with {@link Lease#expiresAtMillis}. Both times are 0 for a state from a snapshot.
+     *
+     * @param observer called by the replica's threads; must not block
+     */
+    public static StateMachine<State, SuiteCommand, SuiteReply> seenIn(
+            BiConsumer<State, Context> observer) {
         return new SuiteMachine(observer);
     }
 

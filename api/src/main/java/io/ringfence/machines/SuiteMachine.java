@@ -17,14 +17,16 @@ import io.ringfence.machines.RegistryReply.Changed;
 import io.ringfence.machines.RegistryReply.Deleted;
 import io.ringfence.machines.RegistryReply.Stored;
 import io.ringfence.machines.Suite.State;
+import io.ringfence.protocol.EntryId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.ObjLongConsumer;
 
 /** The state machine of {@link Suite}. */
 final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply> {
@@ -39,13 +41,15 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
                     EphemeralKeys.NONE,
                     false);
 
-    private final ObjLongConsumer<State> observer;
+    private static final Context RESTORED = new Context(EntryId.ZERO, 0);
+
+    private final BiConsumer<State, Context> observer;
     private final SnapshotCodec<State> snapshots;
 
     /** The observer receives each state on the replica's threads, and must not block. */
-    SuiteMachine(ObjLongConsumer<State> observer) {
+    SuiteMachine(BiConsumer<State, Context> observer) {
         this.observer = observer;
-        this.snapshots = new SuiteSnapshots(state -> observer.accept(state, 0));
+        this.snapshots = new SuiteSnapshots(state -> observer.accept(state, RESTORED));
     }
 
     @Override
@@ -66,9 +70,9 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
     /** Expires keys first, so that no command sees a key whose lease has expired. */
     @Override
     public Applied<State, SuiteReply> apply(State state, Context context, SuiteCommand command) {
-        State now = EphemeralKeys.expire(state, context.timeMillis());
+        State now = EphemeralKeys.expire(state, context.steadyMillis());
         Applied<State, SuiteReply> after = applyNow(now, context, command);
-        observer.accept(after.state(), context.timeMillis());
+        observer.accept(after.state(), context);
         return after;
     }
 
@@ -81,6 +85,10 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
             return new Applied<>(state.withNextTimestamp(after.state()), after.reply());
         }
         if (command instanceof PutEphemeral c) return apply(state, context, c);
+        if (command instanceof NextExpiry) {
+            long stepsMillis = context.timeMillis() - context.steadyMillis();
+            return new Applied<>(state, nextExpiry(state, stepsMillis));
+        }
         Optional<Transaction> transaction = TransactionRules.of(state, command);
         if (transaction.isPresent()) {
             return TransactionRules.apply(state, context, transaction.get());
@@ -116,7 +124,7 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
         if (!(held instanceof Granted granted)) return new Applied<>(state, held);
         var after = apply(state, context, c.put());
         if (!(after.reply() instanceof Stored)) return after;
-        long expiresAt = context.timeMillis() + granted.expiresInMillis();
+        long expiresAt = context.steadyMillis() + granted.expiresInMillis();
         EphemeralKeys keys = after.state().ephemeral().with(c.put().key(), c.lease(), expiresAt);
         return new Applied<>(after.state().with(keys), after.reply());
     }
@@ -132,14 +140,19 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
         if (query instanceof TimestampCommand q) {
             return TimestampOracle.machine().query(state.nextTimestamp(), q);
         }
-        if (query instanceof NextExpiry) {
-            return new ExpiresAt(state.ephemeral().nextExpiry(state.leases()));
-        }
+        if (query instanceof NextExpiry) return nextExpiry(state, 0);
         if (query instanceof ListLeases) {
             throw new IllegalArgumentException(
                     "only a leader knows how long leases last: ask for them linearizably");
         }
         throw new IllegalArgumentException("a write is not a query: submit it");
+    }
+
+    /** Converts the next expiry from steady time to the replicated clock. */
+    static ExpiresAt nextExpiry(State state, long stepsMillis) {
+        OptionalLong steady = state.ephemeral().nextExpiry(state.leases());
+        return new ExpiresAt(
+                steady.isPresent() ? OptionalLong.of(steady.getAsLong() + stepsMillis) : steady);
     }
 
     /** Reserves timestamps, and also serves the queries that need the leader's clock. */
@@ -156,7 +169,7 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
             SuiteCommand command,
             Applied<State, SuiteReply> applied) {
         Optional<RegistryReply> written = written(before, context, command, applied);
-        Set<String> gone = EphemeralKeys.expired(before, context.timeMillis());
+        Set<String> gone = EphemeralKeys.expired(before, context.steadyMillis());
         if (command instanceof LeaseCommand c) {
             gone = new LinkedHashSet<>(gone);
             gone.addAll(EphemeralKeys.removedKeys(before, applied.state(), c.name()));

@@ -6,7 +6,7 @@ package io.ringfence.protocol;
  * @param reader whether it is a read-only replica, which never votes
  * @param version the highest state machine version that the process supports; 0 if it reports none
  * @param format the highest data format that the process knows; 0 when it reports none: its build
- *     is older than data formats, or its state machine writes the same bytes in all of them
+ *     is older than data formats, or is older than format 3 and runs a built-in state machine
  */
 public record Program(boolean reader, int version, int format) {
     /** A voting replica that reports no version. */

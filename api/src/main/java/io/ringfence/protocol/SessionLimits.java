@@ -4,7 +4,7 @@ package io.ringfence.protocol;
  * The limits of a session. The entry that opens it carries them, so that replicas with different
  * settings agree on the outcome of each command.
  *
- * @param ttlMillis the idle time after which the session expires, on the replicated clock
+ * @param ttlMillis the idle time after which the session expires, in steady time
  * @param sessionsMax the maximum number of open sessions when this one is opened, including it
  * @param repliesMax the maximum number of replies that the session stores
  * @param replyBytesMax the size of the stored replies above which no further command is executed

@@ -67,7 +67,7 @@ final class ServedGroup implements NodeProgram {
                 Ringfence.get(system)
                         .metrics(metrics.registry())
                         .init(settings.group(expiry.machine()));
-        metrics.counts(expiry::state);
+        metrics.counts(expiry);
         expiry.keep(system, handle);
         logAwaitedNodes();
         live.joins(handle, bootstrap.map(Bootstrap::startDiscovery));

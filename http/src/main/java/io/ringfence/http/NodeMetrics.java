@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.ringfence.KeyExpiry;
 import io.ringfence.http.internal.message.ClientMemory;
 import io.ringfence.machines.Suite;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -49,6 +51,8 @@ public final class NodeMetrics implements AutoCloseable {
     /** Supplies the state of this node's replica. */
     private final AtomicReference<Supplier<Optional<Suite.State>>> state =
             new AtomicReference<>(Optional::empty);
+
+    private volatile LongSupplier steadyMillis = System::currentTimeMillis;
 
     private NodeMetrics(PrometheusMeterRegistry registry) {
         this.registry = registry;
@@ -77,13 +81,12 @@ public final class NodeMetrics implements AutoCloseable {
                 "ringfence.keys",
                 "Keys that the replica on this node has.",
                 state -> state.keys().size());
-        metrics.gauge("ringfence.leases", "Leases that are held.", NodeMetrics::held);
+        metrics.gauge("ringfence.leases", "Leases that are held.", metrics::held);
         return metrics;
     }
 
-    /** Uses the local clock, which may differ a little from the replicated clock. */
-    private static long held(Suite.State state) {
-        long now = System.currentTimeMillis();
+    private long held(Suite.State state) {
+        long now = steadyMillis.getAsLong();
         return state.leases().values().stream().filter(l -> l.expiresAtMillis() > now).count();
     }
 
@@ -93,8 +96,18 @@ public final class NodeMetrics implements AutoCloseable {
                 .register(registry);
     }
 
-    /** Counts the keys and leases of that state from now on. */
+    /** Counts the keys and leases of that replica from now on. */
+    public void counts(KeyExpiry ofReplica) {
+        steadyMillis = ofReplica::steadyMillis;
+        state.set(ofReplica::state);
+    }
+
+    /**
+     * Like {@link #counts(KeyExpiry)}, but leases are counted by the local wall clock. After a step
+     * of the replicated clock, the count is too low.
+     */
     public void counts(Supplier<Optional<Suite.State>> ofReplica) {
+        steadyMillis = System::currentTimeMillis;
         state.set(ofReplica);
     }
 

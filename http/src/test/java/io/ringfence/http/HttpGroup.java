@@ -110,7 +110,7 @@ public final class HttpGroup implements AutoCloseable {
         KeyExpiry expiry = new KeyExpiry();
         GroupHandle<SuiteCommand, SuiteReply> group =
                 Ringfence.get(system).init(Group.of("registry", expiry.machine()).withVoters("r1"));
-        metrics.counts(expiry::state);
+        metrics.counts(expiry);
         expiry.keep(system, group);
         awaitServing(group);
         live.goesUp(group);

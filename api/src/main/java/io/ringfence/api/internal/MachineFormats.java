@@ -2,13 +2,15 @@ package io.ringfence.api.internal;
 
 import io.ringfence.api.Codec;
 import io.ringfence.api.JsonCodec;
-import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.api.internal.codec.JsonCommands;
-import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.SteadyTime;
 
 /** Finds out which data formats the codecs of a state machine have: see {@link DataFormat}. */
 public final class MachineFormats {
+    /** The newest data format that this build knows, for every kind of state machine. */
+    public static final int HIGHEST = SteadyTime.FORMAT;
+
     private MachineFormats() {}
 
     public static <C, R> Codec<C, R> in(int format, Codec<C, R> codec) {
@@ -27,10 +29,5 @@ public final class MachineFormats {
             return JsonCommands.of(plain.commands(), plain.replies());
         }
         return codec instanceof JsonCommands<C, R> json ? json : null;
-    }
-
-    /** The newest data format that this build knows for that state machine. */
-    public static int highestSupported(StateMachine<?, ?, ?> machine) {
-        return machine instanceof EventSourcedMachine ? EntryEffects.FORMAT : DataFormat.CURRENT;
     }
 }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** A rolling upgrade, under load, from the last build that writes only data format 0. */
 class DataFormatUpgradeIT {
     private static final String BEFORE_FORMATS = "c9f8fa4d";
+    private static final int NEWEST = 3;
 
     /** A short tail, so that a replica that was down needs a snapshot. */
     private static final String SETTINGS =
@@ -80,9 +81,9 @@ class DataFormatUpgradeIT {
             runMixed(load);
             assertFormat(0, "r1", "r2");
             cluster.replace("r3", today);
-            cluster.await("data format 1 is active", () -> hasFormat("r1", 1));
+            cluster.await("the newest data format is active", () -> hasFormat("r1", NEWEST));
             writeAndCompare(load);
-            assertFormat(1, "r1", "r2", "r3");
+            assertFormat(NEWEST, "r1", "r2", "r3");
             replaceBySnapshot("r2", today, load);
             asked = load.stop();
         }
@@ -95,7 +96,7 @@ class DataFormatUpgradeIT {
         cluster.nodes().forEach(node -> cluster.begin(node.replica(), today));
         ShopLoad.verify(asked, cluster.awaitEqual());
         assertThat(arrivals()).isEqualTo(arrivals);
-        assertFormat(1, "r1", "r2", "r3");
+        assertFormat(NEWEST, "r1", "r2", "r3");
         repeatTheSession();
         cluster.snapshot("r1");
         cluster.nodes().forEach(this::assertHealthy);
@@ -219,7 +220,7 @@ class DataFormatUpgradeIT {
 
     private boolean hasFormat(String replica, int format) {
         String status = cluster.own(cluster.node(replica)).path("all").asText();
-        return status.contains("knownFormat=1, format=" + format);
+        return status.contains("knownFormat=" + NEWEST + ", format=" + format);
     }
 
     private void stop(ShopNode node) {

@@ -5,8 +5,8 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.DataFormat;
-import io.ringfence.machines.Suite;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Replication;
 import io.ringfence.protocol.log.Content;
@@ -67,7 +67,7 @@ public final class LeaderDecisions {
         boolean byState = machine instanceof EventSourcedMachine;
         return new LeaderDecisions(
                 machine.version(),
-                isBuiltIn(machine) ? DataFormat.FIRST : MachineFormats.highestSupported(machine),
+                MachineFormats.HIGHEST,
                 byState
                         ? Optional.empty()
                         : Optional.of(CommandDecoder.of(machine.codec(), errors)),
@@ -76,26 +76,14 @@ public final class LeaderDecisions {
                 machine instanceof EventSourcedMachine<?, ?, ?, ?> m && m.hasTimers());
     }
 
-    private static boolean isBuiltIn(StateMachine<?, ?, ?> machine) {
-        return machine.getClass().getPackageName().equals(Suite.class.getPackageName());
-    }
-
-    /**
-     * The data format that the replica reports to its leader. The built-in state machines write the
-     * same bytes in every format, so their groups stay in the first, which earlier builds can read.
-     */
+    /** The highest data format that the replica reports to its leader. */
     public int format() {
         return format;
     }
 
-    /**
-     * The highest data format, as shown in the status. A group that uses neither timers nor
-     * outboxes does not wait for the format that they need.
-     *
-     * @param active the data format of the replica's log
-     */
-    public int shownFormat(int active) {
-        return usesEffects() || active >= format ? format : Math.min(format, DataFormat.CURRENT);
+    /** Whether the state machine can have timers and outboxes in that data format. */
+    public boolean allowsEffects(int active) {
+        return fixedState.isEmpty() && active >= EntryEffects.FORMAT;
     }
 
     /** Whether the state machine overrides {@code onTimer}, or an outbox has a handler here. */

@@ -14,7 +14,6 @@ import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
-import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
@@ -70,7 +69,9 @@ public final class ReplicaStatusMapper {
     }
 
     private Optional<EffectsStatus> effects(ReplicaState s) {
-        boolean used = shared.decisions().usesEffects() || s.log().format() >= EntryEffects.FORMAT;
+        boolean used =
+                shared.decisions().usesEffects()
+                        || shared.decisions().allowsEffects(s.log().format());
         return used ? Optional.of(shared.decisions().effects().status()) : Optional.empty();
     }
 
@@ -80,7 +81,7 @@ public final class ReplicaStatusMapper {
                 s.log().version(),
                 s.log().origin().version(),
                 volatileState.halted(),
-                shared.decisions().shownFormat(s.log().format()),
+                shared.decisions().format(),
                 s.log().format());
     }
 

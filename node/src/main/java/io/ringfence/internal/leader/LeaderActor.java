@@ -270,7 +270,8 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         if (requests.completeMembersRead(a.request(), state)) return;
         if (requests.confirmed(a.request(), new EntryId(epoch, a.at()))) return;
         long clockMillis = LeaderRules.timeMillis(state);
-        requests.queryToRun(a, clockMillis, getContext().getSelf().narrow())
+        long stepsMillis = state.replication().map(r -> r.log().stepsMillis()).orElse(0L);
+        requests.queryToRun(a, clockMillis, stepsMillis, getContext().getSelf().narrow())
                 .ifPresent(localReplica::tell);
     }
 

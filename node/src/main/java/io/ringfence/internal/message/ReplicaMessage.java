@@ -43,14 +43,26 @@ public interface ReplicaMessage {
      * Evaluate a query from this node, once all entries up to {@code at} are applied.
      *
      * @param clockMillis the time of the leader that confirmed the read; empty for a replica read
+     * @param stepsMillis the sum of the steps that {@code clockMillis} includes
      */
     record RunQuery(
             long request,
             Index at,
             Payload query,
             OptionalLong clockMillis,
+            long stepsMillis,
             ActorRef<LeaderMessage.QueryAnswered> replyTo)
-            implements ToMachine {}
+            implements ToMachine {
+        /** Without clock steps. */
+        public RunQuery(
+                long request,
+                Index at,
+                Payload query,
+                OptionalLong clockMillis,
+                ActorRef<LeaderMessage.QueryAnswered> replyTo) {
+            this(request, at, query, clockMillis, 0, replyTo);
+        }
+    }
 
     /** The outcome of a command that reserves something for the leader on this node. */
     record Reserved(RouterMessage.Settled settled) implements ToMachine {}

@@ -23,12 +23,14 @@ import java.util.Optional;
  * decision.
  *
  * @param bytesMax the maximum total size of one command's events, effects and reply
+ * @param stepsMillis the sum of all clock steps before the entries that it decides
  */
 record EventDecider<S, C>(
         EventSourcedMachine<S, C, ?, ?> machine,
         int bytesMax,
         ReplicaMetrics metrics,
-        LeaderDecisions decisions)
+        LeaderDecisions decisions,
+        long stepsMillis)
         implements DecidingState.Decider<S> {
     @Override
     public Decision<S> decide(S state, Entry command, int version, int format) {
@@ -41,7 +43,7 @@ record EventDecider<S, C>(
             errors().logIfUnexpected("decoding a command", e);
             return Decision.refused(ExceptionText.unreadable(e), state);
         }
-        Context context = new Context(command.id(), command.stampMillis(), version);
+        Context context = context(command.id(), command.stampMillis(), version);
         long begun = metrics.deciding();
         try {
             return decision(state, inFormat.decide(state, context, decoded));
@@ -63,13 +65,22 @@ record EventDecider<S, C>(
         try {
             return decision(
                     state,
-                    machine.in(format).onTimer(state, new Context(id, stampMillis, version), key));
+                    machine.in(format).onTimer(state, context(id, stampMillis, version), key));
         } catch (Throwable e) {
             errors().log("deciding on a timer", e);
             return Decision.refused(FailureText.of(e), state);
         } finally {
             metrics.decided(id, begun);
         }
+    }
+
+    private Context context(EntryId id, long stampMillis, int version) {
+        return new Context(id, stampMillis, version, stampMillis - stepsMillis);
+    }
+
+    @Override
+    public EventDecider<S, C> afterSteps(long sumMillis) {
+        return new EventDecider<>(machine, bytesMax, metrics, decisions, sumMillis);
     }
 
     @Override
@@ -99,9 +110,7 @@ record EventDecider<S, C>(
     @Override
     public DecidingState<S> upgraded(DecidingState<S> ahead) {
         try {
-            S upgraded = DataFormat.upgraded(machine, ahead.state());
-            return new DecidingState<>(
-                    this, upgraded, ahead.sessions(), ahead.format(), ahead.effects());
+            return ahead.with(this, DataFormat.upgraded(machine, ahead.state()));
         } catch (Throwable e) {
             errors().log(MachineCalls.UPGRADING, e);
             // The replicas may succeed, and then have another state than this leader.
@@ -111,12 +120,9 @@ record EventDecider<S, C>(
                             + " ("
                             + FailureText.withClass(e)
                             + "): move the leader, or restart its node";
-            return new DecidingState<>(
+            return ahead.with(
                     (state, command, version, format) -> Decision.refused(why, state),
-                    ahead.state(),
-                    ahead.sessions(),
-                    ahead.format(),
-                    ahead.effects());
+                    ahead.state());
         }
     }
 

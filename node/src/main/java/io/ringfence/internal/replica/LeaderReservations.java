@@ -64,12 +64,19 @@ final class LeaderReservations<S, C, R> {
     Optional<Outcome<Payload>> answer(ReplicaMessage.RunQuery query, Machine<S, C, R> machine) {
         if (query.clockMillis().isEmpty()) return Optional.of(machine.query(query.query()));
         long clockMillis = query.clockMillis().getAsLong();
+        long steadyMillis = clockMillis - query.stepsMillis();
         Optional<Outcome<Payload>> answer =
                 machine.answer(
                         query.query(),
                         (state, wanted) ->
                                 held(machine)
-                                        .flatMap(left -> left.use(state, clockMillis, wanted))
+                                        .flatMap(
+                                                left ->
+                                                        left.use(
+                                                                state,
+                                                                clockMillis,
+                                                                steadyMillis,
+                                                                wanted))
                                         .map(use -> used(use, machine.codec()))
                                         .orElseGet(
                                                 () ->

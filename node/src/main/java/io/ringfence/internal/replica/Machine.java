@@ -60,6 +60,9 @@ public final class Machine<S, C, R> {
     /** The replicated time of the last applied entry. */
     private long stampMillis;
 
+    /** The sum of all clock steps up to the last applied entry. */
+    private long stepsMillis;
+
     /** The active state machine version; 0 while there is none. */
     private int version;
 
@@ -127,6 +130,7 @@ public final class Machine<S, C, R> {
         decisions.effects().applied(restored.effects());
         machine.applied = snapshot.at();
         machine.stampMillis = snapshot.position().stampMillis();
+        machine.stepsMillis = snapshot.position().stepsMillis();
         machine.version = snapshot.position().version();
         machine.useFormat(snapshot.position().format());
         machine.appliedDigest.resumeFrom(snapshot.chain());
@@ -147,8 +151,10 @@ public final class Machine<S, C, R> {
      */
     Optional<SpeculativeState> speculativeState(int bytesMax, ReplicaMetrics metrics) {
         if (!(rules instanceof EventSourcedMachine<S, C, ?, R> machine)) return Optional.empty();
-        EventDecider<S, C> decider = new EventDecider<>(machine, bytesMax, metrics, decisions);
-        return Optional.of(new DecidingState<>(decider, state, sessions, format, effects));
+        EventDecider<S, C> decider =
+                new EventDecider<>(machine, bytesMax, metrics, decisions, stepsMillis);
+        return Optional.of(
+                new DecidingState<>(decider, state, sessions, format, effects, stepsMillis));
     }
 
     /** Throws {@link CannotApply} if the snapshot's version or data format is unsupported here. */
@@ -157,7 +163,7 @@ public final class Machine<S, C, R> {
     }
 
     private void checkKnown(int version, int format) {
-        int known = MachineFormats.highestSupported(rules);
+        int known = MachineFormats.HIGHEST;
         if (format > known) throw CannotApply.ofFormat(format, known);
         if (version > rules.version()) throw CannotApply.ofVersion(version, rules.version());
     }
@@ -215,6 +221,7 @@ public final class Machine<S, C, R> {
         Optional<Reply<R>> reply = reply(entry);
         applied = entry.id();
         stampMillis = entry.stampMillis();
+        stepsMillis += entry.stepMillis();
         appliedDigest.add(entry);
         return reply;
     }
@@ -252,7 +259,7 @@ public final class Machine<S, C, R> {
             return Reply.outcome(entry.id(), replies.outcome(what));
         }
         InSession session = decided.session().get();
-        Sessions.Verdict verdict = sessions.admit(session, entry.stampMillis());
+        Sessions.Verdict verdict = sessions.admit(session, steadyMillis(entry));
         if (verdict instanceof Sessions.Verdict.Execute) {
             change(entry, decided, computed);
             sessions = verdict.after().remember(session, what);
@@ -306,13 +313,18 @@ public final class Machine<S, C, R> {
     }
 
     private Context context(EntryId at, long stampMillis) {
-        return new Context(at, stampMillis, Math.max(1, version));
+        return new Context(at, stampMillis, Math.max(1, version), stampMillis - stepsMillis);
+    }
+
+    /** For an entry that is not itself a step. */
+    private long steadyMillis(Entry entry) {
+        return entry.stampMillis() - stepsMillis;
     }
 
     private Reply<R> opened(Entry entry, Content.OpenSession opening) {
         Sessions.Verdict verdict =
                 sessions.open(
-                        entry.id(), entry.stampMillis(), opening.limits(), opening.evictsIdle());
+                        entry.id(), steadyMillis(entry), opening.limits(), opening.evictsIdle());
         sessions = verdict.after();
         if (verdict instanceof Sessions.Verdict.Refuse v) {
             return Reply.outcome(entry.id(), new Outcome.Rejected<>(v.rejection()));
@@ -323,7 +335,7 @@ public final class Machine<S, C, R> {
 
     /** Executes a session's command at most once, and stores its outcome for retries. */
     private Reply<R> once(Entry entry, Payload payload, InSession session) {
-        Sessions.Verdict verdict = sessions.admit(session, entry.stampMillis());
+        Sessions.Verdict verdict = sessions.admit(session, steadyMillis(entry));
         Optional<Outcome<Payload>> known = known(verdict);
         if (known.isPresent()) return Reply.outcome(entry.id(), known.get());
         Execution<R> execution = execute(entry, payload);

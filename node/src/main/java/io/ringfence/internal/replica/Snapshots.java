@@ -127,9 +127,7 @@ final class Snapshots {
      */
     private void check(ReplicaState state, Snapshot snapshot) {
         LogPosition at = snapshot.position();
-        boolean later =
-                at.version() > machine.version()
-                        || at.format() > MachineFormats.highestSupported(machine);
+        boolean later = at.version() > machine.version() || at.format() > MachineFormats.HIGHEST;
         if (later || state.snapshots().ids().contains(snapshot.id())) {
             chunks.check(snapshot);
             return;

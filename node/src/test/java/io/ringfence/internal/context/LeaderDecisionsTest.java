@@ -7,6 +7,7 @@ import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.Suite;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.SpeculativeState;
@@ -47,17 +48,17 @@ class LeaderDecisionsTest {
     }
 
     @Test
-    void builtInStateMachinesReportNoDataFormat() {
+    void builtInStateMachinesReportTheDataFormatOfClockSteps() {
         assertThat(
                         LeaderDecisions.of("group", AtomicCounter.machine(), GroupEffects.none())
                                 .format())
-                .isZero();
+                .isEqualTo(SteadyTime.FORMAT);
         assertThat(LeaderDecisions.of("group", Suite.machine(), GroupEffects.none()).format())
-                .isZero();
+                .isEqualTo(SteadyTime.FORMAT);
         assertThat(
                         LeaderDecisions.of("group", new KeyExpiry().machine(), GroupEffects.none())
                                 .format())
-                .isZero();
+                .isEqualTo(SteadyTime.FORMAT);
     }
 
     @Test

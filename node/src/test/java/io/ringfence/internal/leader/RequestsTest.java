@@ -127,7 +127,7 @@ class RequestsTest {
         requests.queryCompleted(number, DONE);
         requests.reject(number, new Rejection.NotServing("again"));
         var read = new LeaderAction.AllowRead(number, Index.of(1));
-        assertThat(requests.queryToRun(read, 5, TestInbox.<QueryAnswered>create().getRef()))
+        assertThat(requests.queryToRun(read, 5, 0, TestInbox.<QueryAnswered>create().getRef()))
                 .isEmpty();
         assertThat(told()).containsExactly(new RouterMessage.Settled(3, notServing("gone")));
     }

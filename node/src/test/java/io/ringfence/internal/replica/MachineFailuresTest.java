@@ -15,6 +15,7 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
 import io.ringfence.Counter;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -192,8 +193,14 @@ class MachineFailuresTest {
 
     @Test
     void aReplicaHaltsAtADataFormatThatItDoesNotKnow() {
-        assertThat(halt(commands, commands.next(new Content.VersionRaised(1, CURRENT + 1))))
-                .contains("data format " + (CURRENT + 1), "later release of Ringfence");
+        assertThat(
+                        halt(
+                                commands,
+                                commands.next(
+                                        new Content.VersionRaised(1, MachineFormats.HIGHEST + 1))))
+                .contains(
+                        "data format " + (MachineFormats.HIGHEST + 1),
+                        "later release of Ringfence");
     }
 
     @ParameterizedTest

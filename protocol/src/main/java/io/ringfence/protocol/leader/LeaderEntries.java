@@ -24,7 +24,7 @@ final class LeaderEntries {
 
     /** Activates the highest state machine version and data format that all members support. */
     void raiseVersion(LeaderStep step) {
-        raiseVersion(step, LeaderVersions.wantedFormat(step.replication()));
+        raiseVersion(step, LeaderVersions.wantedFormat(step));
     }
 
     /** False while some member has not reported the data format of timers and outboxes. */

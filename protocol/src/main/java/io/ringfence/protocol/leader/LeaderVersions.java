@@ -3,6 +3,7 @@ package io.ringfence.protocol.leader;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
@@ -37,10 +38,14 @@ final class LeaderVersions {
         return Optional.of(new Content.VersionRaised(version, format, reorders));
     }
 
-    /** A group that uses neither timers nor outboxes stays in the data format before theirs. */
-    static int wantedFormat(Replication r) {
+    /**
+     * Every group needs the data format of clock steps. While a member lacks it, a group that uses
+     * neither timers nor outboxes stays in the format before theirs, as under an earlier leader.
+     */
+    static int wantedFormat(LeaderStep step) {
+        if (allKnow(step, SteadyTime.FORMAT)) return SteadyTime.FORMAT;
         boolean effects =
-                LeaderCommands.deciding(r)
+                LeaderCommands.deciding(step.replication())
                         .filter(state -> state.machine().usesEffects())
                         .isPresent();
         return effects ? EntryEffects.FORMAT : EntryEffects.FORMAT - 1;
@@ -100,8 +105,10 @@ final class LeaderVersions {
         int known = p.program().format();
         if (known >= log.format()) return Optional.empty();
         // A build that is older than data formats refuses the entry that activates one. A replica
-        // that stored that entry and reports no format has a built-in state machine, and can serve.
-        if (known == 0 && log.format(p.match()) == log.format()) return Optional.empty();
+        // that stored that entry and reports no format has a built-in state machine, and can serve
+        // in the formats that change nothing for it.
+        boolean builtIn = known == 0 && log.format(p.match()) == log.format();
+        if (builtIn && log.format() < SteadyTime.FORMAT) return Optional.empty();
         return Optional.of(
                 p.replica()
                         + " supports data formats up to "

@@ -21,13 +21,19 @@ import java.util.function.Supplier;
  *
  * @param format the active data format
  * @param effects the timers and the outboxes
+ * @param stepsMillis the sum of all clock steps so far
  */
 public record DecidingState<S>(
-        Decider<S> machine, S state, Sessions sessions, int format, PendingEffects effects)
+        Decider<S> machine,
+        S state,
+        Sessions sessions,
+        int format,
+        PendingEffects effects,
+        long stepsMillis)
         implements SpeculativeState {
-    /** Without timers, and with empty outboxes. */
+    /** Without timers and clock steps, and with empty outboxes. */
     public DecidingState(Decider<S> machine, S state, Sessions sessions, int format) {
-        this(machine, state, sessions, format, PendingEffects.NONE);
+        this(machine, state, sessions, format, PendingEffects.NONE, 0);
     }
 
     /** Decides on commands. It need not be deterministic, because no replica repeats a decision. */
@@ -41,6 +47,11 @@ public record DecidingState<S>(
         /** Converts the state when the group leaves the first data format, as replicas do. */
         default DecidingState<S> upgraded(DecidingState<S> ahead) {
             return ahead;
+        }
+
+        /** The decider for the entries that follow clock steps with that sum. */
+        default Decider<S> afterSteps(long stepsMillis) {
+            return this;
         }
 
         /** Decides on a due timer. A rejection postpones the timer. The reply is dropped. */
@@ -113,7 +124,7 @@ public record DecidingState<S>(
     private Decided once(Entry command, Supplier<Decision<S>> deciding) {
         InSession session = ((Content.Command) command.content()).session().orElse(null);
         if (session == null) return decided(command, deciding.get(), sessions, Optional.empty());
-        Sessions.Verdict verdict = sessions.admit(session, command.stampMillis());
+        Sessions.Verdict verdict = sessions.admit(session, steadyMillis(command));
         if (verdict instanceof Sessions.Verdict.Execute) {
             return decided(command, deciding.get(), verdict.after(), Optional.of(session));
         }
@@ -148,7 +159,9 @@ public record DecidingState<S>(
         PendingEffects pending =
                 effects.after(id, stampMillis, content.events(), content.effects());
         return new Decided(
-                entry, new DecidingState<>(machine, decision.after(), after, format, pending));
+                entry,
+                new DecidingState<>(
+                        machine, decision.after(), after, format, pending, stepsMillis));
     }
 
     /**
@@ -223,7 +236,16 @@ public record DecidingState<S>(
     }
 
     private DecidingState<S> with(S state, Sessions sessions) {
-        return new DecidingState<>(machine, state, sessions, format, effects);
+        return new DecidingState<>(machine, state, sessions, format, effects, stepsMillis);
+    }
+
+    /** The same sessions and effects, with another decider and state. */
+    public DecidingState<S> with(Decider<S> machine, S state) {
+        return new DecidingState<>(machine, state, sessions, format, effects, stepsMillis);
+    }
+
+    private long steadyMillis(Entry entry) {
+        return entry.stampMillis() - stepsMillis;
     }
 
     @Override
@@ -231,7 +253,7 @@ public record DecidingState<S>(
         if (entry.content() instanceof Content.OpenSession c) {
             return with(
                     state,
-                    sessions.open(entry.id(), entry.stampMillis(), c.limits(), c.evictsIdle())
+                    sessions.open(entry.id(), steadyMillis(entry), c.limits(), c.evictsIdle())
                             .after());
         }
         if (entry.content() instanceof Content.CloseSession c) {
@@ -239,8 +261,13 @@ public record DecidingState<S>(
         }
         if (entry.content() instanceof Content.VersionRaised c && c.format() > format) {
             DecidingState<S> raised =
-                    new DecidingState<>(machine, state, sessions, c.format(), effects);
+                    new DecidingState<>(machine, state, sessions, c.format(), effects, stepsMillis);
             return c.reorders() ? machine.upgraded(raised) : raised;
+        }
+        if (entry.content() instanceof Content.ClockStep c) {
+            long sum = stepsMillis + c.millis();
+            return new DecidingState<>(
+                    machine.afterSteps(sum), state, sessions, format, effects, sum);
         }
         boolean decided = entry.content() instanceof Content.Decided;
         if (decided || entry.content() instanceof Content.Command) {

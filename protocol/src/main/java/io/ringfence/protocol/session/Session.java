@@ -12,7 +12,7 @@ import java.util.Optional;
  * One client's session: the results of its commands that it may send again. Immutable.
  *
  * @param id the entry that opened it
- * @param aliveAtMillis on the replicated clock, when its newest command was applied
+ * @param aliveAtMillis in steady time, when its newest command was applied
  * @param acknowledgedBelow commands below this number are forgotten, and never executed
  * @param answers sorted by sequence number
  */
@@ -29,26 +29,26 @@ public record Session(
         answers = Collections.unmodifiableList(answers);
     }
 
-    static Session opened(EntryId id, SessionLimits limits, long stampMillis) {
-        return new Session(id, limits, stampMillis, 1, List.of());
+    static Session opened(EntryId id, SessionLimits limits, long steadyMillis) {
+        return new Session(id, limits, steadyMillis, 1, List.of());
     }
 
-    boolean isExpired(long stampMillis) {
-        return leftMillis(stampMillis) <= 0;
+    boolean isExpired(long steadyMillis) {
+        return leftMillis(steadyMillis) <= 0;
     }
 
     /** How long until it expires without a command. */
-    long leftMillis(long stampMillis) {
-        return limits.ttlMillis() - (stampMillis - aliveAtMillis) + 1;
+    long leftMillis(long steadyMillis) {
+        return limits.ttlMillis() - (steadyMillis - aliveAtMillis) + 1;
     }
 
     /** Renews the session, and forgets the results that the command acknowledges. */
-    Session renewed(InSession command, long stampMillis) {
+    Session renewed(InSession command, long steadyMillis) {
         long below = Math.max(acknowledgedBelow, command.acknowledgedBelow());
         int forgotten = below == acknowledgedBelow ? 0 : firstFrom(below);
         List<Answer> kept = answers;
         if (forgotten > 0) kept = new ArrayList<>(answers.subList(forgotten, answers.size()));
-        return new Session(id, limits, stampMillis, below, kept);
+        return new Session(id, limits, steadyMillis, below, kept);
     }
 
     /** The earlier outcome of the command with that number. */

@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /**
  * The sessions of a group after one entry. They are part of the replicated state, and depend only
- * on the log, including its timestamps. A closed or expired session never executes a command again.
+ * on the log, including its steady time. A closed or expired session never executes a command
+ * again.
  */
 public final class Sessions {
     public static final Sessions NONE = new Sessions(List.of());
@@ -74,22 +75,22 @@ public final class Sessions {
      * @param evictsIdle whether, at the session limit, the longest idle session is evicted if it
      *     has been idle for {@link SessionLimits#silentMillis}
      */
-    public Verdict open(EntryId id, long stampMillis, SessionLimits limits, boolean evictsIdle) {
+    public Verdict open(EntryId id, long steadyMillis, SessionLimits limits, boolean evictsIdle) {
         List<Session> alive = new ArrayList<>(all.size() + 1);
-        for (Session each : all) if (!each.isExpired(stampMillis)) alive.add(each);
+        for (Session each : all) if (!each.isExpired(steadyMillis)) alive.add(each);
         long most = evictsIdle ? limits.silentMillis() : Long.MAX_VALUE;
-        if (alive.size() >= limits.sessionsMax()) evictIdle(alive, stampMillis - most);
+        if (alive.size() >= limits.sessionsMax()) evictIdle(alive, steadyMillis - most);
         if (alive.size() >= limits.sessionsMax()) {
             String why =
                     alive.size()
                             + " sessions are open, and no more may be: let all threads and actors"
                             + " of a process share one, and close it at the end";
-            long expires = millisUntilExpiry(alive, stampMillis);
-            long silent = evictsIdle ? millisUntilEviction(alive, stampMillis, most) : expires;
+            long expires = millisUntilExpiry(alive, steadyMillis);
+            long silent = evictsIdle ? millisUntilEviction(alive, steadyMillis, most) : expires;
             Rejection full = new Rejection.SessionsFull(why, Math.min(expires, silent));
             return new Verdict.Refuse(new Sessions(alive), full);
         }
-        alive.add(Session.opened(id, limits, stampMillis));
+        alive.add(Session.opened(id, limits, steadyMillis));
         return new Verdict.Opened(new Sessions(alive));
     }
 
@@ -100,10 +101,10 @@ public final class Sessions {
     }
 
     private static long millisUntilEviction(
-            List<Session> alive, long stampMillis, long silentMillis) {
+            List<Session> alive, long steadyMillis, long silentMillis) {
         long soonest = Long.MAX_VALUE;
         for (Session each : alive) {
-            soonest = Math.min(soonest, each.aliveAtMillis() + silentMillis - stampMillis);
+            soonest = Math.min(soonest, each.aliveAtMillis() + silentMillis - steadyMillis);
         }
         return Math.max(RETRY_MILLIS, soonest);
     }
@@ -115,21 +116,21 @@ public final class Sessions {
     }
 
     /** How long until the first session expires, if it stays idle. */
-    private static long millisUntilExpiry(List<Session> alive, long stampMillis) {
+    private static long millisUntilExpiry(List<Session> alive, long steadyMillis) {
         long soonest = Long.MAX_VALUE;
-        for (Session each : alive) soonest = Math.min(soonest, each.leftMillis(stampMillis));
+        for (Session each : alive) soonest = Math.min(soonest, each.leftMillis(steadyMillis));
         return Math.max(RETRY_MILLIS, soonest);
     }
 
     /** Checks a command against its session. Every command renews the session, even a duplicate. */
-    public Verdict admit(InSession command, long stampMillis) {
+    public Verdict admit(InSession command, long steadyMillis) {
         int at = indexOf(command.session());
-        boolean alive = at >= 0 && !all.get(at).isExpired(stampMillis);
+        boolean alive = at >= 0 && !all.get(at).isExpired(steadyMillis);
         if (!alive) {
             Rejection expired = new Rejection.SessionExpired(command.session());
             return new Verdict.Refuse(at < 0 ? this : without(at), expired);
         }
-        Session session = all.get(at).renewed(command, stampMillis);
+        Session session = all.get(at).renewed(command, steadyMillis);
         Sessions after = with(at, session);
         Optional<Remembered> known = session.resultOf(command.sequence());
         if (known.isPresent()) return new Verdict.Repeat(after, known.get());

@@ -109,7 +109,13 @@ final class SimDecisions {
     private SpeculativeState at(long applied) {
         EntryId state = applied == 0 ? EntryId.ZERO : states.get((int) applied - 1);
         Sessions open = sessions.after(applied);
-        return new DecidingState<>(decider, state, open, format(applied), effects.after(applied));
+        return new DecidingState<>(
+                decider,
+                state,
+                open,
+                format(applied),
+                effects.after(applied),
+                sessions.stepsMillis(applied));
     }
 
     // The nodes.

@@ -34,6 +34,10 @@ final class SimSessions {
     private record Step(Sessions after, Optional<Sessions.Verdict> verdict) {}
 
     private final List<Step> steps = new ArrayList<>();
+
+    /** The sum of the clock steps up to each entry. */
+    private final List<Long> clockSteps = new ArrayList<>();
+
     private final Map<InSession, EntryId> executed = new HashMap<>();
     private final Map<InSession, EntryId> answers = new HashMap<>();
     private Optional<EntryId> session = Optional.empty();
@@ -47,19 +51,27 @@ final class SimSessions {
 
     void cutAfter(int index) {
         steps.subList(index, steps.size()).clear();
+        clockSteps.subList(index, clockSteps.size()).clear();
         executed.values().removeIf(at -> at.index().value() > index);
         answers.values().removeIf(at -> at.index().value() > index);
     }
 
     void commit(Entry entry) {
         Sessions before = steps.isEmpty() ? Sessions.NONE : steps.get(steps.size() - 1).after();
-        steps.add(step(before, entry));
+        long stepsMillis = stepsMillis(steps.size()) + entry.stepMillis();
+        clockSteps.add(stepsMillis);
+        steps.add(step(before, entry, entry.stampMillis() - stepsMillis));
     }
 
-    private Step step(Sessions before, Entry entry) {
+    /** The sum of the clock steps in the first {@code applied} entries. */
+    long stepsMillis(long applied) {
+        return applied == 0 ? 0 : clockSteps.get((int) applied - 1);
+    }
+
+    private Step step(Sessions before, Entry entry, long steadyMillis) {
         if (entry.content() instanceof Content.OpenSession c) {
             Sessions.Verdict opened =
-                    before.open(entry.id(), entry.stampMillis(), c.limits(), c.evictsIdle());
+                    before.open(entry.id(), steadyMillis, c.limits(), c.evictsIdle());
             return new Step(opened.after(), Optional.of(opened));
         }
         if (entry.content() instanceof Content.CloseSession c) {
@@ -67,7 +79,7 @@ final class SimSessions {
         }
         Optional<InSession> command = commandOf(entry);
         if (command.isEmpty()) return new Step(before, Optional.empty());
-        Sessions.Verdict verdict = before.admit(command.get(), entry.stampMillis());
+        Sessions.Verdict verdict = before.admit(command.get(), steadyMillis);
         Sessions after = verdict.after();
         if (verdict instanceof Sessions.Verdict.Execute) {
             onOnly(executed, command.get(), entry.id());

@@ -13,6 +13,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local;
@@ -21,11 +22,14 @@ import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.Sessions;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a data format becomes active, and which replicas can serve in it. */
 class LeaderDataFormatTest {
     private static final Program EARLIER = new Program(false, 1, 0);
     private static final Program LATER = new Program(false, 1, 1);
+    private static final Program STEPS = new Program(false, 1, SteadyTime.FORMAT);
 
     private static LeaderFixture opened(LeaderFixture scene, Program r1, Program r2, Program r3) {
         return scene.opened(asVoter(R1), "1/1", r1)
@@ -55,6 +59,27 @@ class LeaderDataFormatTest {
         restart(scene, R3, LATER);
         assertThat(last(scene)).isEqualTo(new Content.VersionRaised(1, 1, true));
         assertThat(scene.after(5).lastIndex()).as("only once").isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "1, 1", "2, 1"})
+    void aMemberWithoutClockStepsKeepsTheGroupInItsFormat(int reported, int kept) {
+        LeaderFixture scene = fencing(STEPS, STEPS, new Program(false, 1, reported));
+        scene.acknowledged(R1, 4).acknowledged(R2, 4).after(5);
+        assertThat(scene.replication().log().format()).isEqualTo(kept);
+        restart(scene, R3, STEPS);
+        assertThat(scene.replication().log().format()).isEqualTo(SteadyTime.FORMAT);
+    }
+
+    @Test
+    void aBuiltInStateMachineOfAnEarlierBuildCannotServeWithClockSteps() {
+        LeaderFixture scene = fencing(STEPS, STEPS, STEPS);
+        restart(scene, R1, EARLIER);
+        scene.acknowledged(R2, 3).acknowledged(R1, 3);
+        assertThat(scene.actions(LeaderAction.HandOver.class))
+                .singleElement()
+                .asString()
+                .contains("uses data format 3");
     }
 
     @Test

@@ -13,7 +13,9 @@ public final class DataFormat {
     /** The format of groups in which no other has been activated. */
     public static final int FIRST = 0;
 
-    /** The newest format of the JSON. Format 2 adds timers and outboxes, and has the same JSON. */
+    /**
+     * The newest format of the JSON. Formats 2 and 3 add kinds of entries, and have the same JSON.
+     */
     public static final int CURRENT = 1;
 
     private DataFormat() {}
