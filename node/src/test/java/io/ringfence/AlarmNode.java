@@ -29,10 +29,12 @@ final class AlarmNode implements AutoCloseable {
     final MeterRegistry meters = new SimpleMeterRegistry();
     final GroupHandle<Alarms.Command, Alarms.Counts> group;
     private final String replica;
+    private final Disk disk;
     private final ActorSystem<Void> system;
 
     private AlarmNode(String replica, Disk disk, String settings, String... voters) {
         this.replica = replica;
+        this.disk = disk;
         Config config = TestNode.config(replica, disk, ConfigFactory.parseString(settings));
         system = ActorSystem.create(Behaviors.empty(), "test", config);
         group =
@@ -64,6 +66,14 @@ final class AlarmNode implements AutoCloseable {
                                 assertThat(nodes.get(0).status().rules().orElseThrow().format())
                                         .isEqualTo(SteadyTime.FORMAT));
         return nodes;
+    }
+
+    /** Stops this node of three, and starts another one on its disk. */
+    AlarmNode restart(String settings, AlarmNode seed) {
+        close();
+        AlarmNode next = new AlarmNode(replica, disk, settings, "r1", "r2", "r3");
+        next.join(seed);
+        return next;
     }
 
     static Disk disk() {

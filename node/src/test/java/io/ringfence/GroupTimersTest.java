@@ -3,7 +3,7 @@ package io.ringfence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.Alarms.Schedule;
-import io.ringfence.protocol.EntryId;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -72,27 +72,26 @@ class GroupTimersTest {
     @Tag("ci")
     @DisplayName("timers T5: 100,000 timers that are due together cause no leader change")
     void manyTimersCauseNoLeaderChange() {
+        String right =
+                "ringfence.snapshots { every-entries = 50000, fingerprint-every-entries = 10000 }";
+        String ahead = right + ", ringfence.clock-offset = 40 m";
         List<AlarmNode> nodes =
-                AlarmNode.three(
-                        replica ->
-                                "ringfence.snapshots { every-entries = 50000,"
-                                        + " fingerprint-every-entries = 10000 }\n"
-                                        + (replica.equals("r2")
-                                                ? "ringfence.clock-offset = 40 m"
-                                                : ""));
+                new ArrayList<>(AlarmNode.three(replica -> replica.equals("r1") ? ahead : right));
         try {
-            // The clock of r2 is ahead, so all timers are due at once when it takes over.
+            AlarmNode leader = nodes.get(0);
             long due = System.currentTimeMillis() + HOUR_MILLIS / 2;
-            for (int i = 0; i < 50; i++) {
-                nodes.get(0).write(new Schedule("t" + i + "-", 2_000, due));
-            }
-            EntryId epoch = nodes.get(1).lead();
+            for (int i = 0; i < 50; i++) leader.write(new Schedule("t" + i + "-", 2_000, due));
+            long epoch = leader.status().term();
+            assertThat(leader.machine.firedAtMillis).as("with one clock ahead").isEmpty();
 
-            Alarms.Counts seen = nodes.get(2).submit(new Alarms.Note("after")).orElseThrow();
+            // With a second clock ahead, all timers are due at once.
+            nodes.set(2, nodes.get(2).restart(ahead, leader));
+            leader.await(() -> assertThat(leader.machine.firedAtMillis).isNotEmpty());
+            Alarms.Counts seen = nodes.get(1).submit(new Alarms.Note("after")).orElseThrow();
 
             assertThat(seen.of("t")).isEqualTo(100_000);
-            assertThat(nodes.get(1).status().term()).isEqualTo(epoch.epoch().value());
-            assertThat(nodes.get(1).machine.firedAtMillis).hasSize(100_000);
+            assertThat(leader.status().term()).isEqualTo(epoch);
+            assertThat(leader.machine.firedAtMillis).hasSize(100_000);
         } finally {
             AlarmNode.closeAll(nodes);
         }

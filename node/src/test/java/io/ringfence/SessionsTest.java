@@ -103,7 +103,7 @@ class SessionsTest {
     void aSessionExpires() {
         EntryId session = open();
         assertThat(submit(session, 1, 1, "5")).isInstanceOf(Outcome.Done.class);
-        restart("clock-offset = 121 minutes, leader.clock-jump = 3 hours");
+        restart("clock-offset = 121 minutes");
         Outcome<Long> expired = new Outcome.Rejected<>(new Rejection.SessionExpired(session));
         assertThat(submit(session, 1, 1, "5")).isEqualTo(expired);
         // The wall clock is now behind the replicated clock, which never goes back.

@@ -14,7 +14,7 @@ package io.ringfence.protocol;
  * @param pendingEntriesMax entries not yet committed
  * @param pendingBytesMax bytes not yet committed
  * @param commandBytesMax bytes of one command
- * @param clockJumpMaxMillis how far one entry may move the replicated clock
+ * @param clockJumpMaxMillis ignored: the replicated clock catches up without a limit
  */
 public record LeaderSettings(
         long electionTimeoutMillis,

@@ -82,12 +82,12 @@ class LeaseHolderTest {
     }
 
     @Test
-    @DisplayName("F5 the TTL is measured from before the request, and the token expires with it")
+    @DisplayName("F5 the TTL is measured from before the request, and the token expires 1% earlier")
     void theTtlIsMeasuredFromBeforeTheRequest() {
         holder.acquire(WITHIN);
         pass(4_000);
         answer(new Granted(TOKEN, 10_000));
-        pass(5_999);
+        pass(5_899);
         assertThat(holder.token()).contains(TOKEN);
         pass(1);
         assertThat(holder.token()).isEmpty();
@@ -120,7 +120,7 @@ class LeaseHolderTest {
         holder.renew(WITHIN);
         pass(1_000);
         answer(new Granted(TOKEN, 10_000));
-        pass(8_999);
+        pass(8_899);
         assertThat(holder.token()).contains(TOKEN);
         pass(1);
         assertThat(holder.token()).isEmpty();
@@ -131,7 +131,7 @@ class LeaseHolderTest {
         acquired();
         holder.renew(WITHIN);
         asked.remove().complete(new Outcome.Unknown<>("leadership lost"));
-        pass(9_999);
+        pass(9_899);
         assertThat(holder.token()).contains(TOKEN);
     }
 
@@ -143,7 +143,7 @@ class LeaseHolderTest {
         holder.renew(WITHIN);
         asked.removeLast().complete(new Outcome.Done<>(new Granted(TOKEN, 10_000), LATER));
         answer(new Granted(TOKEN, 10_000));
-        pass(9_999);
+        pass(9_899);
         assertThat(holder.token()).contains(TOKEN);
     }
 
@@ -194,7 +194,7 @@ class LeaseHolderTest {
             assertThat(asked).isEmpty();
             pass(3_334);
             answer(new Granted(TOKEN, 10_000));
-            assertThat(holder.remaining()).isEqualTo(Duration.ofSeconds(10));
+            assertThat(holder.remaining()).isEqualTo(Duration.ofMillis(9_900));
         }
         holder.release(WITHIN);
         answer(new Released(TOKEN));
@@ -206,7 +206,7 @@ class LeaseHolderTest {
     @Test
     void aLeaseIsNotRenewedWithoutKeep() {
         acquired();
-        pass(9_999);
+        pass(9_899);
         assertThat(asked).isEmpty();
         pass(1);
         assertThat(holder.token()).isEmpty();
@@ -232,7 +232,7 @@ class LeaseHolderTest {
         asked.remove().complete(new Outcome.Unknown<>("leadership lost"));
         pass(500);
         assertThat(asked).as("another renewal, which has no answer").hasSize(1);
-        pass(6_165);
+        pass(6_065);
         assertThat(lost).isZero();
         pass(1);
         assertThat(lost).isEqualTo(1);

@@ -15,6 +15,9 @@ public final class HeldLease implements AutoCloseable {
     private static final int RENEWALS = 3;
     private static final int RETRIES = 20;
 
+    /** The holder gives up 1% of the TTL, because clocks drift. */
+    private static final int DRIFT_DIVISOR = 100;
+
     private final Registry registry;
     private final Duration ttl;
     private final Runnable onLost;
@@ -54,7 +57,8 @@ public final class HeldLease implements AutoCloseable {
     }
 
     private static Term term(Lease lease, long sentNanos) {
-        return new Term(lease, new Deadline(sentNanos + lease.expiresIn().toNanos()));
+        long nanos = lease.expiresIn().toNanos();
+        return new Term(lease, new Deadline(sentNanos + nanos - nanos / DRIFT_DIVISOR));
     }
 
     /** Returns the fencing token, or empty if this process must not act now. Does not block. */

@@ -51,6 +51,7 @@ import io.ringfence.machines.SuiteReply;
 import io.ringfence.persistence.ChunkStores;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.Ownership;
+import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
@@ -91,6 +92,13 @@ public final class NodeGroups {
         this.balance = system.systemActorOf(BalanceActor.create(), "ringfence-balance", DISPATCHER);
         if (!settings.clockOffset().isZero()) {
             system.log().warn("the clock is shifted by {}, for a test", settings.clockOffset());
+        }
+        if (settings.leader().clockJumpMaxMillis()
+                != LeaderSettings.standard().clockJumpMaxMillis()) {
+            system.log()
+                    .warn(
+                            "ringfence.leader.clock-jump is ignored, because the replicated clock"
+                                    + " catches up at once: remove the setting");
         }
         // Runs before code that awaits the termination can create the next actor system.
         Adapter.toClassic(system).registerOnTermination(meterFactory::close);

@@ -30,6 +30,7 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SpeculativeState;
+import io.ringfence.protocol.message.ClockReading;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
@@ -45,6 +46,7 @@ import io.ringfence.protocol.session.Sessions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -124,7 +126,7 @@ public final class Samples {
     /** From a group that was recovered from existing data. */
     static final Snapshot BEGUN =
             new Snapshot(
-                    SNAPSHOT.position().movedTo(EntryId.of(9, 99), 1_700_000_000_002L),
+                    stamped(SNAPSHOT.position().movedTo(EntryId.of(9, 99)), 1_700_000_000_002L),
                     SNAPSHOT.chain(),
                     SNAPSHOT.state(),
                     SNAPSHOT.content(),
@@ -150,6 +152,17 @@ public final class Samples {
     static final SessionLimits LIMITS = new SessionLimits(3_600_000, 1_000, 512, 262_144);
 
     private Samples() {}
+
+    private static LogPosition stamped(LogPosition p, long stampMillis) {
+        return new LogPosition(
+                p.id(),
+                stampMillis,
+                p.totalBytes(),
+                p.readmissions(),
+                p.members(),
+                p.version(),
+                p.gaps());
+    }
 
     /** One session with each kind of cached result, and one with none. */
     static Sessions sessions() {
@@ -276,6 +289,12 @@ public final class Samples {
                         Index.of(45),
                         ROUND,
                         new Report(List.of(SNAPSHOT.fingerprint()), Optional.of(SNAPSHOT))));
+        ClockReading clock = new ClockReading(1_700_000_000_003L, OptionalLong.of(4_000));
+        all.put("Granted-clock", ((Response.Granted) all.get("Granted")).with(clock));
+        all.put(
+                "Appended-clock",
+                ((Response.Appended) all.get("Appended"))
+                        .with(new ClockReading(clock.wallMillis(), OptionalLong.empty())));
         all.put(
                 "Appended-restoring",
                 new Response.Appended(

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks Akka's documented lease contract, point by point, against the real state machine. */
 class KeptLeaseTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration DRIFT = TIMEOUT.dividedBy(100);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration OPERATION = Duration.ofSeconds(3);
     private static final Duration MOMENT = Duration.ofMillis(1);
@@ -218,7 +219,7 @@ class KeptLeaseTest {
         group.way(Way.GOOD);
         clock.pass(MOMENT);
         group.way(Way.LOST);
-        clock.pass(TIMEOUT.minus(INTERVAL).minus(MOMENT));
+        clock.pass(TIMEOUT.minus(DRIFT).minus(INTERVAL).minus(MOMENT));
         assertThat(a.token()).isPresent();
     }
 
@@ -241,14 +242,14 @@ class KeptLeaseTest {
     void aLeaseThatCannotBeRenewedIsLostBeforeItExpires() {
         EntryId token = held(a);
         group.way(Way.LOST);
-        clock.pass(TIMEOUT.minus(INTERVAL).minus(MOMENT));
+        clock.pass(TIMEOUT.minus(DRIFT).minus(INTERVAL).minus(MOMENT));
         assertThat(a.token()).contains(token);
         assertThat(lost).isEmpty();
         clock.pass(MOMENT);
         assertThat(a.token()).isEmpty();
         assertThat(lost).hasSize(1).first().asString().contains("LeaseTimeoutException");
         group.way(Way.GOOD);
-        clock.pass(INTERVAL.minus(MOMENT));
+        clock.pass(INTERVAL.plus(DRIFT).minus(MOMENT));
         assertThat(now(acquire(b))).isFalse();
         clock.pass(MOMENT);
         assertThat(held(b)).isGreaterThan(token);

@@ -61,10 +61,7 @@ class SessionIT {
         assertThat(again(cluster, repeated).done()).isEqualTo(repeated.getValue().written());
         tally.verify(cluster.node("r3").client());
 
-        startAgain(
-                cluster,
-                "-Dringfence.clock-offset=3 hours",
-                "-Dringfence.leader.clock-jump=4 hours");
+        startAgain(cluster, "-Dringfence.clock-offset=3 hours");
         assertThat(again(cluster, repeated).isRejected(GONE)).isTrue();
         Ticket next = repeated.getKey().next();
         Answer<Written> another = cluster.node("r1").client().put("c1/never", "x", next);

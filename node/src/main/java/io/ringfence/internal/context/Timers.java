@@ -1,5 +1,6 @@
 package io.ringfence.internal.context;
 
+import io.ringfence.protocol.Moment;
 import io.ringfence.protocol.message.Local;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -16,14 +17,20 @@ public interface Timers {
     /** The monotonic clock alone, in milliseconds. */
     long nowMillis();
 
+    /** Both clocks. Cheaper than a tick, whose random bits come from the operating system. */
+    default Moment moment() {
+        Local.Tick now = tick();
+        return new Moment(now.nowMillis(), now.wallMillis());
+    }
+
     /** The wall clock alone, in milliseconds since the Unix epoch. */
     default long wallMillis() {
-        return tick().wallMillis();
+        return moment().wallMillis();
     }
 
     /** A lease read, stamped with the current time. */
     default Local.LeaseRead leaseRead(long request) {
-        Local.Tick now = tick();
+        Moment now = moment();
         return new Local.LeaseRead(request, now.nowMillis(), now.wallMillis());
     }
 
@@ -46,6 +53,12 @@ public interface Timers {
         }
 
         @Override
+        public Moment moment() {
+            Moment now = delegate.moment();
+            return new Moment(now.nowMillis(), now.wallMillis() + aheadMillis);
+        }
+
+        @Override
         public long nowMillis() {
             return delegate.nowMillis();
         }
@@ -60,6 +73,11 @@ public interface Timers {
         @Override
         public Local.Tick tick() {
             return new Local.Tick(nowMillis(), System.currentTimeMillis(), random.nextLong());
+        }
+
+        @Override
+        public Moment moment() {
+            return new Moment(nowMillis(), System.currentTimeMillis());
         }
 
         @Override

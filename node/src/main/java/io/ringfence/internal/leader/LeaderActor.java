@@ -209,7 +209,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         shared.published().candidates().end(state, input.get(0)).ifPresent(this::perform);
         if (stopRequested) return flushOrStop();
         List<Message> messages = ticks.withTickIfStale(state, input);
-        LeaderDecision decision = rules.on(state, messages);
+        LeaderDecision decision = rules.on(ticks.current(state, messages), messages);
         RuleLog.decided(logger(), state.id(), messages, decision);
         boolean phaseChanged = decision.state().phase() != state.phase();
         state = decision.state();

@@ -48,6 +48,12 @@ final class LeaderTicks {
         return messages;
     }
 
+    /** Returns the state with the present time, unless the messages start with a tick. */
+    LeaderState current(LeaderState state, List<Message> messages) {
+        if (messages.get(0) instanceof Local.Tick) return state;
+        return LeaderRules.at(state, clock.moment());
+    }
+
     /**
      * Schedules the next ticks. Called after each step of the rules.
      *

@@ -61,6 +61,7 @@ import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Decision;
 import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.ReplicaClock;
 import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -97,6 +98,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private final Retention retention;
     private final SkippedSnapshots skipped;
     private VolatileState volatileState = VolatileState.NONE;
+    private ReplicaClock clock = ReplicaClock.NONE;
 
     /** The state with all events that are being written. */
     private ReplicaState written;
@@ -297,7 +299,9 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                         after -> {
                             metrics.persisted(decision.events(), begun);
                             decision.events().forEach(event -> retention.onWritten(context, event));
-                            reports.wrote(shared.timers().nowMillis() - begunMillis);
+                            long endedMillis = shared.timers().nowMillis();
+                            reports.wrote(endedMillis - begunMillis);
+                            clock = clock.after(decision.events(), endedMillis);
                             decision.actions().forEach(action -> perform(after, action, leader));
                             publish(after);
                             inbox.open();
@@ -345,7 +349,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     /** Proves ownership first: a process that was superseded during a pause must not respond. */
     private void respond(ActorRef<LeaderMessage> to, Response answer) {
-        storage.ownership().prove(() -> to.tell(new LeaderMessage.Answered(answer)));
+        Response timed = clock.addTo(answer, shared.timers().moment());
+        storage.ownership().prove(() -> to.tell(new LeaderMessage.Answered(timed)));
     }
 
     private void publish(ReplicaState state) {

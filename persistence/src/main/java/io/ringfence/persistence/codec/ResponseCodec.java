@@ -28,9 +28,11 @@ import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.LogPosition;
+import io.ringfence.protocol.message.ClockReading;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Encodes a replica's responses as part of a message. */
 final class ResponseCodec {
@@ -142,6 +144,14 @@ final class ResponseCodec {
         m.founding().ifPresent(founding -> record.setFounding(proto(founding)));
         m.snapshot().ifPresent(snapshot -> record.setSnapshot(SnapshotCodec.record(snapshot)));
         m.members().ifPresent(members -> record.setMembers(MembersCodec.record(members)));
+        m.clock().ifPresent(clock -> record.setClock(clockReading(clock)));
+        return record.build();
+    }
+
+    private static Proto.ClockReading clockReading(ClockReading clock) {
+        Proto.ClockReading.Builder record =
+                Proto.ClockReading.newBuilder().setWallMillis(clock.wallMillis());
+        clock.lastEntryAgeMillis().ifPresent(age -> record.getLastEntryAgeBuilder().setMillis(age));
         return record.build();
     }
 
@@ -165,6 +175,7 @@ final class ResponseCodec {
         report.snapshot().ifPresent(s -> record.setSnapshot(SnapshotCodec.record(s)));
         if (report.restoring()) record.setRestoring(true);
         report.halted().ifPresent(record::setHalted);
+        m.clock().ifPresent(clock -> record.setClock(clockReading(clock)));
         return record.build();
     }
 
@@ -207,7 +218,21 @@ final class ResponseCodec {
                             p.hasSnapshot(), p.getSnapshot(), s -> SnapshotCodec.snapshot(true, s)),
                     index(p.hasCommitIndex(), p.getCommitIndex(), "commit index"),
                     optional(p.hasFounding(), p.getFounding(), f -> founding(true, f)),
-                    members(p.hasMembers(), p.getMembers()));
+                    members(p.hasMembers(), p.getMembers()),
+                    optional(p.hasClock(), p.getClock(), Header::clock));
+        }
+
+        private static ClockReading clock(Proto.ClockReading p) {
+            Proto.Age age = p.getLastEntryAge();
+            return new ClockReading(
+                    number(p.hasWallMillis(), p.getWallMillis(), "wall clock"),
+                    p.hasLastEntryAge()
+                            ? OptionalLong.of(
+                                    number(
+                                            age.hasMillis(),
+                                            age.getMillis(),
+                                            "age of the last entry"))
+                            : OptionalLong.empty());
         }
 
         Response voteTaken(Proto.VoteTaken p) {
@@ -297,7 +322,8 @@ final class ResponseCodec {
                                     p.getSnapshot(),
                                     s -> SnapshotCodec.snapshot(true, s)),
                             p.getRestoring(),
-                            p.hasHalted() ? Optional.of(p.getHalted()) : Optional.empty()));
+                            p.hasHalted() ? Optional.of(p.getHalted()) : Optional.empty()),
+                    optional(p.hasClock(), p.getClock(), Header::clock));
         }
 
         Response snapshotProgress(Proto.SnapshotProgress p) {

@@ -70,7 +70,6 @@ final class LeaderCommands {
         for (int i = 0; i < STEP_ENTRIES_MAX && hasRoom(step.state()); i++) {
             if (!appendNext(step)) break;
         }
-        if (ticked) catchUpWithWallClock(step);
     }
 
     /** Returns false if nothing is due. */
@@ -91,19 +90,6 @@ final class LeaderCommands {
         step.become(r.with(deferred.withoutFirst()));
         decide(step, deferred.first().message(), stamp);
         return true;
-    }
-
-    /**
-     * One entry moves the replicated clock by a limited time. After a longer outage, an idle group
-     * needs entries to reach a timer that is due by the wall clock.
-     */
-    private static void catchUpWithWallClock(LeaderStep step) {
-        Replication r = step.replication();
-        long next = nextTimerMillis(r);
-        if (next > step.state().clock().wallMillis() || next <= now(step)) return;
-        if (r.commitIndex().equals(r.log().lastId().index())) {
-            append(step, deciding(r).orElseThrow().passTime(nextId(step), now(step)));
-        }
     }
 
     private void decide(LeaderStep step, Message message, long stamp) {
@@ -219,6 +205,6 @@ final class LeaderCommands {
     }
 
     private static long now(LeaderStep step) {
-        return LeaderEntries.timeMillis(step.state());
+        return LeaderClock.timeMillis(step.state());
     }
 }

@@ -56,7 +56,10 @@ final class LeaderEntries {
 
     private static Entry following(LeaderStep step, Content content) {
         Index index = step.replication().log().lastId().index().next();
-        return Entry.of(new EntryId(step.state().term(), index), timeMillis(step.state()), content);
+        return Entry.of(
+                new EntryId(step.state().term(), index),
+                LeaderClock.timeMillis(step.state()),
+                content);
     }
 
     /** Recomputes the membership. A membership entry takes effect as soon as it is appended. */
@@ -72,20 +75,5 @@ final class LeaderEntries {
                 .namedMembers(founding)
                 .map(NamedMembers::at)
                 .orElse(EntryId.ZERO);
-    }
-
-    /**
-     * The replicated clock, which never goes back. It advances with the monotonic clock, even while
-     * it is ahead of the leader's wall clock. If the wall clock is ahead, each entry catches up by
-     * at most {@code clockJumpMaxMillis}.
-     */
-    static long timeMillis(LeaderState s) {
-        long wall = s.clock().wallMillis();
-        Replication r = s.replication().orElse(null);
-        if (r == null || r.log().stampMillis() == 0) return Math.max(0, wall);
-        long last = r.log().stampMillis();
-        long passed = Math.max(0, s.clock().nowMillis() - r.stampedAtMillis());
-        long jump = last + s.seat().settings().clockJumpMaxMillis();
-        return Math.max(last + passed, Math.min(wall, jump));
     }
 }

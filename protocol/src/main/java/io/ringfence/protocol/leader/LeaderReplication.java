@@ -37,6 +37,7 @@ final class LeaderReplication {
     private final LeaderQuorum quorum;
     private final LeaderMembers members;
     private final LeaderEntries entries;
+    private final LeaderClock clock;
     private final LeaderStreams streams;
     private final LeaderReadiness readiness;
 
@@ -54,6 +55,7 @@ final class LeaderReplication {
         this.quorum = new LeaderQuorum(rules);
         this.members = members;
         this.entries = entries;
+        this.clock = new LeaderClock(rules, entries);
         this.streams = new LeaderStreams(quorum, history);
         this.readiness = readiness;
     }
@@ -90,7 +92,7 @@ final class LeaderReplication {
                         DeferredRequests.NONE);
         step.become(s.in(LeaderPhase.FENCING).with(r).with(Reads.NONE));
         step.publish(new ServingState.NotServing("fencing epoch " + s.term()), s.retryState());
-        entries.append(step, new Content.NoOp());
+        clock.start(step);
         entries.raiseVersion(step);
         for (Progress p : progress.values()) streams.open(step, p);
         readiness.start(step);

@@ -3,6 +3,7 @@ package io.ringfence.protocol.leader;
 import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.LeaderPhase;
+import io.ringfence.protocol.Moment;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.SnapshotSkipping;
@@ -53,6 +54,7 @@ public final class LeaderRules {
     private final LeaderReplication replication;
     private final LeaderAdmission admission;
     private final LeaderCommands commands;
+    private final LeaderClock clock;
     private final LeaderReads reads;
     private final LeaderLease lease;
     private final LeaderFailures failures;
@@ -83,6 +85,7 @@ public final class LeaderRules {
         this.readiness = new LeaderReadiness(rules, ahead);
         LeaderMembers members = new LeaderMembers(rules, reads);
         LeaderEntries entries = new LeaderEntries(rules, snapshots);
+        this.clock = new LeaderClock(rules, entries);
         this.replication =
                 new LeaderReplication(rules, reads, snapshots, readiness, members, entries);
         this.admission = new LeaderAdmission(entries, members);
@@ -124,6 +127,8 @@ public final class LeaderRules {
     public LeaderDecision on(LeaderState state, List<? extends Message> messages) {
         LeaderStep step = new LeaderStep(state);
         boolean ticked = false;
+        // The wall clock may have been stepped since the last tick: see at().
+        clock.catchUp(step);
         for (Message message : messages) {
             handle(step, message);
             ticked |= message instanceof Tick;
@@ -133,9 +138,20 @@ public final class LeaderRules {
         return step.decision();
     }
 
+    /**
+     * Advances the leader's clocks without a tick. Call it with a time that was read after the
+     * messages arrived: a lease must not start before its request was sent, and a clock reading
+     * must not be aged from before it was taken.
+     */
+    public static LeaderState at(LeaderState state, Moment now) {
+        LeaderState.Clock last = state.clock();
+        if (last.moment().equals(now)) return state;
+        return state.with(new LeaderState.Clock(now.nowMillis(), now.wallMillis(), last.chance()));
+    }
+
     /** The replicated clock, which stamps the next entry. */
     public static long timeMillis(LeaderState state) {
-        return LeaderEntries.timeMillis(state);
+        return LeaderClock.timeMillis(state);
     }
 
     /**
@@ -200,6 +216,8 @@ public final class LeaderRules {
         // A leader that failed permanently never probes again.
         if (step.state().serving() instanceof ServingState.Poisoned) return;
         failures.onTick(step);
+        clock.catchUp(step);
+        clock.slew(step);
         LeaderPhase phase = step.state().phase();
         if (phase.replicates()) replication.onTick(step);
         else if (phase == LeaderPhase.RECOVERING) recovery.onTick(step);
@@ -234,6 +252,8 @@ public final class LeaderRules {
         if (m.from().replica().equals(step.localReplica())) {
             failures.onLocalReplicaResponse(step, m);
         }
+        LeaderClock.onResponse(step, m);
+        clock.catchUp(step);
         dispatch(step, m);
     }
 

@@ -27,6 +27,7 @@ import java.util.TreeSet;
  * @param serving the last published serving state
  * @param present the replicas whose nodes are in the cluster, as last reported by this node
  * @param resigned the leader that stepped down in favour of this one, if any
+ * @param wallClocks what the other replicas reported since the last pre-vote
  * @param lateAnswers the number of ignored responses to an older campaign, stream or epoch
  */
 @RecordBuilder
@@ -49,11 +50,12 @@ public record LeaderState(
         Reads reads,
         SortedSet<ReplicaId> present,
         Optional<LeaderId> resigned,
+        WallClocks wallClocks,
         long lateAnswers) {
     /** The leader's group, local replica and settings, which never change. */
     public record Seat(Roster roster, ReplicaId localReplica, LeaderSettings settings) {}
 
-    /** The time and the random bits of the last tick. */
+    /** The time at which the clocks were last read, and the random bits of the last tick. */
     public record Clock(long nowMillis, long wallMillis, long chance) {
         Moment moment() {
             return new Moment(nowMillis, wallMillis);
@@ -79,6 +81,7 @@ public record LeaderState(
                 Reads.NONE,
                 Collections.emptySortedSet(),
                 Optional.empty(),
+                WallClocks.NONE,
                 0);
     }
 
@@ -113,6 +116,10 @@ public record LeaderState(
         return LeaderStateBuilder.builder(this).clock(clock).build();
     }
 
+    LeaderState with(WallClocks wallClocks) {
+        return LeaderStateBuilder.builder(this).wallClocks(wallClocks).build();
+    }
+
     LeaderState in(LeaderPhase phase) {
         return LeaderStateBuilder.builder(this).phase(phase).sinceMillis(clock.nowMillis()).build();
     }
@@ -134,6 +141,7 @@ public record LeaderState(
                 .sinceMillis(clock.nowMillis())
                 .id(id)
                 .election(election)
+                .wallClocks(WallClocks.NONE)
                 .replication(Optional.empty())
                 .reads(Reads.NONE)
                 .build();

@@ -25,7 +25,8 @@ import java.util.TreeMap;
  * @param lastStream the stream id allocated last
  * @param pendingBytes the size of the uncommitted entries
  * @param history the digests and snapshots that the replicas reported
- * @param stampedAtMillis when the last entry was timestamped, on the monotonic clock
+ * @param stampedAtMillis when the replicated clock showed the last entry's stamp, on the monotonic
+ *     clock
  * @param ahead the speculative state that commands are decided on; empty until the local state
  *     machine has provided its state
  * @param deferred the requests that wait for timers
@@ -82,6 +83,11 @@ public record Replication(
             now = now.after(entry);
         }
         return ReplicationBuilder.builder(this).ahead(Optional.of(now)).build();
+    }
+
+    /** Moves the replicated clock forwards. */
+    Replication advanced(long millis) {
+        return ReplicationBuilder.builder(this).stampedAtMillis(stampedAtMillis - millis).build();
     }
 
     Replication committed(Index index) {

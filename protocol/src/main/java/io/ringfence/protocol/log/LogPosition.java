@@ -123,13 +123,20 @@ public record LogPosition(
         this(id, stampMillis, totalBytes, readmissions, Optional.empty());
     }
 
-    /** Moves this position to a later entry and time, and records the skipped indexes as a gap. */
-    public LogPosition movedTo(EntryId later, long wallMillis) {
-        long stamp = Math.max(stampMillis, wallMillis);
+    /** Moves this position to a later entry, and records the skipped indexes as a gap. */
+    public LogPosition movedTo(EntryId later) {
         List<Gap> all = new ArrayList<>(gaps);
         all.add(new Gap(index(), later.index()));
         return new LogPosition(
-                later, stamp, totalBytes, readmissions, members, version, all, format, stepsMillis);
+                later,
+                stampMillis,
+                totalBytes,
+                readmissions,
+                members,
+                version,
+                all,
+                format,
+                stepsMillis);
     }
 
     /** Equality that ignores gaps, which an earlier build may not have recorded. */

@@ -55,6 +55,7 @@ public sealed interface Response extends Message {
      * The replica has durably granted its vote in {@code term} to this leader.
      *
      * @param members as in {@link ProbeAnswer}
+     * @param clock added when the vote is sent; earlier builds send none
      */
     record Granted(
             Standing from,
@@ -64,8 +65,30 @@ public sealed interface Response extends Message {
             Optional<Snapshot> snapshot,
             Index commitIndex,
             Optional<Founding> founding,
-            Optional<Members> members)
+            Optional<Members> members,
+            Optional<ClockReading> clock)
             implements Response {
+        public Granted(
+                Standing from,
+                Term term,
+                LeaderId leader,
+                EntryId last,
+                Optional<Snapshot> snapshot,
+                Index commitIndex,
+                Optional<Founding> founding,
+                Optional<Members> members) {
+            this(
+                    from,
+                    term,
+                    leader,
+                    last,
+                    snapshot,
+                    commitIndex,
+                    founding,
+                    members,
+                    Optional.empty());
+        }
+
         public Granted(
                 Standing from,
                 Term term,
@@ -81,7 +104,28 @@ public sealed interface Response extends Message {
         public Granted of(Founding accepted) {
             Standing voter = new Standing(from.replica(), from.incarnation(), Standing.Kind.VOTER);
             return new Granted(
-                    voter, term, leader, last, snapshot, commitIndex, Optional.of(accepted));
+                    voter,
+                    term,
+                    leader,
+                    last,
+                    snapshot,
+                    commitIndex,
+                    Optional.of(accepted),
+                    Optional.empty(),
+                    clock);
+        }
+
+        public Granted with(ClockReading now) {
+            return new Granted(
+                    from,
+                    term,
+                    leader,
+                    last,
+                    snapshot,
+                    commitIndex,
+                    founding,
+                    members,
+                    Optional.of(now));
         }
     }
 
@@ -133,7 +177,11 @@ public sealed interface Response extends Message {
     record StreamUnknown(Standing from, Term term, LeaderId leader, StreamId stream)
             implements Response {}
 
-    /** The replica's log is durable, and matches the leader's, up to {@code match}. */
+    /**
+     * The replica's log is durable, and matches the leader's, up to {@code match}.
+     *
+     * @param clock as in {@link Granted}
+     */
     record Appended(
             Standing from,
             Term term,
@@ -141,8 +189,24 @@ public sealed interface Response extends Message {
             StreamId stream,
             Index match,
             Round round,
-            Report report)
-            implements Response {}
+            Report report,
+            Optional<ClockReading> clock)
+            implements Response {
+        public Appended(
+                Standing from,
+                Term term,
+                LeaderId leader,
+                StreamId stream,
+                Index match,
+                Round round,
+                Report report) {
+            this(from, term, leader, stream, match, round, report, Optional.empty());
+        }
+
+        public Appended with(ClockReading now) {
+            return new Appended(from, term, leader, stream, match, round, report, Optional.of(now));
+        }
+    }
 
     /** The replica's log lacks the append's previous entry. Resend from {@code hint}. */
     record Mismatch(

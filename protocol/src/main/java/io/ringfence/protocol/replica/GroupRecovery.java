@@ -73,15 +73,13 @@ public final class GroupRecovery {
         return EntryId.of(value, value);
     }
 
-    /** Moves a position to the first entry of a new group, and its clock to that entry's time. */
-    static LogPosition moved(LogPosition position, EntryId firstId) {
-        return position.movedTo(firstId, firstId.index().value() / MICROS_PER_MILLI);
-    }
-
-    /** Moves the snapshot of a backup to the first entry of a new group. */
+    /**
+     * Moves the snapshot of a backup to the first entry of a new group. The stamp stays, so that
+     * the voters decide the group's time, and not the one machine that restores the backup.
+     */
     public static Snapshot asFirstEntry(Snapshot saved, long wallMillis) {
         EntryId firstId = firstEntryId(Term.ZERO, saved.at(), wallMillis);
-        LogPosition position = moved(saved.position(), firstId);
+        LogPosition position = saved.position().movedTo(firstId);
         return new Snapshot(
                 position,
                 saved.chain(),
@@ -120,7 +118,7 @@ public final class GroupRecovery {
      */
     static List<Action> writeInitialState(ReplicaState s, EntryId as) {
         Index last = s.log().lastId().index();
-        LogPosition position = moved(s.log().position(last), as);
+        LogPosition position = s.log().position(last).movedTo(as);
         return List.of(new Action.Apply(last), new Action.TakeSnapshot(position));
     }
 

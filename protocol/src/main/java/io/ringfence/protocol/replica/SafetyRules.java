@@ -18,6 +18,7 @@ import io.ringfence.protocol.Round;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TermFence;
@@ -328,6 +329,22 @@ public class SafetyRules {
     /** Lease expiry is checked against a time that was taken after the read arrived. */
     public Moment readAt(Moment lastTick, Local.LeaseRead m) {
         return new Moment(m.nowMillis(), m.wallMillis());
+    }
+
+    /** No single wall clock moves the replicated clock, not even the leader's. */
+    public Optional<Long> agreedTime(
+            Quorum quorum, SortedMap<ReplicaId, Long> wallMillis, ReplicaId localReplica) {
+        return quorum.reached(wallMillis);
+    }
+
+    /** The clock catches up at once. In parts, each would end the leases granted before it. */
+    public long catchUpMillis(long lagMillis) {
+        return lagMillis;
+    }
+
+    /** A step is not elapsed time. Earlier data formats cannot record the difference. */
+    public boolean recordsSteps(Log log) {
+        return log.format() >= SteadyTime.FORMAT;
     }
 
     /** The match index of a new stream: the replica's last entry, if the leader has it. */

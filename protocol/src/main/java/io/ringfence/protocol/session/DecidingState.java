@@ -225,12 +225,6 @@ public record DecidingState<S>(
         return new Acknowledged.Accepted(appended(id, stampMillis, content, decision, sessions));
     }
 
-    /** An entry that changes nothing but the replicated time. */
-    public Decided passTime(EntryId id, long stampMillis) {
-        return new Decided(
-                Entry.of(id, stampMillis, Content.Decided.of(List.of(), EntryEffects.NONE)), this);
-    }
-
     private static Entry with(Entry command, Content content) {
         return Entry.of(command.id(), command.stampMillis(), content);
     }

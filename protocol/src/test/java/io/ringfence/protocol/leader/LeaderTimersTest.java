@@ -136,10 +136,10 @@ class LeaderTimersTest {
     }
 
     @Test
-    void anIdleGroupReachesATimerAfterAnOutageThatIsLongerThanOneJumpOfTheClock() {
+    void anIdleGroupFiresATimerWhenTheClocksAreSteppedPastIt() {
         group.submit("schedule a 600000").commit().leader.wallJumps(3_600_000);
 
-        for (int i = 0; i < 12; i++) group.after(1);
+        group.after(1);
 
         assertThat(group.fired()).containsExactly("a");
     }

@@ -55,7 +55,7 @@ class LogDataFormatTest {
     @Test
     void aRestoredOrRecoveredGroupKeepsTheFormat() {
         LogPosition position = LOG.position(Index.of(4));
-        assertThat(position.movedTo(id("9/9"), 7).format()).isEqualTo(1);
+        assertThat(position.movedTo(id("9/9")).format()).isEqualTo(1);
         assertThat(GroupRecovery.asFirstEntry(snapshot(position), 7).position().format())
                 .isEqualTo(1);
     }

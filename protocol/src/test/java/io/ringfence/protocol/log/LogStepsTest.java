@@ -50,7 +50,7 @@ class LogStepsTest {
 
     @Test
     void aRestoredOrRecoveredGroupKeepsTheSum() {
-        assertThat(LOG.position(Index.of(4)).movedTo(id("9/9"), 0).stepsMillis()).isEqualTo(1_500);
+        assertThat(LOG.position(Index.of(4)).movedTo(id("9/9")).stepsMillis()).isEqualTo(1_500);
     }
 
     @Test

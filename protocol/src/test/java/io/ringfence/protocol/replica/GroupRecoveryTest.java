@@ -266,7 +266,7 @@ class GroupRecoveryTest {
         assertThat(r2.state().isRecoverySource()).isTrue();
         assertThat(r2.state().pendingFirstEntry()).isEmpty();
         assertThat(r2.state().log().lastId()).isEqualTo(MINUTE);
-        assertThat(r2.state().log().stampMillis()).isEqualTo(60_000);
+        assertThat(r2.state().log().stampMillis()).as("the old stamp").isEqualTo(3);
         assertThat(r2.actions(Action.Restore.class)).hasSize(1);
 
         r2.on(requestVote(60_000_002, L1)).on(found(60_000_002, MINUTE.toString()));
@@ -287,7 +287,7 @@ class GroupRecoveryTest {
         Snapshot second = GroupRecovery.asFirstEntry(saved, 61_000);
         assertThat(first.at()).isEqualTo(MINUTE);
         assertThat(second.at()).isEqualTo(EntryId.of(61_000_000, 61_000_000));
-        assertThat(second.position().stampMillis()).isEqualTo(61_000);
+        assertThat(second.position().stampMillis()).isEqualTo(saved.position().stampMillis());
         assertThat(second.content()).isEqualTo(saved.content());
     }
 }

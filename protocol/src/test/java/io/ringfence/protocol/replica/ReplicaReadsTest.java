@@ -101,7 +101,7 @@ class ReplicaReadsTest {
     @DisplayName("C6 An index that was lost when the group was recovered is from another history")
     void aLostIndexIsFromAnotherHistory() {
         Snapshot saved = Replicas.snapshot("5/24");
-        LogPosition position = saved.position().movedTo(id("9/1000"), 0);
+        LogPosition position = saved.position().movedTo(id("9/1000"));
         Snapshot begun =
                 new Snapshot(
                         position, saved.chain(), saved.state(), saved.content(), 1, saved.bytes());

@@ -1,0 +1,194 @@
+package io.ringfence.protocol.leader;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.ClockReading;
+import io.ringfence.protocol.message.Response;
+import io.ringfence.protocol.replica.SafetyRules;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The rules of the replicated clock (ADR 0057). It runs by the leader's monotonic clock, and never
+ * goes back. It catches up with the <em>agreed time</em>, the latest time that a quorum of the
+ * voters' wall clocks has reached. What no monotonic clock has measured is recorded as a step.
+ */
+final class LeaderClock {
+    /** The replicated clock may be this far behind the agreed time without a step. */
+    static final long LAG_MILLIS_MAX = 500;
+
+    /** A smaller lag shrinks by 1 ms in this time: a tenth of the drift that holders allow for. */
+    private static final long SLEW_INTERVAL_MILLIS = 1_000;
+
+    private final SafetyRules rules;
+    private final LeaderEntries entries;
+
+    LeaderClock(SafetyRules rules, LeaderEntries entries) {
+        this.rules = rules;
+        this.entries = entries;
+    }
+
+    /** The replicated time. Before the leader has a log, its own wall clock. */
+    static long timeMillis(LeaderState s) {
+        Replication r = s.replication().orElse(null);
+        if (r == null) return Math.max(0, s.clock().wallMillis());
+        return r.log().stampMillis() + Math.max(0, s.clock().nowMillis() - r.stampedAtMillis());
+    }
+
+    /** Keeps the reading in a vote or an acknowledgement. */
+    static void onResponse(LeaderStep step, Response response) {
+        if (response instanceof Response.Granted m) read(step, m.from().replica(), m.clock());
+        if (response instanceof Response.Appended m) read(step, m.from().replica(), m.clock());
+    }
+
+    /**
+     * A delay only makes a reading earlier, so the latest reading of a heartbeat interval is the
+     * best one. Most responses of a busy group therefore change nothing.
+     */
+    private static void read(LeaderStep step, ReplicaId from, Optional<ClockReading> clock) {
+        if (from.equals(step.localReplica())) return;
+        LeaderState s = step.state();
+        OptionalLong offset =
+                clock.isPresent()
+                        ? OptionalLong.of(clock.get().wallMillis() - step.now())
+                        : OptionalLong.empty();
+        WallClocks.Reading next = new WallClocks.Reading(offset, step.now());
+        WallClocks.Reading last = s.wallClocks().readings().get(from);
+        boolean redundant =
+                last != null
+                        && step.now() - last.atMillis() < step.settings().heartbeatMillis()
+                        && next.wallMillis(s.clock()) <= last.wallMillis(s.clock());
+        if (!redundant) step.become(s.with(s.wallClocks().with(from, next)));
+    }
+
+    /** The wall clocks of this node, and of the replicas that responded within check-quorum. */
+    static SortedMap<ReplicaId, Long> wallMillis(LeaderState s) {
+        return wallMillis(s, s.seat().settings().checkQuorumMillis());
+    }
+
+    private static SortedMap<ReplicaId, Long> wallMillis(LeaderState s, long ageMillisMax) {
+        SortedMap<ReplicaId, Long> all = new TreeMap<>();
+        for (Map.Entry<ReplicaId, WallClocks.Reading> each : s.wallClocks().readings().entrySet()) {
+            if (s.clock().nowMillis() - each.getValue().atMillis() < ageMillisMax) {
+                all.put(each.getKey(), each.getValue().wallMillis(s.clock()));
+            }
+        }
+        all.put(s.seat().localReplica(), s.clock().wallMillis());
+        return all;
+    }
+
+    /** Empty while too few voters respond. */
+    Optional<Long> agreedMillis(LeaderState s) {
+        return agreedMillis(s, wallMillis(s));
+    }
+
+    private Optional<Long> agreedMillis(LeaderState s, SortedMap<ReplicaId, Long> wallMillis) {
+        Membership membership = s.replication().orElseThrow().membership();
+        return rules.agreedTime(
+                rules.quorum(membership.members()), wallMillis, s.seat().localReplica());
+    }
+
+    /**
+     * Sets the clock of a new leader, and appends its no-op entry. That entry has only the time
+     * that elapsed, and a step follows in an entry of its own. If the leader fails between the two,
+     * its successor finds the same difference, and appends the step.
+     */
+    void start(LeaderStep step) {
+        Log log = step.replication().log();
+        // The votes are a quorum, however long it took to fetch the log.
+        long agreed =
+                agreedMillis(step.state(), wallMillis(step.state(), Long.MAX_VALUE)).orElseThrow();
+        long gap = rules.catchUpMillis(Math.max(0, agreed - log.stampMillis()));
+        long elapsed = measuredMillis(step, gap).orElse(gap);
+        advance(step, rules.recordsSteps(log) ? elapsed : Math.max(elapsed, gap));
+        entries.append(step, new Content.NoOp());
+        catchUpWith(step, agreed);
+    }
+
+    /**
+     * The time since the last entry, by the monotonic clocks of the voters with the newest measured
+     * entry. Empty if all voters have restarted since their last entries. Each measurement is a
+     * lower bound, so the longest counts, but one voter alone cannot pass the agreed time.
+     */
+    private static OptionalLong measuredMillis(LeaderStep step, long gapMillis) {
+        Log log = step.replication().log();
+        EntryId newest = EntryId.ZERO;
+        List<Long> ages = new ArrayList<>();
+        for (Response.Granted vote : step.election().grants().values()) {
+            OptionalLong age =
+                    vote.clock().map(ClockReading::lastEntryAgeMillis).orElse(OptionalLong.empty());
+            if (age.isEmpty() || !log.holds(vote.last())) continue;
+            if (vote.last().compareTo(newest) > 0) {
+                newest = vote.last();
+                ages.clear();
+            }
+            if (vote.last().equals(newest)) ages.add(age.getAsLong());
+        }
+        if (ages.isEmpty()) return OptionalLong.empty();
+        long beforeLast = log.stampMillis() - log.stampAt(newest.index());
+        long shortest = Math.max(0, Collections.min(ages) - beforeLast);
+        long longest = Collections.max(ages) - beforeLast;
+        return OptionalLong.of(Math.max(shortest, Math.min(longest, gapMillis)));
+    }
+
+    /** Steps the clock to the agreed time, if that is too far ahead. */
+    void catchUp(LeaderStep step) {
+        if (!step.state().phase().replicates() || !isAnyClockFarAhead(step.state())) return;
+        agreedMillis(step.state()).ifPresent(agreed -> catchUpWith(step, agreed));
+    }
+
+    /** Spares the write path the search for a quorum. */
+    private static boolean isAnyClockFarAhead(LeaderState s) {
+        long limit = timeMillis(s) + LAG_MILLIS_MAX;
+        for (WallClocks.Reading reading : s.wallClocks().readings().values()) {
+            if (reading.wallMillis(s.clock()) > limit) return true;
+        }
+        return s.clock().wallMillis() > limit;
+    }
+
+    private void catchUpWith(LeaderStep step, long agreedMillis) {
+        long lag = agreedMillis - timeMillis(step.state());
+        if (lag <= LAG_MILLIS_MAX) return;
+        long millis = rules.catchUpMillis(lag);
+        advance(step, millis);
+        boolean recorded = rules.recordsSteps(step.replication().log());
+        if (recorded) {
+            entries.append(step, new Content.ClockStep(millis));
+            step.appended();
+        }
+        String effect =
+                recorded
+                        ? "leases and sessions do not count the step"
+                        : "leases and sessions count the step until all members support data format"
+                                + " "
+                                + SteadyTime.FORMAT;
+        step.act(
+                new LeaderAction.Report(
+                        "the replicated clock was stepped forwards by "
+                                + ClockReport.span(millis)
+                                + " to the agreed time: "
+                                + effect));
+    }
+
+    /** Each leader change loses the latency of a vote. Without slewing, the losses would add up. */
+    void slew(LeaderStep step) {
+        LeaderState s = step.state();
+        if (!s.phase().replicates()) return;
+        if (step.now() - s.wallClocks().slewedAtMillis() < SLEW_INTERVAL_MILLIS) return;
+        step.become(s.with(s.wallClocks().slewedAt(step.now())));
+        if (agreedMillis(s).orElse(0L) > timeMillis(s)) advance(step, 1);
+    }
+
+    private static void advance(LeaderStep step, long millis) {
+        step.become(step.replication().advanced(millis));
+    }
+}

@@ -1,0 +1,28 @@
+package io.ringfence.protocol.message;
+
+import java.util.OptionalLong;
+
+/**
+ * What a replica's clocks showed when it sent a response.
+ *
+ * @param wallMillis since the Unix epoch
+ * @param lastEntryAgeMillis in a vote: how long the replica has had its last entry, by its
+ *     monotonic clock. Empty unless the running process appended that entry
+ */
+public record ClockReading(long wallMillis, OptionalLong lastEntryAgeMillis) {
+    /** The year 6429. The limit keeps sums of times far from an overflow. */
+    private static final long MILLIS_MAX = 1L << 47;
+
+    public ClockReading {
+        long ageMillis = lastEntryAgeMillis.orElse(0);
+        if (wallMillis < 0 || wallMillis > MILLIS_MAX || ageMillis < 0 || ageMillis > MILLIS_MAX) {
+            throw new IllegalArgumentException(
+                    "invalid clock reading: " + wallMillis + " ms, age " + ageMillis + " ms");
+        }
+    }
+
+    /** A wall clock that is out of range counts as the nearest valid time. */
+    public static ClockReading of(long wallMillis, OptionalLong lastEntryAgeMillis) {
+        return new ClockReading(Math.max(0, Math.min(wallMillis, MILLIS_MAX)), lastEntryAgeMillis);
+    }
+}
