@@ -10,6 +10,7 @@ import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.leader.Election.Recovery;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.LogSummary;
@@ -19,6 +20,7 @@ import io.ringfence.protocol.message.Response.FetchMismatch;
 import io.ringfence.protocol.message.Response.FoundAccepted;
 import io.ringfence.protocol.message.Response.Granted;
 import io.ringfence.protocol.message.Response.LogFetched;
+import io.ringfence.protocol.message.Response.ProbeAnswer;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,9 +58,22 @@ final class LeaderRecovery {
         SortedMap<ReplicaId, LogSummary> known = known(step);
         Optional<EntryId> origin = LogSummary.origin(known.values());
         boolean asked = known.keySet().containsAll(step.knownReplicas());
-        if (origin.isPresent() && asked && rules.mayFound(step.roster(), grants)) {
+        if (origin.isPresent() && asked && rules.mayFound(step.roster(), probedGrants(step))) {
             bootstrap(step, grants, origin.get());
         }
+    }
+
+    /** The votes of the incarnations that also responded to the pre-vote. */
+    private SortedMap<ReplicaId, Granted> probedGrants(LeaderStep step) {
+        Election e = step.election();
+        SortedMap<ReplicaId, Granted> probed = new TreeMap<>();
+        for (Granted vote : e.grants().values()) {
+            ReplicaId replica = vote.from().replica();
+            Optional<Standing> preVote =
+                    Optional.ofNullable(e.probed().get(replica)).map(ProbeAnswer::from);
+            if (rules.predatesCampaign(vote.from(), preVote)) probed.put(replica, vote);
+        }
+        return probed;
     }
 
     /**

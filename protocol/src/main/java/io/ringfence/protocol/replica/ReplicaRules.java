@@ -327,6 +327,10 @@ public final class ReplicaRules {
             LeaderId taken = s.vote().orElseThrow();
             return reply(new Response.VoteTaken(s.standing(), s.term(), m.leader(), taken));
         }
+        if (again && !rules.mayRepeatVote(s)) {
+            return reply(
+                    new Response.VoteTaken(s.standing(), s.term(), m.leader(), LeaderId.SPENT));
+        }
         return grant(s, volatileState, m)
                 .after(again ? List.of() : rules.recordVote(m.term(), m.leader()));
     }

@@ -59,6 +59,14 @@ public class SafetyRules {
         return s.vote().isEmpty() || s.vote().get().equals(leader);
     }
 
+    /**
+     * A vote is repeated only while the log has no entry of its term. Such an entry proves that the
+     * term has a leader, which may have changed the voters so that they would elect a second one.
+     */
+    boolean mayRepeatVote(ReplicaState s) {
+        return s.log().lastId().epoch().isBefore(s.term());
+    }
+
     /** The vote is persisted before the response is sent, or it could be cast twice. */
     List<Event> recordVote(Term term, LeaderId leader) {
         return List.of(new Event.VoteGranted(term, leader));
@@ -229,6 +237,14 @@ public class SafetyRules {
     /** A bootstrap needs every voter, because a missing one may have a log. */
     public boolean mayFound(Roster roster, SortedMap<ReplicaId, Response.Granted> grants) {
         return !roster.isJoining() && grants.keySet().containsAll(roster.voters());
+    }
+
+    /**
+     * A bootstrap counts a vote only from the incarnation that responded to the pre-vote. A disk
+     * that was lost during the campaign may have committed entries after the other votes were cast.
+     */
+    public boolean predatesCampaign(Standing vote, Optional<Standing> preVote) {
+        return preVote.map(Standing::incarnation).equals(Optional.of(vote.incarnation()));
     }
 
     /**

@@ -13,10 +13,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Boundary;
 import io.ringfence.protocol.Founding;
+import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Replicas;
+import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.message.MembershipMessage.ReplicasPresent;
@@ -33,7 +35,13 @@ class LeaderFoundingTest {
     private static final Founding OF_2 = founding("g2", 2);
     private static final Founding OF_3 = founding("g3", 3);
 
-    private final LeaderFixture leader = LeaderFixture.campaigning();
+    private final LeaderFixture leader = campaigningAfterAllResponded();
+
+    private static LeaderFixture campaigningAfterAllResponded() {
+        LeaderFixture scene = LeaderFixture.probing();
+        for (ReplicaId each : ROSTER.voters()) scene.on(scene.probeAnswer(asUnfounded(each), 4));
+        return scene;
+    }
 
     private LeaderFixture empty(ReplicaId from) {
         return leader.on(leader.granted(asUnfounded(from), "0/0"));
@@ -77,6 +85,15 @@ class LeaderFoundingTest {
         assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
         empty(R3);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.FOUNDING);
+    }
+
+    @Test
+    void aDiskThatWasEmptiedDuringTheCampaignDoesNotBootstrap() {
+        empty(R1);
+        empty(R2);
+        Standing wiped = new Standing(R3, Incarnation.first("wiped"), Standing.Kind.UNFOUNDED);
+        leader.on(leader.granted(wiped, "0/0"));
+        assertThat(leader.phase()).isEqualTo(LeaderPhase.CAMPAIGNING);
     }
 
     @Test

@@ -66,6 +66,22 @@ public enum Mutant {
                     return List.of();
                 }
             }),
+    /** A vote is repeated with a log that has entries of the vote's term. */
+    VOTE_REPEATED_LATE(
+            new SafetyRules() {
+                @Override
+                boolean mayRepeatVote(ReplicaState s) {
+                    return true;
+                }
+            }),
+    /** A bootstrap counts the vote of a disk that was emptied during the campaign. */
+    FOUND_ACROSS_A_WIPE(
+            new SafetyRules() {
+                @Override
+                public boolean predatesCampaign(Standing vote, Optional<Standing> preVote) {
+                    return true;
+                }
+            }),
     /** The local replica's log is adopted, whatever the others hold. */
     ADOPT_HOME(
             new SafetyRules() {

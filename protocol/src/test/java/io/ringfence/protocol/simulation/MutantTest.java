@@ -37,6 +37,8 @@ class MutantTest {
     static final Set<Mutant> SCRIPTED =
             EnumSet.of(
                     Mutant.COUNT_OLD_EPOCHS,
+                    Mutant.VOTE_REPEATED_LATE,
+                    Mutant.FOUND_ACROSS_A_WIPE,
                     Mutant.MATCH_END_OF_LOG,
                     Mutant.CURED_UNCOMMITTED,
                     Mutant.PATIENTS_COUNT,
