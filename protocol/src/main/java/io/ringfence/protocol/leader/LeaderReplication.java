@@ -89,7 +89,8 @@ final class LeaderReplication {
                                 LeaderEntries.lastMembershipEntry(adopted, group),
                                 step.now()),
                         readiness.initialState(),
-                        DeferredRequests.NONE);
+                        DeferredRequests.NONE,
+                        step.now());
         step.become(s.in(LeaderPhase.FENCING).with(r).with(Reads.NONE));
         step.publish(new ServingState.NotServing("fencing epoch " + s.term()), s.retryState());
         clock.start(step);
@@ -176,6 +177,7 @@ final class LeaderReplication {
         Progress acknowledged =
                 sender.get().acknowledged(m.from(), m.match(), m.round(), step.now());
         step.become(step.replication().with(acknowledged.halted(m.report().halted())));
+        if (m.match().isAfter(sender.get().match())) LeaderStall.onCatchingUp(step);
         snapshots.onAcknowledged(step, m.from().replica());
         advanceCommit(step);
         readiness.serveIfReady(step);
@@ -305,7 +307,7 @@ final class LeaderReplication {
     private void commit(LeaderStep step, Index index) {
         Index named = step.replication().membership().changedBy().index();
         boolean confirmed = named.isAfter(step.replication().commitIndex());
-        step.become(step.replication().committed(index));
+        step.become(step.replication().committed(index, step.now()));
         if (confirmed) entries.refreshMembership(step);
         readiness.serveIfReady(step);
         if (!step.state().phase().replicates()) return;
@@ -324,7 +326,7 @@ final class LeaderReplication {
     }
 
     void onTick(LeaderStep step) {
-        Optional<String> lost = quorum.lost(step);
+        Optional<String> lost = quorum.lost(step).or(() -> LeaderStall.reason(step, rules));
         if (lost.isPresent()) {
             LocalReplicaFailure.stepDown(step, lost.get());
             return;

@@ -22,7 +22,7 @@ import java.util.TreeSet;
  */
 final class LeaderSnapshots {
     /** The check-quorum intervals to wait for the voters' digests, or for a stalled transfer. */
-    private static final int WAIT_INTERVALS = 2;
+    static final int WAIT_INTERVALS = 2;
 
     private static final int DOUBLINGS_MAX = 20;
 
@@ -162,13 +162,21 @@ final class LeaderSnapshots {
             offer(step, p.behind(catchUp.reset(now)));
             return;
         }
-        if (now - offer.progressAtMillis()
-                >= WAIT_INTERVALS * step.settings().checkQuorumMillis()) {
+        if (hasFailed(step, offer)) {
             offer(step, p.behind(catchUp.without(offer.source())));
         } else if (now - offer.sentAtMillis() >= step.settings().retransmitMillis()) {
             step.become(step.replication().with(p.behind(catchUp.resent(now))));
             sendOffer(step, p, offer);
         }
+    }
+
+    /** Whether the source is down or was removed, or no chunk has arrived from it for long. */
+    private static boolean hasFailed(LeaderStep step, SnapshotCatchUp.Offer offer) {
+        long idleMillis = step.now() - offer.progressAtMillis();
+        long intervalMillis = step.settings().checkQuorumMillis();
+        Progress source = step.replication().progress().get(offer.source());
+        boolean responds = source != null && LeaderQuorum.isResponsive(step, source);
+        return idleMillis >= (responds ? WAIT_INTERVALS : 1) * intervalMillis;
     }
 
     void onProgress(LeaderStep step, Progress p, SnapshotProgress m) {
@@ -188,6 +196,7 @@ final class LeaderSnapshots {
         if (!useless) {
             SnapshotCatchUp moved = catchUp.progressed(m.stored(), step.now());
             step.become(step.replication().with(heard.behind(moved)));
+            if (catchUp.isProgress(m.stored())) LeaderStall.onCatchingUp(step);
             return;
         }
         String failure = m.from().replica() + " cannot fetch a snapshot from " + m.source();
@@ -262,6 +271,8 @@ final class LeaderSnapshots {
         }
         // The local replica applies what its leader was asked for: nothing of that may pass it by.
         cut = cut.min(r.progress().get(step.localReplica()).match());
+        Snapshot local = r.history().held().get(step.localReplica());
+        cut = rules.compactionLimit(cut, local == null ? Index.ZERO : local.index());
         if (!isFull(r)) cut = cut.min(needed(step));
         if (!cut.isAfter(r.log().base().index())) return;
         step.become(r.cutBefore(cut));

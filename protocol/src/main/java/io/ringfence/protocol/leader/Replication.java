@@ -30,6 +30,7 @@ import java.util.TreeMap;
  * @param ahead the speculative state that commands are decided on; empty until the local state
  *     machine has provided its state
  * @param deferred the requests that wait for timers
+ * @param progressAtMillis when the leader last made progress or had nothing to commit
  */
 @RecordBuilder
 @RecordBuilder.Options(
@@ -48,7 +49,8 @@ public record Replication(
         long stampedAtMillis,
         Membership membership,
         Optional<SpeculativeState> ahead,
-        DeferredRequests deferred) {
+        DeferredRequests deferred,
+        long progressAtMillis) {
     /** Keeps the replica's next index above the compacted part of the log. */
     Replication with(Progress one) {
         SortedMap<ReplicaId, Progress> copy = new TreeMap<>(progress);
@@ -73,7 +75,12 @@ public record Replication(
                 .pendingBytes(pendingBytes + entry.sizeBytes())
                 .stampedAtMillis(nowMillis)
                 .ahead(after)
+                .progressAtMillis(hasUncommitted() ? progressAtMillis : nowMillis)
                 .build();
+    }
+
+    boolean hasUncommitted() {
+        return commitIndex.isBefore(log.lastId().index());
     }
 
     /** Builds the speculative state from the local state machine's state after entry {@code at}. */
@@ -90,12 +97,17 @@ public record Replication(
         return ReplicationBuilder.builder(this).stampedAtMillis(stampedAtMillis - millis).build();
     }
 
-    Replication committed(Index index) {
+    Replication committed(Index index, long nowMillis) {
         long bytes = log.totalBytes(index) - log.totalBytes(commitIndex);
         return ReplicationBuilder.builder(this)
                 .commitIndex(index)
+                .progressAtMillis(nowMillis)
                 .pendingBytes(Math.max(0, pendingBytes - bytes))
                 .build();
+    }
+
+    Replication progressed(long nowMillis) {
+        return ReplicationBuilder.builder(this).progressAtMillis(nowMillis).build();
     }
 
     Replication allotted(StreamId stream) {

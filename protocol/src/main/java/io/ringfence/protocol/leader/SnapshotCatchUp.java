@@ -56,11 +56,15 @@ public record SnapshotCatchUp(
 
     SnapshotCatchUp progressed(int stored, long now) {
         Offer o = offer.orElseThrow();
-        // A replica that has all chunks is checking them, which may take any time.
-        boolean moved = stored > o.stored() || stored == o.snapshot().chunks();
-        long movedAt = moved ? now : o.progressAtMillis();
+        long movedAt = isProgress(stored) ? now : o.progressAtMillis();
         Offer more = new Offer(o.snapshot(), o.source(), stored, movedAt, o.sentAtMillis());
         return with(Optional.of(more), failedSources);
+    }
+
+    /** A replica that has all chunks is checking them, which may take any time. */
+    boolean isProgress(int stored) {
+        Offer o = offer.orElseThrow();
+        return stored > o.stored() || stored == o.snapshot().chunks();
     }
 
     /** Withdraws the offer, and excludes its failed source. */

@@ -75,8 +75,7 @@ final class ReplicaInstall {
             actions.add(progress(s, heard, same));
             return new Decision(List.of(), actions);
         }
-        // Offers on one stream only move forward, so this one is late.
-        if (running.isPresent() && offered.index().isBefore(running.get().snapshot().index())) {
+        if (running.isPresent() && !rules.replacesTransfer(offered, running.get().snapshot())) {
             return Decision.act(new Action.Keep(heard));
         }
         return startTransfer(s, heard, Transfer.start(offered, m.source(), heard.nowMillis()));

@@ -135,6 +135,14 @@ public class SafetyRules {
         return !snapshot.index().isAfter(commit) || s.log().holds(snapshot);
     }
 
+    /**
+     * The latest offer wins, even if its snapshot is older: the newer one may have lost its last
+     * source. After a delayed offer, the leader repeats its current one.
+     */
+    boolean replacesTransfer(Snapshot offered, Snapshot inTransfer) {
+        return true;
+    }
+
     /** The snapshots to keep. The previous one is a fallback for the newest (docs/adr/0016). */
     List<SnapshotId> named(KeptSnapshots kept) {
         return kept.ids();
@@ -375,6 +383,19 @@ public class SafetyRules {
     public boolean mayResynchronise(
             boolean vouchedByQuorum, boolean contradicted, boolean awaited) {
         return vouchedByQuorum || (!contradicted && !awaited);
+    }
+
+    /**
+     * A leader never compacts past its local replica's snapshot. That snapshot is the only one that
+     * cannot be lost while the leader lives, and the log has to continue from it.
+     */
+    public Index compactionLimit(Index wanted, Index localSnapshot) {
+        return wanted.min(localSnapshot);
+    }
+
+    /** A leader whose voters respond, but commit nothing, must not claim to serve. */
+    public boolean isStalled(long stalledMillis, long limitMillis) {
+        return stalledMillis >= limitMillis;
     }
 
     /** The replicas that contradict a majority about the same position. */

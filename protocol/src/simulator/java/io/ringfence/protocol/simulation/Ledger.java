@@ -54,6 +54,7 @@ final class Ledger {
     private final List<EntryId> committed = new ArrayList<>();
     private final HistoryModel model = new HistoryModel();
     private final SnapshotLedger snapshots;
+    private final TransferLedger transfers = new TransferLedger();
     private final SimTimestamps timestamps = new SimTimestamps(model);
 
     private final Map<Long, Long> floors = new HashMap<>();
@@ -93,6 +94,7 @@ final class Ledger {
                 "term never falls",
                 after.replica() + " was at " + fence + " and is at " + after.term());
         fences.put(disk, after.term());
+        transfers.onEvent(after);
         if (event instanceof Event.VoteGranted e) {
             LeaderId first = ballots.putIfAbsent(new Ballot(disk, e.term()), e.leader());
             check(
@@ -229,6 +231,7 @@ final class Ledger {
 
     private void onReplication(LeaderState before, LeaderState after) {
         Replication r = after.replication().orElseThrow();
+        transfers.onLeader(before, after);
         boolean began = !before.phase().replicates();
         if (began && !committed.isEmpty()) {
             EntryId last = committed.get(committed.size() - 1);

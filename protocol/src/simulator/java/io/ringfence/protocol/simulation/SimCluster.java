@@ -372,6 +372,7 @@ final class SimCluster {
         ledger.onDecision(before, decision);
         for (Event event : decision.events()) write(n, event);
         for (Action action : decision.actions()) perform(n, sender, m, action);
+        TransferLedger.onReceived(n, m);
         if (trace != null) traceLine(ReplicaLines.replica(n.state, n.volatileState));
     }
 

@@ -76,7 +76,7 @@ final class SnapshotLedger {
                 kept.refused().filter(r -> r.fingerprint().contradicts(made)).isEmpty(),
                 "a snapshot made again is the one that was refused",
                 node.id + " names " + named.id(),
-                kept.refused());
+                kept.refused().map(Snapshot::id));
         Ledger.check(
                 node.store.flaw(named).isEmpty(),
                 "the named snapshot is whole",

@@ -66,7 +66,7 @@ class LeaderQuorumTest {
     void aResponseDuringAPendingWriteCountsForCheckQuorum(
             String what, BiConsumer<LeaderFixture, ReplicaId> says) {
         leader.propose(1).read(2);
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < 29; i++) {
             leader.after(100).acknowledged(R1, 2);
             says.accept(leader, R2);
             assertThat(leader.actions(LeaderAction.AllowRead.class)).isEmpty();

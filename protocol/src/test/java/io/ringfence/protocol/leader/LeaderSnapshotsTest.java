@@ -269,6 +269,58 @@ class LeaderSnapshotsTest {
     }
 
     @Test
+    void theLogIsNotCompactedPastTheLocalReplicasSnapshot() {
+        LeaderFixture leader = LeaderFixture.serving(SEVEN, ReplicaScene.SNAPSHOTS);
+        Snapshot at7 = snapshot("1/7");
+        leader.reported(R2, 8, holding(at7)).reported(R3, 8, holding(at7));
+        assertThat(leader.replication().log().base()).isEqualTo(EntryId.ZERO);
+        leader.reported(R1, 8, holding(AT_4));
+        assertThat(leader.replication().log().base()).isEqualTo(id("1/4"));
+    }
+
+    @Test
+    void aSourceThatDiesIsReplacedAfterOneCheckQuorumInterval() {
+        LeaderFixture leader = back(cut(), "0/0");
+        for (int i = 1; i <= 9; i++) fetchesWithoutR2(leader.after(100), 0);
+        assertThat(offered(leader.after(100)).source()).isEqualTo(R1);
+    }
+
+    @Test
+    void aLeaderThatCommitsNothingSaysSoAndStepsDown() {
+        LeaderFixture leader = back(cut(), "0/0").propose(1);
+        for (int i = 1; i <= 29; i++) fetchesWithoutR2(leader.after(100).acknowledged(R1, 9), 0);
+        assertThat(leader.phase()).isEqualTo(LeaderPhase.SERVING);
+        assertThat(leader.after(100).reason())
+                .isEqualTo(
+                        "committed nothing for 3000 ms: r2 does not respond, r3 is fetching a"
+                                + " snapshot from r1");
+        assertThat(leader.actions(LeaderAction.Abandon.class)).hasSize(1);
+    }
+
+    @Test
+    void anIdleLeaderHasNotStalled() {
+        LeaderFixture leader = back(cut(), "0/0");
+        for (int i = 1; i <= 50; i++) fetchesWithoutR2(leader.after(100), 0);
+        assertThat(leader.propose(1).after(100).phase()).isEqualTo(LeaderPhase.SERVING);
+    }
+
+    @Test
+    void aLeaderThatDoesNotServeYetWaitsOnlyWhileTheTransferAdvances() {
+        LeaderFixture leader = begunBehind();
+        leader.opened(asVoter(R1), "1/7").opened(asVoter(R2), "1/7");
+        leader.reported(R1, 8, holding(AT_4)).reported(R2, 7, holding(AT_4));
+        back(leader, "0/0");
+        for (int i = 1; i <= 60; i++) fetchesWithoutR2(leader.after(100), AT_4.chunks());
+        for (int i = 1; i <= 49; i++) fetchesWithoutR2(leader.after(100), 0);
+        assertThat(leader.phase()).isEqualTo(LeaderPhase.FENCING);
+        assertThat(leader.after(100).reason()).startsWith("committed nothing for 5000 ms");
+    }
+
+    private static void fetchesWithoutR2(LeaderFixture leader, int stored) {
+        leader.acknowledged(R1, 8).on(progress(leader, AT_4, stored, null));
+    }
+
+    @Test
     void entriesThatTheLocalReplicaLacksAreNotCompacted() {
         LeaderFixture leader = LeaderFixture.serving(SEVEN, ReplicaScene.SNAPSHOTS);
         leader.streamUnknown(R1).opened(asVoter(R1), "0/0");

@@ -395,6 +395,12 @@ public enum Mutant {
                     return true;
                 }
             }),
+    /** A replica keeps fetching a snapshot although its leader has offered an older one since. */
+    OLDER_OFFER_DROPPED(RebuildMutants.OLDER_OFFER_DROPPED),
+    /** A leader that commits nothing keeps serving. */
+    STALL_IGNORED(RebuildMutants.STALL_IGNORED),
+    /** A leader compacts its log behind a snapshot that its local replica lacks. */
+    COMPACTED_PAST_OWN_SNAPSHOT(RebuildMutants.COMPACTED_PAST_OWN_SNAPSHOT),
     /** A replica is resynchronized from an unconfirmed state. */
     RESYNCHRONISED_FROM_ANYBODY(
             new SafetyRules() {

@@ -237,9 +237,13 @@ class ReplicaInstallTest {
         assertThat(r2.actions(Action.DropChunks.class)).isEmpty();
         assertThat(r2.actions(Action.DropSnapshot.class))
                 .containsExactly(new Action.DropSnapshot(AT_9.id()));
-        r2.on(offer(AT_9, R3));
-        assertThat(r2.actions(Action.Reply.class)).isEmpty();
-        assertThat(r2.volatileState().transfer().orElseThrow().snapshot()).isEqualTo(newer);
+    }
+
+    @Test
+    void theLatestOfferWinsEvenIfItsSnapshotIsOlder() {
+        fetching().on(offer(snapshot("5/13"), R3)).on(offer(AT_9, R1));
+        assertThat(r2.response(Response.SnapshotProgress.class).snapshot()).isEqualTo(AT_9.id());
+        assertThat(r2.volatileState().transfer().orElseThrow().snapshot()).isEqualTo(AT_9);
     }
 
     @Test
