@@ -36,7 +36,8 @@ import java.util.Optional;
  * @param process the status of its node's process; empty if never reported
  * @param rules its state machine versions; empty if never reported
  * @param snapshotFailure why its latest snapshot failed; empty once a later snapshot has succeeded
- * @param effects its timers and outboxes; empty in a group that has never used either
+ * @param effects its timers and outboxes; empty in a group that has never used either. It may also
+ *     be empty if none is waiting, and the node has neither {@code onTimer} nor an outbox handler
  */
 public record ReplicaStatus(
         String node,

@@ -24,6 +24,7 @@ import io.ringfence.machines.RegistryReply.Stored;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -44,9 +45,10 @@ class EphemeralKeysTest {
     private Suite.State state = MACHINE.empty();
     private long index;
     private long now = 1_000;
+    private long steps;
 
     private SuiteReply apply(SuiteCommand command) {
-        Context context = new Context(EntryId.of(1, ++index), now);
+        Context context = new Context(EntryId.of(1, ++index), now + steps, 1, now);
         Applied<Suite.State, SuiteReply> applied = MACHINE.apply(state, context, command);
         state = applied.state();
         return applied.reply();
@@ -66,6 +68,37 @@ class EphemeralKeysTest {
 
     private List<String> keys() {
         return List.copyOf(state.registry().keySet());
+    }
+
+    @Test
+    void aStepOfTheClockShortensNeitherALeaseNorItsKeys() {
+        EntryId a = acquire("a", 100);
+        stored("a/1", "a", a);
+        steps = 5_000;
+        now += 99;
+        stored("a/2", "a", a);
+        assertThat(apply(new Acquire("a", "other", 100))).isEqualTo(new LeaseReply.Held("h", 1));
+        assertThat(keys()).containsExactly("a/1", "a/2");
+        now += 1;
+        assertThat(apply(new Check("a", a))).isInstanceOf(LeaseReply.Fenced.class);
+        assertThat(keys()).isEmpty();
+    }
+
+    @Test
+    void afterAStepTheNextExpiryIsADateAndAListingHasTheTimeThatIsLeft() {
+        EntryId a = acquire("a", 100);
+        stored("a/1", "a", a);
+        steps = 5_000;
+        ExpiresAt date = new ExpiresAt(OptionalLong.of(6_100));
+        assertThat(apply(new NextExpiry())).isEqualTo(date);
+        assertThat(atLeader(new NextExpiry())).isEqualTo(date);
+        assertThat(((LeaseListing) atLeader(new ListLeases("", "", 9))).items())
+                .containsExactly(new LeaseListing.Item("a", "h", a, 100));
+    }
+
+    private SuiteReply atLeader(SuiteCommand query) {
+        var reservation = MACHINE.reservation(Duration.ofSeconds(1)).orElseThrow();
+        return reservation.use(state, now + steps, now, query).orElseThrow().reply().orElseThrow();
     }
 
     @Test

@@ -165,8 +165,12 @@ public final class MemoryChunks implements ChunkStores {
     public ChunkStore open(String group, ReplicaId replica, Ownership ownership) {
         // Each further group of a node has its own store.
         boolean first = FIRST.computeIfAbsent(disk, name -> group).equals(group);
-        String place = first ? disk : disk + "/" + group;
-        return new Store(place, DISKS.computeIfAbsent(place, name -> new ConcurrentHashMap<>()));
+        return store(first ? disk : disk + "/" + group);
+    }
+
+    /** The chunk store of the first group on a disk. */
+    public static ChunkStore store(String disk) {
+        return new Store(disk, DISKS.computeIfAbsent(disk, name -> new ConcurrentHashMap<>()));
     }
 
     private record Store(String disk, Map<ChunkedSnapshot, SortedMap<Integer, Payload>> held)

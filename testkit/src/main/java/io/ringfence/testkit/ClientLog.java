@@ -13,6 +13,7 @@ import java.util.List;
  */
 record ClientLog<C>(Generators<C> clients, Codec<C, ?> codec, int version) {
     private static final int HISTORY_ENTRIES = 100;
+    private static final int HISTORY_STEP_EVERY = 13;
     private static final long HISTORY_START_MILLIS = 1_767_225_600_000L;
 
     /** The entry for the command with that number, together with its query. */
@@ -28,13 +29,19 @@ record ClientLog<C>(Generators<C> clients, Codec<C, ?> codec, int version) {
         }
     }
 
-    /** The same entries on every call, at the latest version, 1 ms to about an hour apart. */
+    /**
+     * The same entries on every call, at the latest version, 1 ms to about an hour apart. Some of
+     * these intervals are steps of the clock.
+     */
     List<LogEntry> history() {
         List<LogEntry> log = new ArrayList<>();
         long millis = HISTORY_START_MILLIS;
+        long steady = millis;
         for (int i = 1; i <= HISTORY_ENTRIES; i++) {
-            millis += 1L << 7 * i % 23;
-            log.add(entry(0, i, new Context(EntryId.of(1, i), millis, version)));
+            long interval = 1L << 7 * i % 23;
+            millis += interval;
+            if (i % HISTORY_STEP_EVERY != 0) steady += interval;
+            log.add(entry(0, i, new Context(EntryId.of(1, i), millis, version, steady)));
         }
         return log;
     }

@@ -19,6 +19,9 @@ import java.util.function.IntFunction;
 final class History<S, C, R> {
     private static final String MILLIS = "millis";
 
+    /** The steady time. It is absent until the first step of the clock. */
+    private static final String STEADY = "steady";
+
     /** A field in the line of the empty state. The first data format lacks it. */
     private static final String FORMAT = "format";
 
@@ -74,6 +77,8 @@ final class History<S, C, R> {
             Map<String, String> line = new LinkedHashMap<>();
             long millis = entry.context().timeMillis();
             if (millis > 0) line.put(MILLIS, String.valueOf(millis));
+            long steady = entry.context().steadyMillis();
+            if (steady != millis) line.put(STEADY, String.valueOf(steady));
             line.put(file.kind().content(), JsonText.of(entry.command()));
             HistorySegment.EntryResult result = segment.apply(entry);
             line.putAll(result.values());
@@ -148,7 +153,8 @@ final class History<S, C, R> {
 
     private LogEntry entry(int number, Map<String, String> values) {
         long millis = Long.parseLong(values.getOrDefault(MILLIS, "0"));
-        Context context = new Context(EntryId.of(1, number), millis, file.version());
+        long steady = values.containsKey(STEADY) ? Long.parseLong(values.get(STEADY)) : millis;
+        Context context = new Context(EntryId.of(1, number), millis, file.version(), steady);
         return new LogEntry(0, number, context, content(values), LogEntry.NO_BYTES);
     }
 

@@ -106,7 +106,10 @@ final class Leaders<S, C, E, R> {
     private static Context context(Speculative<?> ahead, LogEntry input) {
         Context given = input.context();
         return new Context(
-                given.entryId(), given.timeMillis() + ahead.aheadMillis(), given.version());
+                given.entryId(),
+                given.timeMillis() + ahead.aheadMillis(),
+                given.version(),
+                given.steadyMillis() + ahead.aheadMillis());
     }
 
     /** Fires the timers that are due before that command. */

@@ -18,8 +18,8 @@ import java.util.random.RandomGenerator;
  * }</pre>
  *
  * <p>The check simulates groups with the real protocol, with crashes, partitions, lost messages,
- * wiped disks and snapshots. Each replica has its own instance of the state machine. The check
- * verifies that
+ * wiped disks, snapshots and steps of the clock. Each replica has its own instance of the state
+ * machine. The check verifies that
  *
  * <ul>
  *   <li>commands, replies and states are decoded as they were encoded;

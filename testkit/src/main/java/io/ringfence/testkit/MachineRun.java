@@ -33,8 +33,9 @@ import java.util.function.UnaryOperator;
  * }</pre>
  *
  * <p>Commands, events and replies pass through their codecs, and timers fire in the same order as
- * in a group. The clock only moves in {@link #advance}. An exception from the state machine,
- * including {@code onTimer}, propagates to the caller and changes nothing. Not thread-safe.
+ * in a group. The clock only moves in {@link #advance} and {@link #stepClock}. An exception from
+ * the state machine, including {@code onTimer}, propagates to the caller and changes nothing. Not
+ * thread-safe.
  */
 public final class MachineRun<S, C, E, R> {
     /** The default start time of a run. */
@@ -46,6 +47,7 @@ public final class MachineRun<S, C, E, R> {
     private S state;
     private PendingEffects effects = PendingEffects.NONE;
     private long nowMillis;
+    private long stepsMillis;
     private long index;
     private int version;
 
@@ -94,19 +96,34 @@ public final class MachineRun<S, C, E, R> {
 
     public R query(C query) {
         EntryId last = index == 0 ? EntryId.ZERO : EntryId.of(1, index);
-        return machine.rules().query(state, new Context(last, nowMillis, version), readBack(query));
+        return machine.rules().query(state, context(last), readBack(query));
     }
 
     /** Advances the clock, fires each timer at its own time, and returns the timers' events. */
     public List<E> advance(Duration time) {
-        if (time.isNegative()) {
-            throw new IllegalArgumentException("the clock never goes back: " + time);
-        }
         int before = events.size();
-        long end = Math.addExact(nowMillis, time.toMillis());
+        long end = after(time);
         fireUntil(end);
         nowMillis = end;
         return List.copyOf(events.subList(before, events.size()));
+    }
+
+    /**
+     * Sets the clock forward without time elapsing, as NTP may do. {@link Context#time} jumps, and
+     * {@link Context#steadyMillis} stays. Fires the timers that are now due, all at the new time,
+     * and returns their events.
+     */
+    public List<E> stepClock(Duration step) {
+        nowMillis = after(step);
+        stepsMillis += step.toMillis();
+        return advance(Duration.ZERO);
+    }
+
+    private long after(Duration time) {
+        if (time.isNegative()) {
+            throw new IllegalArgumentException("the clock never goes back: " + time);
+        }
+        return Math.addExact(nowMillis, time.toMillis());
     }
 
     private void fireUntil(long endMillis) {
@@ -119,7 +136,11 @@ public final class MachineRun<S, C, E, R> {
     }
 
     private Context next() {
-        return new Context(EntryId.of(1, index + 1), nowMillis, version);
+        return context(EntryId.of(1, index + 1));
+    }
+
+    private Context context(EntryId at) {
+        return new Context(at, nowMillis, version, steadyMillis());
     }
 
     private void append(EventSourcedMachine.Decided<S> decided, EntryEffects result) {
@@ -176,6 +197,11 @@ public final class MachineRun<S, C, E, R> {
 
     public Instant now() {
         return Instant.ofEpochMilli(nowMillis);
+    }
+
+    /** The value of {@link Context#steadyMillis}: {@link #now} minus all steps. */
+    public long steadyMillis() {
+        return nowMillis - stepsMillis;
     }
 
     /** All events so far, in order. */

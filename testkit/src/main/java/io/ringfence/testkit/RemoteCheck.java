@@ -48,6 +48,7 @@ record RemoteCheck(byte[] source, List<LogEntry> log) {
             out.writeLong(each.context().entryId().index().value());
             out.writeLong(each.context().timeMillis());
             out.writeInt(each.context().version());
+            out.writeLong(each.context().steadyMillis());
             write(out, each.command());
             write(out, each.query());
         }
@@ -66,7 +67,7 @@ record RemoteCheck(byte[] source, List<LogEntry> log) {
             long seed = in.readLong();
             long number = in.readLong();
             EntryId id = EntryId.of(in.readLong(), in.readLong());
-            Context context = new Context(id, in.readLong(), in.readInt());
+            Context context = new Context(id, in.readLong(), in.readInt(), in.readLong());
             byte[] command = in.readNBytes(in.readInt());
             log.add(new LogEntry(seed, number, context, command, in.readNBytes(in.readInt())));
         }

@@ -28,6 +28,11 @@ record Scenario(
     /** Shorter than a log, so that each log spans several state machine versions. */
     private static final int COMMANDS_PER_VERSION = 50;
 
+    /** The clock is stepped forward by an hour after this many commands. */
+    private static final int COMMANDS_PER_STEP = 30;
+
+    private static final long STEP_MILLIS = 3_600_000;
+
     static Scenario of(long seed, ClientLog<?> commands) {
         List<Step> steps = SimulatedGroup.run(seed);
         Map<EntryId, List<LogEntry>> entries = new HashMap<>();
@@ -51,7 +56,9 @@ record Scenario(
             EntryId id = EntryId.of(step.at().epoch().value(), before + i);
             long version =
                     Math.min(commands.version(), 1 + id.index().value() / COMMANDS_PER_VERSION);
-            Context context = new Context(id, step.entry().stampMillis(), (int) version);
+            long steady = step.entry().stampMillis();
+            long steps = id.index().value() / COMMANDS_PER_STEP * STEP_MILLIS;
+            Context context = new Context(id, steady + steps, (int) version, steady);
             entries.add(commands.entry(seed, number + i, context));
         }
         return entries;

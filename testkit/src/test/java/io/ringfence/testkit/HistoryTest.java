@@ -30,6 +30,8 @@ class HistoryTest {
         SMALL_ORDERS_ONLY_FROM_VERSION_2(2),
         SMALL_ORDERS_ONLY_FOR_ALL_VERSIONS(2),
         REPLIES_WITH_THE_ORDER(1),
+        REPLIES_WITH_THE_TIME(1),
+        REPLIES_WITH_STEADY_TIME(1),
         BEGINS_WITH_SOMETHING(1);
 
         private final int version;
@@ -76,8 +78,14 @@ class HistoryTest {
             if (counts && order.quantity > 3) throw new IllegalStateException("too much");
             Map<String, Integer> left = new TreeMap<>(state.left);
             int sum = left.merge(order.sku, order.quantity, Integer::sum);
-            boolean other = change == Change.REPLIES_WITH_THE_ORDER;
-            return new Applied<>(new State(left, false, null), other ? order.quantity : sum);
+            int reply =
+                    switch (change) {
+                        case REPLIES_WITH_THE_ORDER -> order.quantity;
+                        case REPLIES_WITH_THE_TIME -> Long.hashCode(context.timeMillis());
+                        case REPLIES_WITH_STEADY_TIME -> Long.hashCode(context.steadyMillis());
+                        default -> sum;
+                    };
+            return new Applied<>(new State(left, false, null), reply);
         }
 
         @Override
@@ -118,6 +126,16 @@ class HistoryTest {
                 {"millis":20,"command":{"quantity":5,"sku":"tea"},"reply":8,\
                 "state":[{"left":{"tea":8}}]}
                 """);
+    }
+
+    @Test
+    void aHistoryRecordsStepsOfTheClock() {
+        test(Change.REPLIES_WITH_STEADY_TIME);
+        test(Change.REPLIES_WITH_STEADY_TIME);
+        assertFound(
+                Change.REPLIES_WITH_THE_TIME,
+                "entry 13 results in a different reply than in the previous release. Raise"
+                    + " version(), and keep the old rule for version 1.");
     }
 
     private void assertFound(Change change, String sentence) {

@@ -89,6 +89,47 @@ class TimersCheckTest {
     }
 
     @Test
+    void aStepFiresDueTimersAtTheNewTimeAndLeavesSteadyTime() {
+        List<Context> fired = new ArrayList<>();
+        MachineRun<Taken, Hold, Toggled, String> run =
+                MachineRun.of(
+                        new Holds() {
+                            @Override
+                            public Decision<Toggled, String> onTimer(
+                                    Taken state, Context context, String seat) {
+                                fired.add(context);
+                                return Decision.persist(new Toggled(seat), null);
+                            }
+                        });
+        long start = run.steadyMillis();
+        run.submit(new Hold(1, 5));
+        run.submit(new Hold(2, 62));
+
+        assertThat(run.stepClock(Duration.ofMinutes(1))).containsExactly(new Toggled("s1"));
+        assertThat(run.advance(Duration.ofSeconds(3))).containsExactly(new Toggled("s2"));
+
+        assertThat(fired).extracting(c -> c.timeMillis() - start).containsExactly(60_000L, 62_000L);
+        assertThat(fired).extracting(c -> c.steadyMillis() - start).containsExactly(0L, 2_000L);
+        assertThat(run.steadyMillis()).isEqualTo(start + 3_000);
+    }
+
+    /** Takes steady time for a date, and has no answer once the two differ. */
+    static final class Unstepped extends Holds {
+        @Override
+        public Decision<Toggled, String> decide(Taken state, Context context, Hold hold) {
+            return context.steadyMillis() == context.timeMillis() ? Decision.reply("same") : null;
+        }
+    }
+
+    @Test
+    void theCheckStepsTheClock() {
+        MachineCheck<Taken, Hold, String> check =
+                MachineCheck.of(Unstepped::new).commands(random -> new Hold(1, 1)).seeds(1);
+
+        assertThatThrownBy(check::run).hasMessageContaining("never returns null");
+    }
+
+    @Test
     void aRunFiresAnOverdueTimerBeforeTheNextCommandAndKeepsWhatWasNotDelivered() throws Exception {
         MachineRun<Taken, Hold, Toggled, String> run = MachineRun.of(new Expiring());
         run.submit(new Hold(1, 0));

@@ -31,6 +31,7 @@ public final class GroupEffects {
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
     private final EffectsMetrics metrics;
     private volatile PendingEffects applied = PendingEffects.NONE;
+    private volatile boolean used;
 
     /** An outbox that has reached {@code outboxBytesMax} accepts no further events. */
     public GroupEffects(
@@ -58,6 +59,7 @@ public final class GroupEffects {
     @SuppressWarnings("ReferenceEquality") // compares identity on purpose
     public void applied(PendingEffects now) {
         if (now == applied) return;
+        if (!now.isEmpty()) used = true;
         metrics.register(now.outboxes().keySet());
         synchronized (this) {
             applied = now;
@@ -77,6 +79,11 @@ public final class GroupEffects {
 
     public void removeHandler(String outbox) {
         handled.remove(outbox);
+    }
+
+    /** Whether the replica has had a timer or a waiting event since this process started. */
+    public boolean wereUsed() {
+        return used;
     }
 
     public boolean hasHandlers() {

@@ -6,7 +6,6 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Replication;
 import io.ringfence.protocol.log.Content;
@@ -79,11 +78,6 @@ public final class LeaderDecisions {
     /** The highest data format that the replica reports to its leader. */
     public int format() {
         return format;
-    }
-
-    /** Whether the state machine can have timers and outboxes in that data format. */
-    public boolean allowsEffects(int active) {
-        return fixedState.isEmpty() && active >= EntryEffects.FORMAT;
     }
 
     /** Whether the state machine overrides {@code onTimer}, or an outbox has a handler here. */

@@ -14,6 +14,7 @@ import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
@@ -71,7 +72,8 @@ public final class ReplicaStatusMapper {
     private Optional<EffectsStatus> effects(ReplicaState s) {
         boolean used =
                 shared.decisions().usesEffects()
-                        || shared.decisions().allowsEffects(s.log().format());
+                        || shared.decisions().effects().wereUsed()
+                        || s.log().format() == EntryEffects.FORMAT;
         return used ? Optional.of(shared.decisions().effects().status()) : Optional.empty();
     }
 
