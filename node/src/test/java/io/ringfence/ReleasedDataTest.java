@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.machines.LeaseCommand;
 import io.ringfence.machines.LeaseReply;
@@ -56,7 +57,9 @@ class ReleasedDataTest {
                 .anyMatch(line -> line.startsWith("INSERT INTO ringfence_chunk "));
         String[] expected = lines.get(0).substring(EXPECTED.length()).split(" ");
         dump("released").read(lines.subList(1, lines.size()));
-        try (var suite = start("released")) {
+        // The lease lasts a day, so the node runs at the time of the recording.
+        long offsetMillis = Long.parseLong(expected[2]) / 1_000 - System.currentTimeMillis();
+        try (var suite = start("released", offsetMillis)) {
             for (int i = 0; i < KEYS; i++) assertThat(value(suite, i)).isEqualTo(valueOf(i));
             assertThat(done(suite.query(new RegistryCommand.Get("gone"), TIMEOUT)))
                     .isInstanceOf(RegistryReply.NotFound.class);
@@ -71,7 +74,7 @@ class ReleasedDataTest {
 
     private List<String> record() throws Exception {
         String expected;
-        try (var suite = start("recorded")) {
+        try (var suite = start("recorded", 0)) {
             put(suite, "gone", "soon");
             done(suite.submit(delete("gone"), TIMEOUT));
             var acquire = new LeaseCommand.Acquire(LEASE, "holder", DAY_MILLIS);
@@ -118,11 +121,15 @@ class ReleasedDataTest {
         return ((Outcome.Done<SuiteReply>) outcome).result();
     }
 
-    private ReplicaHost<SuiteCommand, SuiteReply> start(String directory) throws Exception {
+    private ReplicaHost<SuiteCommand, SuiteReply> start(String directory, long offsetMillis)
+            throws Exception {
         return ReplicaHost.start(
                 Group.of(GROUP, Suite.machine()).withVoters(REPLICA.name()),
                 root.resolve(directory),
-                settings());
+                settings()
+                        .withValue(
+                                "ringfence.clock-offset",
+                                ConfigValueFactory.fromAnyRef(offsetMillis)));
     }
 
     private DirectoryDump dump(String directory) {

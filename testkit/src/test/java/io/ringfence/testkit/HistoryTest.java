@@ -135,7 +135,7 @@ class HistoryTest {
         assertFound(
                 Change.REPLIES_WITH_THE_TIME,
                 "entry 13 results in a different reply than in the previous release. Raise"
-                    + " version(), and keep the old rule for version 1.");
+                        + " version(), and keep the old rule for version 1.");
     }
 
     private void assertFound(Change change, String sentence) {

@@ -1,0 +1,40 @@
+package io.ringfence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.api.Context;
+import io.ringfence.machines.LeaseCommand.Acquire;
+import io.ringfence.protocol.EntryId;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A node's estimate of steady time, by which keys expire and leases are counted. */
+class KeyExpiryTest {
+    private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+
+    private final KeyExpiry expiry = new KeyExpiry();
+    private final long now = System.currentTimeMillis();
+
+    /** The estimate after a command, in whole days from now. */
+    private long daysAfter(long stampDays, long stepDays) {
+        long stamp = now + stampDays * DAY_MILLIS;
+        Context context = new Context(EntryId.of(1, 1), stamp, 1, stamp - stepDays * DAY_MILLIS);
+        expiry.machine().apply(expiry.machine().empty(), context, new Acquire("job", "a", 1_000));
+        return Math.round((double) (expiry.steadyMillis() - now) / DAY_MILLIS);
+    }
+
+    @Test
+    void stepsAreSubtractedFromTheWallClock() {
+        assertThat(daysAfter(0, 3)).isEqualTo(-3);
+    }
+
+    @Test
+    void aReplayedCommandDoesNotHoldTheEstimateBack() {
+        assertThat(daysAfter(-10, 3)).isEqualTo(-3);
+    }
+
+    @Test
+    void theEstimateFollowsAGroupThatIsAheadOfTheWallClock() {
+        assertThat(daysAfter(10, 3)).isEqualTo(7);
+    }
+}
