@@ -51,11 +51,7 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
      * uninitialized, the initial voters.
      */
     public SortedSet<ReplicaId> voters() {
-        Optional<Members> named = latest();
-        if (named.isEmpty()) return new TreeSet<>(roster.voters());
-        SortedSet<ReplicaId> voters = new TreeSet<>(named.get().voters().keySet());
-        voters.addAll(named.get().before().keySet());
-        return voters;
+        return state().map(s -> s.voters(roster)).orElseGet(() -> new TreeSet<>(roster.voters()));
     }
 
     /** All voters and learners, and this replica. */

@@ -22,7 +22,6 @@ import io.ringfence.api.internal.client.DeathWatch;
 import io.ringfence.internal.config.ElectionTimes;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderMessage;
@@ -38,96 +37,46 @@ import io.ringfence.internal.message.LeadershipTransferMessage.TakeOver;
 import io.ringfence.internal.message.LeadershipTransferMessage.Transfer;
 import io.ringfence.internal.message.LeadershipTransferMessage.YieldLeadership;
 import io.ringfence.internal.message.ReplicaMessage;
-import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.leader.Candidacy;
-import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.leader.Candidates;
+import io.ringfence.protocol.leader.ManagerAction;
+import io.ringfence.protocol.leader.ManagerMessage;
+import io.ringfence.protocol.leader.ManagerRules;
+import io.ringfence.protocol.leader.ManagerState;
+import io.ringfence.protocol.leader.ManagerView;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage.LeaderNodeLost;
-import io.ringfence.protocol.replica.VolatileState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Starts the group's leader on this node when the node's staggered election timeout expires ({@link
- * Candidacy}), or when another leader hands over. Runs on every node. It resembles Akka's singleton
- * manager, but the votes of the replicas, not the cluster membership, decide which leader serves.
+ * Starts and stops the group's leader on this node. It executes the decisions of {@link
+ * ManagerRules}, and runs on every node. It resembles Akka's singleton manager, but the votes of
+ * the replicas, not the cluster membership, decide which leader serves.
  */
 public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransferMessage> {
     private record Check() implements LeadershipTransferMessage {}
 
     private record RemoteLeaderStopped(ActorRef<?> leader) implements LeadershipTransferMessage {}
 
-    /** What this node knows about the last leader that its replica followed. */
-    private enum LeaderStatus {
-        /** Only the silence timeout can tell that it is gone. Also the initial status. */
-        PRESUMED_ALIVE,
-        /** Its node was reported lost, or it ran on this node and has stopped. */
-        LOST,
-        /** Death watch reported that it stopped. Other replicas may still consider it alive. */
-        STOPPED,
-        /** It stopped, and a candidate on this node has since yielded to a rival. */
-        REPLACED;
-
-        /** Whether an election is needed without waiting for the silence timeout. */
-        boolean isLost() {
-            return this == LOST || this == STOPPED;
-        }
-
-        boolean hasStopped() {
-            return this == STOPPED || this == REPLACED;
-        }
-
-        LeaderStatus afterLoss() {
-            return hasStopped() ? STOPPED : LOST;
-        }
-
-        /** The rival may be the last leader itself, if the report of its loss was wrong. */
-        LeaderStatus afterYielding() {
-            return hasStopped() ? REPLACED : PRESUMED_ALIVE;
-        }
-    }
-
-    /** The number of checks per silence timeout. */
-    private static final int CHECKS_PER_SILENCE = 4;
-
     private final GroupContext shared;
     private final ActorRef<ReplicaMessage> replica;
     private final ActorRef<GroupActorMessage> group;
     private final TimerScheduler<LeadershipTransferMessage> timers;
     private final DeathWatch remoteLeaders;
-    private final Candidacy.Times times;
-    private final boolean readOnly;
+    private final ManagerRules rules;
     private final Transfers transfers;
     private final List<CompletableFuture<Done>> leaveRequests = new ArrayList<>();
-    private Optional<Candidacy> candidacy = Optional.empty();
+    private ManagerState state = ManagerState.INITIAL;
 
     /** The leader that the replica follows, or followed last. */
-    private Optional<LeaderDiscovered> lastLeader = Optional.empty();
+    private Optional<ActorRef<LeaderMessage>> lastLeader = Optional.empty();
 
-    private LeaderStatus lastLeaderStatus = LeaderStatus.PRESUMED_ALIVE;
-
-    /** The last contact with a leader. Kept here because a restarted replica forgets it. */
-    private long lastContactMillis;
-
-    private Optional<FailoverTimeline.Loss> loss = Optional.empty();
     private Optional<ActorRef<LeaderMessage>> localLeader = Optional.empty();
-
-    /** Whether the last leader started here stepped down because its replica is unhealthy. */
-    private boolean replicaUnhealthy;
-
-    /** The replica's last entry at that time. A later write shows that it is healthy again. */
-    private EntryId unhealthyAtEntry = EntryId.ZERO;
-
-    /** Once set, this node starts no more leaders. */
-    private boolean nodeLeaving;
 
     /** Permanent failures of the leader are reported to {@code group}. */
     public static Behavior<LeadershipTransferMessage> create(
@@ -159,8 +108,12 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         this.timers = timers;
         this.remoteLeaders = DeathWatch.of(context, RemoteLeaderStopped::new);
         Config config = context.getSystem().settings().config();
-        this.readOnly = Rosters.isReader(config);
-        this.times = ElectionTimes.of(config);
+        this.rules =
+                new ManagerRules(
+                        shared.replica(),
+                        ElectionTimes.of(config),
+                        shared.settings().tick().toMillis(),
+                        Rosters.isReader(config));
         this.transfers = new Transfers(shared, context.getSystem());
         context.getSelf().tell(new Check());
     }
@@ -168,16 +121,17 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     @Override
     public Receive<LeadershipTransferMessage> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Check.class, m -> onCheck())
+                .onMessage(Check.class, m -> decide(new ManagerMessage.Check()))
                 .onMessage(LeaderDiscovered.class, this::onLeaderDiscovered)
                 .onMessage(NodeLost.class, this::onNodeLost)
-                .onMessage(NodeJoined.class, m -> onJoined())
+                .onMessage(NodeJoined.class, m -> decide(new ManagerMessage.NodeJoined()))
                 .onMessage(TakeOver.class, this::onTakeOver)
                 .onMessage(Transfer.class, this::onTransfer)
                 .onMessage(YieldLeadership.class, this::onYield)
                 .onMessage(Serves.class, this::onServes)
                 .onMessage(NoSuccessorFound.class, this::onStays)
-                .onMessage(ReplicaUnhealthy.class, m -> onUnfit())
+                .onMessage(
+                        ReplicaUnhealthy.class, m -> decide(new ManagerMessage.ReplicaUnhealthy()))
                 .onMessage(Leave.class, this::onLeave)
                 .onMessage(RemoteLeaderStopped.class, m -> onRemoteLeaderStopped(m.leader()))
                 .onSignal(Terminated.class, m -> onLocalLeaderStopped())
@@ -186,94 +140,52 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                 .build();
     }
 
-    /** Checks every tick during an election or a transfer, and less often otherwise. */
-    private Behavior<LeadershipTransferMessage> onCheck() {
-        transfers.onCheck(localFence(), mayLead() ? liveRemoteLeader() : Optional.empty());
-        // Late messages from the lost leader would otherwise count as heartbeats.
-        if (lastLeaderStatus.isLost()) {
-            reportLeaderLost(lastLeader.orElseThrow().id().replica());
-        }
-        Optional<Candidacy.Observation> observation = observe();
-        if (localLeader.isEmpty() && !nodeLeaving && observation.isPresent()) {
-            startIfDue(observation.get());
-        }
-        boolean idle =
-                localLeader.isPresent()
-                        ? !lastLeaderStatus.isLost()
-                        : candidacy.filter(c -> c.missingSinceMillis().isEmpty()).isPresent();
-        boolean slow = (idle || !mayLead()) && !transfers.isBusy();
-        timers.startSingleTimer(new Check(), slow ? idleCheckDelay() : shared.settings().tick());
+    private Behavior<LeadershipTransferMessage> decide(ManagerMessage message) {
+        ManagerView view = view();
+        ManagerRules.Decision decision = rules.on(state, view, message);
+        state = decision.state();
+        decision.actions().forEach(action -> perform(action, view));
         return this;
     }
 
-    /** Short enough to detect a pause of this process, and never past the silence timeout. */
-    private Duration idleCheckDelay() {
-        long left = lastContactMillis + times.silence() - shared.timers().nowMillis();
-        long pause = times.silence() / CHECKS_PER_SILENCE;
-        // A node that is starting may be able to lead at any moment.
-        boolean starting = shared.published().replica().isEmpty() || !isMember();
-        if (starting) pause = Math.min(pause, times.turn());
-        return Duration.ofMillis(left > 0 ? Math.min(left, pause) : pause);
+    private ManagerView view() {
+        Local.Tick now = shared.timers().tick();
+        GroupNodes groupNodes = GroupNodes.of(getContext().getSystem(), shared);
+        Candidates candidates = shared.published().candidates();
+        return new ManagerView(
+                now.nowMillis(),
+                now.chance(),
+                shared.published()
+                        .replica()
+                        .map(
+                                r ->
+                                        new ManagerView.Replica(
+                                                r.state(), r.volatileState(), candidates)),
+                shared.members().voters(),
+                groupNodes.replicas(),
+                groupNodes.successors(),
+                isMember());
     }
 
-    private void startIfDue(Candidacy.Observation observation) {
-        Candidacy now =
-                candidacy.orElseGet(() -> Candidacy.initial(times, observation)).on(observation);
-        if (now.unfit() && hasWritten()) now = now.wrote();
-        candidacy = Optional.of(now);
-        if (now.isDue(observation) && mayLead()) {
-            boolean stopped = lastLeaderStatus.hasStopped();
-            start(stopped ? lastLeader.map(LeaderDiscovered::id) : Optional.empty());
+    private void perform(ManagerAction action, ManagerView view) {
+        if (action instanceof ManagerAction.StartLeader a) {
+            start(a);
+        } else if (action instanceof ManagerAction.StopLeader) {
+            localLeader.orElseThrow().tell(new LeaderMessage.Stop());
+        } else if (action instanceof ManagerAction.ReportLost a) {
+            replica.tell(new ReplicaMessage.Tell(new LeaderNodeLost(a.replica())));
+        } else if (action instanceof ManagerAction.CheckIn a) {
+            checkIn(Duration.ofMillis(a.delayMillis()), view);
+        } else {
+            throw new AssertionError("no way to do " + action);
         }
     }
 
-    /** Only entries count: a disk may have room for a snapshot, but not for the log. */
-    private boolean hasWritten() {
-        Log log = shared.published().replica().orElseThrow().state().log();
-        return log.size() > 0 && !log.lastId().equals(unhealthyAtEntry);
-    }
-
-    private void reportLeaderLost(ReplicaId lost) {
-        replica.tell(new ReplicaMessage.Tell(new LeaderNodeLost(lost)));
-    }
-
-    /** Empty until the replica has replayed its journal. */
-    private Optional<Candidacy.Observation> observe() {
-        return shared.published().replica().map(this::observe);
-    }
-
-    private Candidacy.Observation observe(PublishedState.View view) {
-        Local.Tick now = shared.timers().tick();
-        VolatileState volatileState = view.volatileState();
-        boolean knowsLiveLeader =
-                (lastLeader.isPresent() || volatileState.leader().isPresent())
-                        && !lastLeaderStatus.isLost();
-        lastContactMillis = Math.max(lastContactMillis, volatileState.heardAtMillis());
-        boolean founded = view.state().founding().isPresent();
-        GroupNodes groupNodes = GroupNodes.of(getContext().getSystem(), shared);
-        // Nodes of earlier releases take no part in the staggered timeouts.
-        Set<ReplicaId> unavailable = new TreeSet<>(shared.members().voters());
-        unavailable.removeAll(groupNodes.successors());
-        return new Candidacy.Observation(
-                now.nowMillis(),
-                now.chance(),
-                knowsLiveLeader ? OptionalLong.of(lastContactMillis) : OptionalLong.empty(),
-                shared.published()
-                        .candidates()
-                        .awaitedUntilMillis(shared.replica(), groupNodes.replicas()),
-                Candidacy.before(
-                        shared.replica(),
-                        shared.members().voters(),
-                        unavailable,
-                        lastLeader.map(known -> known.id().replica()),
-                        founded),
-                founded);
-    }
-
-    /** Only a voter that is not recovering may lead, and only once its node is a member. */
-    private boolean mayLead() {
-        if (readOnly || !shared.members().voters().contains(shared.replica())) return false;
-        return shared.published().replica().isPresent() && !isRecovering() && isMember();
+    /** Each check also drives the transfers to this node, which need one every tick. */
+    private void checkIn(Duration delay, ManagerView view) {
+        Optional<ReplicaId> leader = state.liveRemoteLeader().filter(any -> rules.mayLead(view));
+        transfers.onCheck(shared.published().fence(), leader);
+        timers.startSingleTimer(new Check(), transfers.isBusy() ? shared.settings().tick() : delay);
     }
 
     private boolean isRecovering() {
@@ -292,10 +204,14 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         return false;
     }
 
-    private void start(Optional<LeaderId> resigned) {
+    private void start(ManagerAction.StartLeader a) {
+        Optional<FailoverTimeline.Loss> loss =
+                a.loss()
+                        .map(
+                                l ->
+                                        new FailoverTimeline.Loss(
+                                                l.replica().name(), l.detectedAtMillis()));
         FailoverTimeline timeline = FailoverTimeline.startingNow(shared, loss);
-        loss = Optional.empty();
-        replicaUnhealthy = false;
         ActorRef<LeaderMessage> started =
                 getContext()
                         .spawn(
@@ -304,7 +220,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                                         new LeaderActor.Siblings(
                                                 replica, group, getContext().getSelf()),
                                         timeline,
-                                        resigned),
+                                        a.resigned()),
                                 "leader",
                                 DispatcherSelector.sameAsParent());
         getContext().watch(started);
@@ -312,108 +228,42 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     private Behavior<LeadershipTransferMessage> onLeaderDiscovered(LeaderDiscovered m) {
-        Optional<ActorRef<LeaderMessage>> before = lastLeader.map(LeaderDiscovered::leader);
-        lastLeader = Optional.of(m);
-        lastLeaderStatus = LeaderStatus.PRESUMED_ALIVE;
-        lastContactMillis = shared.timers().nowMillis();
-        loss = Optional.empty();
-        if (localLeader.equals(Optional.of(m.leader()))) return this;
-        if (!before.equals(Optional.of(m.leader()))) {
+        Optional<ActorRef<LeaderMessage>> before = lastLeader;
+        lastLeader = Optional.of(m.leader());
+        boolean local = localLeader.equals(lastLeader);
+        if (!local && !before.equals(lastLeader)) {
             before.ifPresent(remoteLeaders::unwatch);
             remoteLeaders.watch(m.leader());
         }
-        // A candidate on this node may be about to replace that leader.
-        boolean ahead = shared.published().isLeaderAheadOf(m.term());
-        if (!ahead) localLeader.ifPresent(own -> own.tell(new LeaderMessage.Stop()));
-        return this;
+        boolean outdated = shared.published().isLeaderAheadOf(m.term());
+        return decide(new ManagerMessage.LeaderDiscovered(m.id(), local, outdated));
     }
 
     private Behavior<LeadershipTransferMessage> onNodeLost(NodeLost m) {
         localLeader.ifPresent(own -> own.tell(new LeaderMessage.MembershipChanged()));
-        reportLeaderLost(m.replica());
-        boolean led =
-                lastLeader.filter(known -> known.id().replica().equals(m.replica())).isPresent();
-        if (!led || localLeader.isPresent()) return this;
-        long now = shared.timers().nowMillis();
-        if (!lastLeaderStatus.isLost()) {
-            loss = Optional.of(new FailoverTimeline.Loss(m.replica().name(), now));
-        }
-        lastLeaderStatus = lastLeaderStatus.afterLoss();
-        candidacy = candidacy.map(c -> c.lost(now));
-        return onCheck();
-    }
-
-    private Behavior<LeadershipTransferMessage> onJoined() {
-        candidacy = candidacy.map(Candidacy::joined);
-        return this;
+        return decide(new ManagerMessage.NodeLost(m.replica()));
     }
 
     private Behavior<LeadershipTransferMessage> onRemoteLeaderStopped(ActorRef<?> other) {
-        Optional<LeaderDiscovered> stopped =
-                lastLeader.filter(known -> known.leader().equals(other));
-        if (stopped.isEmpty() || localLeader.filter(other::equals).isPresent()) return this;
-        lastLeaderStatus = LeaderStatus.STOPPED;
-        reportLeaderLost(stopped.get().id().replica());
-        long now = shared.timers().nowMillis();
-        boolean hasSuccessor = namesSuccessor(stopped.get());
-        candidacy = candidacy.map(c -> hasSuccessor ? c.stopped(now) : c.lost(now));
-        return onCheck();
-    }
-
-    /** Earlier releases run their leader in a singleton, and name no successor. */
-    private static boolean namesSuccessor(LeaderDiscovered stopped) {
-        return stopped.leader().path().parent().name().equals(GroupNodes.SUCCESSION);
+        if (lastLeader.filter(other::equals).isEmpty() || localLeader.equals(lastLeader)) {
+            return this;
+        }
+        // Earlier releases run their leader in a singleton, and name no successor.
+        boolean namesSuccessor = other.path().parent().name().equals(GroupNodes.SUCCESSION);
+        return decide(new ManagerMessage.RemoteLeaderStopped(namesSuccessor));
     }
 
     private Behavior<LeadershipTransferMessage> onLocalLeaderStopped() {
-        // The last messages of this node's own leader must not count as heartbeats either. A
-        // candidate that stopped although its replica is healthy has yielded to a rival.
-        boolean own =
-                lastLeader
-                        .filter(known -> localLeader.equals(Optional.of(known.leader())))
-                        .isPresent();
-        if (own) lastLeaderStatus = lastLeaderStatus.afterLoss();
-        else if (!replicaUnhealthy) lastLeaderStatus = lastLeaderStatus.afterYielding();
         localLeader = Optional.empty();
-        Optional<Candidacy.Observation> observation = observe();
-        if (observation.isPresent()) {
-            Candidacy before =
-                    candidacy.orElseGet(() -> Candidacy.initial(times, observation.get()));
-            candidacy =
-                    Optional.of(
-                            replicaUnhealthy
-                                    ? before.endedUnfit(observation.get())
-                                    : before.attemptFailed(observation.get()));
-            if (own && !replicaUnhealthy) {
-                candidacy = candidacy.map(c -> c.resigned(observation.get()));
-            }
-        }
         completeLeaveRequests();
-        return onCheck();
-    }
-
-    private Behavior<LeadershipTransferMessage> onUnfit() {
-        replicaUnhealthy = true;
-        unhealthyAtEntry =
-                shared.published()
-                        .replica()
-                        .map(view -> view.state().log().lastId())
-                        .orElse(EntryId.ZERO);
-        return this;
+        return decide(new ManagerMessage.LocalLeaderStopped());
     }
 
     private Behavior<LeadershipTransferMessage> onTakeOver(TakeOver m) {
-        boolean accepted = localLeader.isEmpty() && !nodeLeaving && mayLead();
-        getContext()
-                .getLog()
-                .info(
-                        "{} {} from {}",
-                        shared.replica(),
-                        accepted ? "takes over" : "cannot take over now",
-                        m.from());
-        if (!accepted) return this;
-        reportLeaderLost(m.from().replica());
-        start(Optional.of(m.from()));
+        boolean free = localLeader.isEmpty();
+        decide(new ManagerMessage.TakeOver(m.from()));
+        String what = free && localLeader.isPresent() ? "takes over" : "cannot take over now";
+        getContext().getLog().info("{} {} from {}", shared.replica(), what, m.from());
         return this;
     }
 
@@ -428,19 +278,9 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
             Transfers.reject(m, m.to() + ": it is recovering, without a vote");
         } else {
             transfers.add(m);
-            return onCheck();
+            return decide(new ManagerMessage.Check());
         }
         return this;
-    }
-
-    private Optional<EntryId> localFence() {
-        return shared.published().fence();
-    }
-
-    private Optional<ReplicaId> liveRemoteLeader() {
-        return localLeader.isPresent() || lastLeaderStatus.isLost()
-                ? Optional.empty()
-                : lastLeader.map(known -> known.id().replica());
     }
 
     private Behavior<LeadershipTransferMessage> onYield(YieldLeadership m) {
@@ -460,7 +300,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     private Behavior<LeadershipTransferMessage> onLeave(Leave m) {
-        nodeLeaving = true;
+        decide(new ManagerMessage.Leave());
         if (localLeader.isEmpty()) {
             m.done().complete(Done.getInstance());
             return this;

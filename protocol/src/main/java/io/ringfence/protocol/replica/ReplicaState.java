@@ -6,8 +6,10 @@ import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.LeaderId;
+import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.KeptSnapshots;
@@ -18,6 +20,8 @@ import io.ringfence.protocol.message.LogSummary;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * The persistent state of a replica: the result of applying all events of its journal.
@@ -149,6 +153,18 @@ public record ReplicaState(
         boolean recovering = founding.isPresent() || recovery.quarantine().isPresent();
         return new Standing(
                 replica, now, recovering ? Standing.Kind.RECOVERING : Standing.Kind.UNFOUNDED);
+    }
+
+    /**
+     * The voters that the log names, including the outgoing ones during a membership change. While
+     * this replica is uninitialized, the configured voters.
+     */
+    public SortedSet<ReplicaId> voters(Roster configured) {
+        if (founding.isEmpty()) return new TreeSet<>(configured.voters());
+        Members members = log.memberHistory().members(founding.get());
+        SortedSet<ReplicaId> voters = new TreeSet<>(members.voters().keySet());
+        voters.addAll(members.before().keySet());
+        return voters;
     }
 
     /** Whether this is a recovery source: it has a log, but is in no group. */

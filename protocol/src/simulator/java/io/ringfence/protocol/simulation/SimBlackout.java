@@ -1,70 +1,63 @@
 package io.ringfence.protocol.simulation;
 
+import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.log.KeptSnapshots;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The last phase of some runs: all processes crash, and restart with corrupt snapshots on some or
- * all disks. If a quorum is intact, the others must be rebuilt. Otherwise no replica may drop its
- * log.
+ * The end of some runs: all processes crash, and restart with corrupt snapshots on some or all
+ * disks. If a quorum is intact, the others must be rebuilt. Otherwise no replica may drop its log.
  */
-final class SimBlackout {
-    private static final int ROUNDS = 3_000;
-    private static final int HOPELESS_ROUNDS = 300;
+final class SimBlackout implements SimFeature {
+    private static final int HOPELESS_MILLIS = 6_000;
 
-    private final Simulation simulation;
+    private final Simulation run;
     private final SplittableRandom chance;
-    private final List<SimNode> nodes;
+    private final boolean active;
 
-    SimBlackout(Simulation simulation, SplittableRandom chance) {
-        this.simulation = simulation;
-        this.chance = chance;
-        this.nodes = new ArrayList<>(simulation.world().nodes().values());
+    SimBlackout(Simulation run) {
+        this.run = run;
+        this.chance = run.draws().of("blackout");
+        this.active = run.draws().has("blackout", 25) && run.settings().takesSnapshots();
     }
 
-    void run() {
-        for (SimNode n : nodes) {
-            simulation.crash(n);
-            if (n.leading) simulation.stopLeader(n);
+    @Override
+    public void afterHealing() {
+        if (!active) return;
+        List<SimNode> voters = run.voters();
+        Founding group = run.leader().orElseThrow().state.founding().orElseThrow();
+        run.nodes().forEach(run::crash);
+        voters.subList(0, 1 + chance.nextInt(voters.size())).forEach(this::corrupt);
+        List<SimNode> holders = voters.stream().filter(n -> !n.state.log().isEmpty()).toList();
+        boolean sound = run.world().quorumCheck().isQuorumSound(group, null);
+        for (SimNode n : run.nodes()) {
+            run.start(n);
+            // Reading a snapshot takes time, so a leader may be elected first.
+            run.delayJobs(n, chance.nextInt(4_000));
         }
-        int corrupted = 1 + chance.nextInt(nodes.size());
-        for (SimNode n : nodes.subList(0, corrupted)) corrupt(n);
-        List<SimNode> holders = nodes.stream().filter(n -> !n.recovered().log().isEmpty()).toList();
-        SimQuorumCheck quorumCheck = simulation.world().quorumCheck();
-        long sound = nodes.stream().filter(quorumCheck::isSound).count();
-        for (SimNode n : nodes) simulation.start(n);
-        simulation.lead(nodes.get(chance.nextInt(nodes.size())));
-        // Reading a snapshot takes time, so a leader may be elected first.
-        int rounds = chance.nextInt(200);
-        for (int i = 0; i < rounds; i++) simulation.messageRound();
-        if (sound >= simulation.world().roster().quorum()) recover();
-        else keep(holders);
+        run.count(sound ? "blackouts with a quorum" : "blackouts without a quorum");
+        if (sound) {
+            run.pass(4_000);
+            run.converge("a quorum that can read its state rebuilds the others");
+        } else {
+            keep(holders);
+        }
     }
 
     private void corrupt(SimNode n) {
         KeptSnapshots kept = n.recovered().snapshots();
-        if (kept.newest().isPresent()) simulation.flip(n, chance.nextInt(3), "newest");
-        if (kept.before().isPresent()) simulation.flip(n, chance.nextInt(3), "before");
-    }
-
-    private void recover() {
-        for (int round = 0; round < ROUNDS; round++) {
-            simulation.writeRound(round);
-            if (simulation.isHealthy()) return;
-        }
-        throw new PropertyViolation(
-                "a quorum that can read its state rebuilds the others", simulation.summary());
+        if (kept.newest().isPresent()) run.flip(n, chance.nextInt(3), "newest");
+        if (kept.before().isPresent()) run.flip(n, chance.nextInt(3), "before");
     }
 
     private void keep(List<SimNode> holders) {
-        for (int round = 0; round < HOPELESS_ROUNDS; round++) simulation.writeRound(round);
+        run.pass(HOPELESS_MILLIS);
         for (SimNode n : holders) {
             Ledger.check(
                     !n.state.log().isEmpty(),
                     "without a quorum everybody keeps what it has",
-                    n + " has nothing: " + simulation.summary());
+                    n + " has nothing: " + run.summary());
         }
     }
 }

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -42,6 +43,9 @@ import java.util.function.Consumer;
  * or a script. It is deterministic: the same operations give the same run.
  */
 final class SimCluster {
+    /** The real time at the start, at which all wall clocks are right. */
+    static final long START_MILLIS = 1_000_000;
+
     /** A message in flight. */
     record Packet(ReplicaId from, ReplicaId to, boolean toLeader, Message message) {}
 
@@ -63,6 +67,8 @@ final class SimCluster {
     private final SortedMap<Long, String> commands = new TreeMap<>();
     private SimPlacement placement = new SimSingleton(this);
     private Consumer<String> trace;
+    private Consumer<Packet> sent = packet -> {};
+    private long realMillis = START_MILLIS;
     private long ruleSteps;
     private long payloads;
 
@@ -112,7 +118,7 @@ final class SimCluster {
     }
 
     /** The roster in the node's configuration. */
-    private Roster roster(SimNode n) {
+    Roster roster(SimNode n) {
         return n.joins ? JOINING : roster;
     }
 
@@ -258,6 +264,50 @@ final class SimCluster {
 
     // Time.
 
+    /** The one real time, on the scale of the wall clocks. */
+    long realMillis() {
+        return realMillis;
+    }
+
+    /** False in a script that moves each node's clocks by its ticks alone. */
+    boolean hasRealTime() {
+        return realMillis > START_MILLIS;
+    }
+
+    /** Real time passes, and with it the clocks of all nodes. */
+    void elapse(long millis) {
+        for (SimNode n : nodes.values()) n.advanceClocks(realMillis, realMillis + millis);
+        realMillis += millis;
+    }
+
+    /** As in the actors: before a message, the rules get the time if theirs is one tick old. */
+    private boolean isStale(SimNode n, long knownMillis) {
+        return hasRealTime() && n.nowMillis - knownMillis >= configured.tickMillis();
+    }
+
+    private List<Message> withTickIfStale(SimNode n, List<Message> input) {
+        LeaderState.Clock known = n.leader.clock();
+        boolean blank = known.nowMillis() == 0;
+        if (blank || input.get(0) instanceof Local.Tick || !isStale(n, known.nowMillis())) {
+            return input;
+        }
+        long chance = new SplittableRandom(known.chance()).nextLong();
+        List<Message> messages = new ArrayList<>(input);
+        messages.add(0, new Local.Tick(n.nowMillis, n.wallMillis, chance));
+        return messages;
+    }
+
+    /** Whether the node's actors need a tick only once in each heartbeat interval. */
+    boolean isIdle(SimNode n) {
+        if (!rules(n).isIdle(n.volatileState)) return false;
+        if (!n.leading) return true;
+        return n.pending.isEmpty()
+                && rules.isIdle(n.leader)
+                && !LeaderRules.needsFlush(n.leader)
+                && LeaderRules.wakeAtMillis(n.leader).isEmpty();
+    }
+
+    /** The node's clocks move by that much, beyond real time, and then its actors get a tick. */
     void tick(SimNode n, long millis, long wallJumpMillis, long chance) {
         n.nowMillis += millis;
         n.wallMillis = Math.max(0, n.wallMillis + millis + wallJumpMillis);
@@ -275,10 +325,19 @@ final class SimCluster {
 
     private void send(Packet packet) {
         network.add(packet);
+        sent.accept(packet);
+    }
+
+    void observeSent(Consumer<Packet> packets) {
+        sent = packets;
     }
 
     void cut(ReplicaId from, ReplicaId to) {
         cuts.add(from + ">" + to);
+    }
+
+    void uncut(ReplicaId from, ReplicaId to) {
+        cuts.remove(from + ">" + to);
     }
 
     void healNetwork() {
@@ -286,7 +345,11 @@ final class SimCluster {
     }
 
     boolean isCut(Packet p) {
-        return !cuts.isEmpty() && cuts.contains(p.from() + ">" + p.to());
+        return isCut(p.from(), p.to());
+    }
+
+    boolean isCut(ReplicaId from, ReplicaId to) {
+        return !cuts.isEmpty() && cuts.contains(from + ">" + to);
     }
 
     Packet take(int position) {
@@ -355,6 +418,9 @@ final class SimCluster {
 
     private void atReplica(SimNode n, ReplicaId sender, Message m) {
         ruleSteps++;
+        if (isStale(n, n.volatileState.nowMillis())) {
+            n.volatileState = rules(n).at(n.volatileState, n.nowMillis);
+        }
         ReplicaState before = n.state;
         Decision decision = rules(n).on(before, n.volatileState, m);
         if (trace != null) traceLine("> " + n + " receives " + SimShell.line(m));
@@ -465,7 +531,7 @@ final class SimCluster {
     private void atLeader(SimNode n, List<Message> atOnce) {
         ruleSteps++;
         LeaderState before = n.leader;
-        LeaderDecision decision = rules.on(before, atOnce);
+        LeaderDecision decision = rules.on(before, withTickIfStale(n, atOnce));
         boolean quiet = atOnce.get(0) instanceof Local.Tick && decision.actions().isEmpty();
         if (trace != null && !quiet) {
             for (Message m : atOnce) {

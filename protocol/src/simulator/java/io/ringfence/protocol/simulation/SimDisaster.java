@@ -1,60 +1,68 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.ReplicaId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /** Disaster recovery: all disks but one are lost, and the operator recovers the group from it. */
-final class SimDisaster {
-    private static final int FOUNDING_STEPS_MAX = 2_000;
+final class SimDisaster implements SimFeature {
+    private static final int FOUNDING_MILLIS_MAX = 2_000;
 
-    private final Simulation simulation;
+    private final Simulation run;
     private final SplittableRandom chance;
-    private final SimDisks disks;
     private final SimCluster world;
     private final List<SimNode> nodes;
+    private final boolean active;
+    private int steps;
 
-    SimDisaster(Simulation simulation, SplittableRandom chance, SimDisks disks) {
-        this.simulation = simulation;
-        this.chance = chance;
-        this.disks = disks;
-        this.world = simulation.world();
-        this.nodes = new ArrayList<>(world.nodes().values());
+    SimDisaster(Simulation run) {
+        this.run = run;
+        this.chance = run.draws().of("disasters");
+        this.world = run.world();
+        this.nodes = run.nodes();
+        this.active = run.draws().has("disasters", 20);
     }
 
-    /** Returns false if no disk can be the recovery source. */
-    boolean strike() {
+    /** Strikes after a third of the faulty phase, and often again after two. */
+    @Override
+    public void onFaultyStep() {
+        int third = run.faultySteps() / 3;
+        steps++;
+        if (active && (steps == third || (steps == 2 * third && chance.nextBoolean()))) strike();
+    }
+
+    private void strike() {
         // The settings name the voters of the new group.
         List<ReplicaId> founders = world.roster().voters();
-        List<SimNode> sound = disks.sound();
+        List<SimNode> sound = run.disks().sound();
         sound.removeIf(n -> !founders.contains(n.id));
-        if (sound.isEmpty()) return false;
+        if (sound.isEmpty()) return;
         SimNode chosen = sound.get(chance.nextInt(sound.size()));
         // All processes stop, and no message of the old group stays in flight.
-        for (SimNode n : nodes) if (n.up) simulation.crash(n);
-        while (!world.network().isEmpty()) simulation.lose(0);
-        for (SimNode n : nodes) if (n != chosen) simulation.erase(n);
+        nodes.forEach(run::crash);
+        loseAll();
+        while (!world.kept().isEmpty()) run.forget(0);
+        for (SimNode n : nodes) if (n != chosen) run.erase(n);
         for (SimNode n : nodes) n.shelved = null;
-        for (SimNode n : nodes) if (n.joins && founders.contains(n.id)) simulation.found(n);
-        simulation.recorded("found-anew", chosen);
+        for (SimNode n : nodes) if (n.joins && founders.contains(n.id)) run.found(n);
+        if (chosen.full) run.free(chosen);
+        run.recorded("found-anew", chosen);
         world.makeRecoverySource(chosen);
-        for (SimNode n : nodes) simulation.start(n);
-        return true;
+        nodes.forEach(run::start);
+        if (chance.nextInt(3) == 0) interrupt();
+    }
+
+    private void loseAll() {
+        while (!world.network().isEmpty()) run.lose(0);
     }
 
     /** Crashes the leader when only some of the voters have accepted the bootstrap. */
-    void interrupt() {
-        for (int i = 0; i < FOUNDING_STEPS_MAX && !isHalfFounded(); i++) {
-            if (world.network().isEmpty()) simulation.messageRound();
-            else simulation.deliver(0);
-        }
-        while (!world.network().isEmpty()) simulation.lose(0);
-        for (SimNode n : nodes) {
-            if (!n.leading) continue;
-            simulation.crash(n);
-            simulation.stopLeader(n);
-        }
+    private void interrupt() {
+        long end = run.time().millis() + FOUNDING_MILLIS_MAX;
+        while (!isHalfFounded()) if (!run.time().step(end)) return;
+        loseAll();
+        for (SimNode n : nodes) if (n.leading) run.crash(n);
+        run.count("recoveries interrupted");
     }
 
     private boolean isHalfFounded() {

@@ -45,27 +45,31 @@ final class SimDisks {
      * @param wipedBefore whether a disk was already lost before bootstrap
      */
     boolean mayLose(SimNode n, boolean wipedBefore) {
+        if (world.ledger().isFounded()) return mayLoseAll(List.of(n));
+        if (wipedBefore || hasJoiners()) return false;
+        return nodes.stream().noneMatch(o -> o != n && o.starts > 1 && o.journal.isEmpty());
+    }
+
+    /** Whether the other voters of a bootstrapped group form a quorum without these nodes. */
+    boolean mayLoseAll(List<SimNode> lost) {
         if (hasDisasterRecovery() && !originIsSpread()) return false;
-        if (world.nodes().size() > world.roster().voters().size()) {
-            return mayLoseWithMemberChanges(n);
-        }
+        if (hasJoiners()) return mayLoseWithMemberChanges(lost);
         Term newest = newestFounding();
         int voters = 0;
-        int empty = 0;
         for (SimNode other : nodes) {
-            if (other == n) continue;
-            boolean ofGroup = foundingTerm(other).equals(newest);
-            if (ofGroup && isVoter(other)) voters++;
-            if (other.starts > 1 && other.journal.isEmpty()) empty++;
+            if (!lost.contains(other) && foundingTerm(other).equals(newest) && isVoter(other)) {
+                voters++;
+            }
         }
-        return world.ledger().isFounded()
-                ? voters >= world.roster().quorum()
-                : empty == 0 && !wipedBefore;
+        return voters >= world.roster().quorum();
+    }
+
+    private boolean hasJoiners() {
+        return nodes.size() > world.roster().voters().size();
     }
 
     /** With membership changes, a quorum must remain in every membership that may take effect. */
-    private boolean mayLoseWithMemberChanges(SimNode n) {
-        if (!world.ledger().isFounded()) return false;
+    private boolean mayLoseWithMemberChanges(List<SimNode> lost) {
         List<Members> all = new ArrayList<>();
         for (SimNode each : nodes) {
             ReplicaState s = each.recovered();
@@ -86,7 +90,9 @@ final class SimDisks {
                 if (entry.content() instanceof Content.MembersChanged c) all.add(c.members());
             }
         }
-        return all.stream().allMatch(members -> isMet(members, n) && isMet(promoted(members), n));
+        return all.stream()
+                .distinct()
+                .allMatch(members -> isMet(members, lost) && isMet(promoted(members), lost));
     }
 
     /** Learners that have checked their disks may be promoted at any moment. */
@@ -103,7 +109,7 @@ final class SimDisks {
         return new Members(voters, members.voters(), new TreeMap<>());
     }
 
-    private boolean isMet(Members members, SimNode without) {
+    private boolean isMet(Members members, List<SimNode> lost) {
         Set<ReplicaId> sound = new TreeSet<>();
         Term newest = newestFounding();
         for (SimNode other : nodes) {
@@ -112,7 +118,7 @@ final class SimDisks {
             Standing standing = other.recovered().standing();
             Optional<Incarnation> voter = members.voter(other.id);
             boolean counts = voter.equals(Optional.of(standing.incarnation()));
-            if (other != without && isVoter(other) && counts) sound.add(other.id);
+            if (!lost.contains(other) && isVoter(other) && counts) sound.add(other.id);
         }
         return members.quorum().isMetBy(sound);
     }
@@ -147,11 +153,6 @@ final class SimDisks {
 
     private static Term foundingTerm(ReplicaState s) {
         return s.founding().map(Founding::term).orElse(Term.ZERO);
-    }
-
-    /** Whether no disaster recovery is in progress, so that the group tolerates a failure. */
-    boolean isSettled() {
-        return !hasDisasterRecovery() || originIsSpread();
     }
 
     private boolean hasDisasterRecovery() {

@@ -5,47 +5,39 @@ import io.ringfence.protocol.message.Response;
 import java.util.SplittableRandom;
 
 /** Duplicates messages, and delivers them so late that either side may have restarted. */
-final class SimLateCopies {
+final class SimLateCopies implements SimFeature {
     private static final int KEPT_MAX = 300;
 
-    private final Simulation simulation;
+    private final Simulation run;
+    private final SimCluster world;
     private final SplittableRandom chance;
 
-    SimLateCopies(Simulation simulation, SplittableRandom chance) {
-        this.simulation = simulation;
-        this.chance = chance;
+    SimLateCopies(Simulation run) {
+        this.run = run;
+        this.world = run.world();
+        this.chance = run.draws().of("late copies");
+        if (run.draws().has("late copies", 50)) run.network().observe(this::keepAny);
     }
 
     /** Randomly keeps a copy of a message that is about to be delivered; rare kinds more often. */
-    void keepAny(int position) {
-        SimCluster world = simulation.world();
+    private void keepAny(int position) {
         Message m = world.network().get(position).message();
         boolean usual = m instanceof Message.Append || m instanceof Response.Appended;
-        if (chance.nextInt(usual ? 40 : 6) != 0) return;
-        if (world.kept().size() == KEPT_MAX) {
-            simulation.recorded("forget #0");
-            world.kept().remove(0);
-        }
-        simulation.recorded("keep #" + position);
+        if (!run.isFaulty() || chance.nextInt(usual ? 40 : 6) != 0) return;
+        if (world.kept().size() == KEPT_MAX) run.forget(0);
+        run.recorded("keep #" + position);
         world.kept().add(world.network().get(position));
     }
 
     /** Randomly delivers a copy, which stays available for another delivery. */
-    void deliverAny() {
-        SimCluster world = simulation.world();
-        if (world.kept().isEmpty() || chance.nextInt(40) != 0) return;
+    @Override
+    public void onFaultyStep() {
+        if (world.kept().isEmpty() || chance.nextInt(15) != 0) return;
         int position = chance.nextInt(world.kept().size());
         SimCluster.Packet old = world.kept().get(position);
-        if (simulation.isPaused(world.node(old.to()))) return;
-        simulation.recorded("recall #" + position);
+        SimNode to = world.node(old.to());
+        if (!run.runs(to) || to.hangs) return;
+        run.recorded("recall #" + position);
         world.deliver(old);
-    }
-
-    /** Drops all copies, so that no message of an earlier group can arrive. */
-    void forget() {
-        for (int left = simulation.world().kept().size(); left > 0; left--) {
-            simulation.recorded("forget #0");
-            simulation.world().kept().remove(0);
-        }
     }
 }

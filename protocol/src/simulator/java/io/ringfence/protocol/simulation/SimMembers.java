@@ -11,21 +11,34 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /** A simulated operator who requests random membership changes. */
-final class SimMembers {
+final class SimMembers implements SimFeature {
     /** With too many voters, faults would rarely take out a quorum. */
     private static final int VOTERS_MAX = 5;
 
+    private final Simulation run;
     private final SplittableRandom chance;
     private final List<SimNode> nodes;
+    private final int stepsPerChange;
     private Optional<MemberChange> last = Optional.empty();
 
-    SimMembers(SplittableRandom chance, List<SimNode> nodes) {
-        this.chance = chance;
-        this.nodes = nodes;
+    SimMembers(Simulation run) {
+        this.run = run;
+        this.chance = run.draws().of("members");
+        this.nodes = run.nodes();
+        this.stepsPerChange = chance.nextInt(4) == 0 ? 6 : 30;
+    }
+
+    @Override
+    public void onFaultyStep() {
+        if (run.settings().joiners() == 0 || chance.nextInt(stepsPerChange) != 0) return;
+        for (SimNode n : nodes) {
+            if (!n.serves() || !run.runs(n) || !run.process(n).takesRequests()) continue;
+            run.change(n, next(n.leader.replication().orElseThrow().membership().members()));
+        }
     }
 
     /** A new change, or sometimes the last one again, like a client that retries. */
-    MemberChange next(Members now) {
+    private MemberChange next(Members now) {
         if (last.isPresent() && chance.nextInt(6) == 0) return last.get();
         last = Optional.of(sensible(now));
         return last.get();

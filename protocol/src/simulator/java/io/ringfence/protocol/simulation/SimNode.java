@@ -60,8 +60,16 @@ final class SimNode {
     final SortedMap<Long, LeaderAction.Accept> pending = new TreeMap<>();
     final List<WaitingRead> reads = new ArrayList<>();
 
+    /** The monotonic clock. Like the wall clock, it runs on while the process is down or paused. */
     long nowMillis;
-    long wallMillis = 1_000_000;
+
+    long wallMillis = SimCluster.START_MILLIS;
+
+    /** How much faster than real time the monotonic clock runs. */
+    int driftPerMille;
+
+    /** The real time until which the monotonic clock stands still. */
+    long suspendedUntilMillis;
 
     long applied;
     long digest;
@@ -96,6 +104,21 @@ final class SimNode {
     SimNode(ReplicaId id) {
         this.id = id;
         this.state = ReplicaState.blank(id);
+    }
+
+    /** Real time has advanced from {@code fromMillis} to {@code toMillis}. */
+    void advanceClocks(long fromMillis, long toMillis) {
+        wallMillis += toMillis - fromMillis;
+        long since = Math.max(fromMillis, suspendedUntilMillis);
+        if (since < toMillis) nowMillis += drifted(toMillis) - drifted(since);
+    }
+
+    void stepWallClock(long millis) {
+        wallMillis = Math.max(0, wallMillis + millis);
+    }
+
+    private long drifted(long realMillis) {
+        return realMillis * (1_000 + driftPerMille) / 1_000;
     }
 
     /** The state that replaying the journal gives. */

@@ -19,12 +19,6 @@ abstract class SimOperations {
 
     abstract SimCluster world();
 
-    /** The script arguments that create this cluster. */
-    abstract String setting();
-
-    /** The number of steps so far. */
-    abstract int step();
-
     /** Passes each later operation to {@code commands} as a script command, before it runs. */
     final void record(Consumer<String> commands) {
         recorder = commands;
@@ -37,12 +31,12 @@ abstract class SimOperations {
         recorder.accept(command.toString());
     }
 
-    final void start(SimNode n) {
+    void start(SimNode n) {
         recorded("recover", n);
         world().start(n);
     }
 
-    final void crash(SimNode n) {
+    void crash(SimNode n) {
         recorded("crash", n);
         world().crash(n);
     }
@@ -57,7 +51,7 @@ abstract class SimOperations {
         n.hangs = true;
     }
 
-    final void unhang(SimNode n) {
+    void unhang(SimNode n) {
         recorded("unhang", n);
         n.hangs = false;
     }
@@ -80,11 +74,6 @@ abstract class SimOperations {
     final void stopLeader(SimNode n) {
         recorded("unlead", n);
         world().stopLeader(n);
-    }
-
-    final void lost(SimNode n) {
-        recorded("lost", n);
-        world().lost(n);
     }
 
     /** Only the node {@code at} learns that {@code n} was removed from the cluster. */
@@ -115,20 +104,58 @@ abstract class SimOperations {
         world().deliver(world().take(position));
     }
 
+    /** Delivers a message, which stays in flight and so arrives again. */
+    final void deliverAndKeep(int position) {
+        recorded("again #" + position);
+        world().deliver(world().network().get(position));
+    }
+
+    /** Drops a late copy. */
+    final void forget(int position) {
+        recorded("forget #" + position);
+        world().kept().remove(position);
+    }
+
+    final void work(SimNode n) {
+        recorded("work", n, 1);
+        world().work(n);
+    }
+
+    /** Only the event queue calls this: see {@link SimTime#pass}. */
+    final void elapse(long millis) {
+        if (recorder != null) recorded("elapse", millis);
+        world().elapse(millis);
+    }
+
+    final void tickNow(SimNode n, long chance) {
+        if (recorder != null) recorded("tick", n, 0, 0, chance);
+        world().tick(n, 0, 0, chance);
+    }
+
+    final void drift(SimNode n, int perMille) {
+        recorded("drift", n, perMille);
+        n.driftPerMille = perMille;
+    }
+
+    final void stepWallClock(SimNode n, long millis) {
+        recorded("step-clock", n, millis);
+        n.stepWallClock(millis);
+    }
+
+    /** The monotonic clock misses the next milliseconds. Pause the process for as long. */
+    final void stopMonotonicClock(SimNode n, long millis) {
+        recorded("suspend", n, millis);
+        n.suspendedUntilMillis = world().realMillis() + millis;
+    }
+
     final void cut(SimNode from, SimNode to) {
         recorded("cut", from + ">" + to);
         world().cut(from.id, to.id);
     }
 
-    /** Isolates {@code n}, reports it as lost to the others, and starts a rival leader. */
-    final void usurp(SimNode n, SimNode next) {
-        for (SimNode other : world().nodes().values()) {
-            if (other == n) continue;
-            cut(n, other);
-            cut(other, n);
-        }
-        lost(n);
-        if (next.up && !next.leading) lead(next);
+    final void uncut(SimNode from, SimNode to) {
+        recorded("heal", from + ">" + to);
+        world().uncut(from.id, to.id);
     }
 
     final void healNetwork() {
@@ -146,9 +173,8 @@ abstract class SimOperations {
         world().proposeInSession(n);
     }
 
-    /** Every second write uses the session. */
-    final void write(SimNode n, int step) {
-        if (step % 2 == 0) proposeInSession(n);
+    final void write(SimNode n, boolean inSession) {
+        if (inSession) proposeInSession(n);
         else propose(n);
     }
 
@@ -172,9 +198,9 @@ abstract class SimOperations {
         world().change(n, change);
     }
 
-    final void readByLease(SimNode n, long sinceMillis, long wallJumpMillis) {
-        recorded("read-by-lease", n, sinceMillis, wallJumpMillis);
-        readByLease(world(), n, sinceMillis, wallJumpMillis);
+    final void readByLease(SimNode n) {
+        recorded("read-by-lease", n);
+        readByLease(world(), n, 0, 0);
     }
 
     /** A lease read that arrives {@code sinceMillis} after the node's last tick. */

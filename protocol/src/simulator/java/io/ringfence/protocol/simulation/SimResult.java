@@ -1,31 +1,47 @@
 package io.ringfence.protocol.simulation;
 
-/** The statistics of a simulation run. */
-record SimResult(
-        long ruleSteps,
-        long committed,
-        long done,
-        long[] snapshots,
-        long recoveries,
-        long byLease,
-        long timestamps,
-        long[] sessions,
-        long changes,
-        long[] decisions,
-        long[] effects) {
-    static SimResult of(SimCluster world, long byLease) {
-        Ledger ledger = world.ledger();
-        return new SimResult(
-                world.ruleSteps(),
-                ledger.committedEntries(),
-                ledger.done(),
+/** Adds the statistics of the ledger to those of a run that has ended. */
+final class SimResult {
+    private SimResult() {}
+
+    static void count(Simulation run) {
+        Ledger ledger = run.world().ledger();
+        run.count("rule steps", run.world().ruleSteps());
+        run.count("entries committed", ledger.committedEntries());
+        run.count("writes done", ledger.done());
+        run.count("groups recovered", ledger.recoveries());
+        run.count("membership changes", ledger.changes());
+        run.count("timestamps from reservations", ledger.timestamps().byLeaders());
+        count(
+                run,
                 ledger.snapshots().counts(),
-                ledger.recoveries(),
-                byLease,
-                ledger.timestamps().byLeaders(),
+                "snapshots taken",
+                "snapshots installed",
+                "replicas quarantined",
+                "snapshots refused");
+        count(
+                run,
                 ledger.sessions().counts(),
-                ledger.changes(),
+                "session commands answered",
+                "session commands repeated",
+                "sessions expired",
+                "sessions closed");
+        count(
+                run,
                 ledger.decisions().counts(),
-                ledger.decisions().effects().counts());
+                "decisions made",
+                "decisions refused",
+                "states taken over");
+        count(
+                run,
+                ledger.decisions().effects().counts(),
+                "timers fired",
+                "timers postponed",
+                "events acknowledged",
+                "events acknowledged again");
+    }
+
+    private static void count(Simulation run, long[] counts, String... events) {
+        for (int i = 0; i < events.length; i++) run.count(events[i], counts[i]);
     }
 }

@@ -79,6 +79,20 @@ record SimSettings(
         return plain(hasty ? Pace.HASTY : Pace.USUAL);
     }
 
+    /** The settings of a simulation run, each drawn by itself. */
+    static SimSettings drawn(SimChance draws) {
+        SimSettings drawn = plain(draws.has("hasty", 35));
+        if (draws.has("default timeouts", 15)) drawn = plain(Pace.PATIENT);
+        if (draws.has("throughput", 35)) drawn = drawn.forThroughput();
+        if (draws.has("snapshots", 60)) drawn = drawn.withSnapshots(draws.of("snapshots"));
+        if (draws.has("read leases", 35)) {
+            drawn = drawn.withLease(300 + draws.of("read leases").nextInt(1_000));
+        }
+        if (draws.has("joiners", 35)) drawn = drawn.withJoiners(draws.of("joiners").nextInt(2, 4));
+        if (draws.has("decisions", 25)) drawn = drawn.deciding();
+        return draws.has("effects", 25) ? drawn.withEffects() : drawn;
+    }
+
     static SimSettings plain(Pace pace) {
         return new SimSettings(pace, SnapshotSettings.OFF, 0, 0, false, false, false);
     }
@@ -157,6 +171,11 @@ record SimSettings(
 
     LeaderSettings leader() {
         return tuned ? pace.wide : pace.leader;
+    }
+
+    /** The interval of an actor's ticks while it has work in flight. */
+    long tickMillis() {
+        return pace == Pace.PATIENT ? 50 : 20;
     }
 
     Follower.Times times() {

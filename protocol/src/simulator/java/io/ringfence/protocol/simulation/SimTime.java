@@ -2,6 +2,7 @@ package io.ringfence.protocol.simulation;
 
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.function.LongConsumer;
 
 /** The virtual clock and the event queue of a discrete-event simulation. */
 final class SimTime {
@@ -10,8 +11,14 @@ final class SimTime {
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(
                     Comparator.comparingLong(Event::atMillis).thenComparingLong(Event::number));
+    private final LongConsumer elapsed;
     private long millis;
     private long scheduled;
+
+    /** {@code elapsed} receives each advance of the clock, in milliseconds. */
+    SimTime(LongConsumer elapsed) {
+        this.elapsed = elapsed;
+    }
 
     long millis() {
         return millis;
@@ -28,13 +35,18 @@ final class SimTime {
     boolean step(long untilMillis) {
         Event next = events.peek();
         if (next == null || next.atMillis() > untilMillis) {
-            millis = untilMillis;
+            advanceTo(untilMillis);
             return false;
         }
         events.remove();
-        millis = next.atMillis();
+        advanceTo(next.atMillis());
         next.task().run();
         return true;
+    }
+
+    private void advanceTo(long atMillis) {
+        if (atMillis > millis) elapsed.accept(atMillis - millis);
+        millis = atMillis;
     }
 
     void pass(long moreMillis) {

@@ -51,7 +51,16 @@ public final class SimulatedGroup {
      */
     public static List<Step> run(long seed) {
         List<Step> steps = new ArrayList<>();
-        Simulation simulation = new Simulation(SafetyRules.ALL, seed);
+        SimChance draws =
+                new SimChance(seed)
+                        .with("snapshots", seed % 2 == 0)
+                        .with("disasters", seed % 5 == 0)
+                        // The caller brings the state machine, and compares several replicas.
+                        .with("decisions", false)
+                        .with("effects", false)
+                        .with("one voter", false)
+                        .with("failovers", false);
+        Simulation simulation = new Simulation(SafetyRules.ALL, draws);
         simulation.world().ledger().observeMachines(steps::add);
         simulation.run();
         return steps;

@@ -60,14 +60,6 @@ class MutantTest {
                     Mutant.LEASE_FROM_ANSWER,
                     Mutant.LEASE_BY_LAST_TICK);
 
-    /** Only runs with snapshots, those of even seeds, can find these. */
-    private static final Set<Mutant> OF_SNAPSHOTS =
-            EnumSet.range(Mutant.SNAPSHOT_TOO_HIGH, Mutant.CONDEMNED_BY_ONE);
-
-    /** Only runs with lease reads can find these. */
-    private static final Set<Mutant> OF_LEASES =
-            EnumSet.range(Mutant.VOTE_NOT_HELD, Mutant.LEASE_BY_LAST_TICK);
-
     /** Only runs with membership changes can find these. */
     static final Set<Mutant> OF_MEMBERS =
             EnumSet.range(Mutant.NEW_MAJORITY_ALONE, Mutant.LEASE_OF_FORMER_VOTERS);
@@ -80,10 +72,10 @@ class MutantTest {
     @MethodSource("foundByChance")
     void theSimulatorFindsEachMutant(Mutant mutant) throws IOException {
         if (violation(mutant, knownSeed(mutant)) != null) return;
-        long seed = OF_SNAPSHOTS.contains(mutant) ? 0 : -1;
+        long seed = 0;
         String found = null;
         for (int i = 0; i < SEEDS_MAX && found == null; i++) {
-            seed += 2;
+            seed++;
             found = violation(mutant, seed);
         }
         assertThat(found).as("what %d seeds found of %s", SEEDS_MAX, mutant).isNotNull();
@@ -115,12 +107,7 @@ class MutantTest {
 
     private static String violation(Mutant mutant, long seed) {
         try {
-            if (mutant == Mutant.TAKEN_OVER_BY_INDEX) {
-                Simulation.deciding(mutant.rules(), seed).run();
-                return null;
-            }
-            boolean leases = OF_LEASES.contains(mutant) || mutant == Mutant.LEASE_OF_FORMER_VOTERS;
-            new Simulation(mutant.rules(), seed, leases, OF_MEMBERS.contains(mutant)).run();
+            new Simulation(mutant.rules(), seed).run();
             return null;
         } catch (PropertyViolation | Invariants.Violation e) {
             return "seed " + seed + ": " + e.getMessage();

@@ -16,6 +16,7 @@ import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -150,7 +151,12 @@ final class Script {
             case "unlead" -> world.stopLeader(node(w[1]));
             case "tick" -> tick(w);
             case "cut" -> cut(w[1]);
-            case "heal" -> world.healNetwork();
+            case "heal" -> heal(w);
+            case "elapse" -> world.elapse(Long.parseLong(w[1]));
+            case "drift" -> node(w[1]).driftPerMille = Integer.parseInt(w[2]);
+            case "step-clock" -> nodes(w[1]).forEach(n -> n.stepWallClock(Long.parseLong(w[2])));
+            case "suspend" ->
+                    node(w[1]).suspendedUntilMillis = world.realMillis() + Long.parseLong(w[2]);
             case "propose" -> propose(w);
             case "propose-in-session" -> world.proposeInSession(node(w[1]));
             case "mark" -> world.mark(node(w[1]));
@@ -177,9 +183,11 @@ final class Script {
 
     /** {@code replicas N [hasty] [snapshots=5/2]}; {@code mutant NAME N …}: all rules but one. */
     private void create(SafetyRules rules, String[] w, int count) {
-        SimSettings settings = SimSettings.parse(w, count + 1);
+        boolean stopped = w[w.length - 1].equals("stopped");
+        String[] words = stopped ? Arrays.copyOf(w, w.length - 1) : w;
+        SimSettings settings = SimSettings.parse(words, count + 1);
         world = new SimCluster(rules, Integer.parseInt(w[count]), settings);
-        for (SimNode n : world.nodes().values()) world.start(n);
+        if (!stopped) for (SimNode n : world.nodes().values()) world.start(n);
         world.trace(this::print);
     }
 
@@ -236,6 +244,16 @@ final class Script {
             world.cut(other.id, ReplicaId.of(way));
             world.cut(ReplicaId.of(way), other.id);
         }
+    }
+
+    /** {@code heal [r1>r2]}: all links, or one. */
+    private void heal(String[] w) {
+        if (w.length == 1) {
+            world.healNetwork();
+            return;
+        }
+        String[] ends = w[1].split(">");
+        world.uncut(ReplicaId.of(ends[0]), ReplicaId.of(ends[1]));
     }
 
     private void readByLease(String[] w) {

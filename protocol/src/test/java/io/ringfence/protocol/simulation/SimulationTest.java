@@ -9,284 +9,136 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the deterministic simulation: {@code -Dseeds=10000} for that many seeds, {@code -Dseed=7}
- * for one. A failure prints the seed, the step, the property and the command that replays it, and
+ * for one. A failure prints the seed, the time, the property and the command that replays it, and
  * writes its steps as a script.
  */
 @Tag("seeded")
 class SimulationTest {
-    private static final int SCRIPT_TAIL = 40;
+    private static final int SCRIPT_TAIL = 60;
+    private static final long ONLY = Long.getLong("seed", 0);
     private static final long SEEDS = Long.getLong("seeds", 25);
 
     /** The number of seeds needed to judge how often rare events happen. */
-    private static final boolean MANY = SEEDS >= 300;
+    private static final int MANY = 300;
+
+    /** Runs in which nothing happens prove nothing. How often 100 runs must see each event. */
+    private static final Map<String, Integer> USUAL =
+            Map.ofEntries(
+                    Map.entry("entries committed", 1_000),
+                    Map.entry("writes done", 500),
+                    Map.entry("reads by lease", 500),
+                    Map.entry("snapshots installed", 50),
+                    Map.entry("decisions made", 500),
+                    Map.entry("decisions refused", 100),
+                    Map.entry("states taken over", 100),
+                    Map.entry("timers fired", 50),
+                    Map.entry("events acknowledged", 50),
+                    Map.entry("cores checked", 40));
+
+    /** The same for the events that only many seeds are sure to reach. */
+    private static final Map<String, Integer> RARE =
+            Map.ofEntries(
+                    Map.entry("timestamps from reservations", 100),
+                    Map.entry("membership changes", 100),
+                    Map.entry("timers postponed", 50),
+                    Map.entry("events acknowledged again", 10),
+                    Map.entry("session commands answered", 10),
+                    Map.entry("session commands repeated", 10),
+                    Map.entry("sessions expired", 10),
+                    Map.entry("sessions closed", 10),
+                    Map.entry("groups recovered", 10),
+                    Map.entry("replicas quarantined", 10),
+                    Map.entry("sources of snapshots lost", 5),
+                    Map.entry("snapshots refused", 2),
+                    Map.entry("dead voters replaced", 1),
+                    Map.entry("recoveries interrupted", 1),
+                    Map.entry("blackouts with a quorum", 1),
+                    Map.entry("blackouts without a quorum", 1));
 
     @Test
-    @DisplayName("F19 C1 Every property holds under any faults, and a healed group makes progress")
-    void everyPropertyHoldsInEveryWorld() throws IOException {
-        long only = Long.getLong("seed", 0);
-        long first = only > 0 ? only : 1;
-        long last = only > 0 ? only : SEEDS;
-        long steps = 0;
-        long committed = 0;
-        long done = 0;
-        long recoveries = 0;
-        long timestamps = 0;
-        long[] snapshots = new long[4];
-        long[] sessions = new long[4];
-        long began = System.nanoTime();
-        for (long seed = first; seed <= last; seed++) {
-            SimResult result = run(SafetyRules.ALL, seed, false);
-            steps += result.ruleSteps();
-            committed += result.committed();
-            done += result.done();
-            recoveries += result.recoveries();
-            timestamps += result.timestamps();
-            for (int i = 0; i < 4; i++) snapshots[i] += result.snapshots()[i];
-            for (int i = 0; i < 4; i++) sessions[i] += result.sessions()[i];
-            if (seed % 500 == 0) System.out.println(seed + " of " + last + " seeds");
-        }
-        double seconds = (System.nanoTime() - began) / 1e9;
-        System.out.printf(
-                Locale.ROOT,
-                "%d seeds, %d rule steps, %.0f steps/s, %d entries committed, %d writes done, %d"
-                    + " snapshots taken, %d installed, %d replicas quarantined, %d snapshots"
-                    + " refused for the one before, %d groups founded anew, %d timestamps given by"
-                    + " leaders, %d commands of sessions answered, %d of them again, %d sessions"
-                    + " expired, %d closed%n",
-                last - first + 1,
-                steps,
-                steps / seconds,
-                committed,
-                done,
-                snapshots[0],
-                snapshots[1],
-                snapshots[2],
-                snapshots[3],
-                recoveries,
-                timestamps,
-                sessions[0],
-                sessions[1],
-                sessions[2],
-                sessions[3]);
-        // Runs in which nothing happens prove nothing.
-        assertThat(committed).isGreaterThan((last - first + 1) * 10);
-        assertThat(done).isGreaterThan((last - first + 1) * 5);
-        if (only > 0 || !MANY) return;
-        assertThat(timestamps).isGreaterThan(last - first + 1);
-        for (long each : sessions) assertThat(each).isGreaterThan((last - first + 1) / 10);
-        assertThat(snapshots[1]).isGreaterThan((last - first + 1) / 2);
-        assertThat(snapshots[3]).isGreaterThan((last - first + 1) / 50);
-        assertThat(recoveries).isGreaterThan((last - first + 1) / 10);
-    }
-
-    @Test
-    @DisplayName("L18 F19 Every property holds with lease reads and faulty clocks")
-    void everyPropertyHoldsWithLeaseReads() throws IOException {
-        long only = Long.getLong("seed", 0);
-        long first = only > 0 ? only : 1;
-        long last = only > 0 ? only : SEEDS;
-        long byLease = 0;
-        long done = 0;
-        for (long seed = first; seed <= last; seed++) {
-            SimResult result = run(SafetyRules.ALL, seed, true);
-            byLease += result.byLease();
-            done += result.done();
-        }
-        System.out.printf(
-                Locale.ROOT,
-                "%d seeds with lease reads: %d reads answered by lease, %d writes done%n",
-                last - first + 1,
-                byLease,
-                done);
-        if (only == 0) assertThat(byLease).isGreaterThan((last - first + 1) * 5);
-    }
-
-    @ParameterizedTest(name = "read leases: {0}")
-    @ValueSource(booleans = {false, true})
     @DisplayName(
-            "M11 M16 Every property holds with membership changes, and no change stays half done")
-    void everyPropertyHoldsWhileMembersChange(boolean leases) throws IOException {
-        long only = Long.getLong("seed", 0);
-        long first = only > 0 ? only : 1;
-        long last = only > 0 ? only : SEEDS;
-        long changes = 0;
-        long done = 0;
-        for (long seed = first; seed <= last; seed++) {
-            long one = seed;
-            SimResult result = run(() -> new Simulation(SafetyRules.ALL, one, leases, true), seed);
-            done += result.done();
-            changes += result.changes();
+            "F19 C1 L18 M11 M16 E7 G11, timers T6, outbox O3: every property holds under any"
+                    + " faults, and a healed majority makes progress")
+    void everyPropertyHoldsInEveryWorld() throws IOException {
+        if (ONLY > 0) {
+            run(ONLY);
+            return;
         }
-        System.out.printf(
-                Locale.ROOT,
-                "%d seeds with changes of members: %d changes done, %d writes done%n",
-                last - first + 1,
-                changes,
-                done);
-        if (only == 0 && MANY) assertThat(changes).isGreaterThan(last - first + 1);
+        SortedMap<String, Long> counts = new TreeMap<>();
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            run(seed).forEach((event, times) -> counts.merge(event, times, Long::sum));
+            if (seed % 500 == 0) System.out.println(seed + " of " + SEEDS + " seeds");
+        }
+        counts.forEach((event, times) -> System.out.printf(Locale.ROOT, "%9d %s%n", times, event));
+        assertReached(counts, USUAL);
+        if (SEEDS < MANY) return;
+        assertReached(counts, RARE);
+        for (SimFailover.Fault fault : SimFailover.Fault.values()) {
+            assertThat(counts).containsKey("failovers after " + fault);
+        }
+    }
+
+    private static void assertReached(Map<String, Long> counts, Map<String, Integer> perHundred) {
+        perHundred.forEach(
+                (event, least) ->
+                        assertThat(100 * counts.getOrDefault(event, 0L))
+                                .as("100 times the count of \"%s\"", event)
+                                .isGreaterThanOrEqualTo(least * SEEDS));
     }
 
     @Test
-    void everyPropertyHoldsWithTheSettingsForThroughput() throws IOException {
-        long only = Long.getLong("seed", 0);
-        long first = only > 0 ? only : 1;
-        long last = only > 0 ? only : SEEDS;
-        long taken = 0;
-        long installed = 0;
-        for (long seed = first; seed <= last; seed++) {
-            long one = seed;
-            SimResult result = run(() -> Simulation.tuned(SafetyRules.ALL, one), seed);
-            taken += result.snapshots()[0];
-            installed += result.snapshots()[1];
+    void everyTwoFeaturesMeetInTheSeedsOfTheCi() {
+        List<Map<String, Boolean>> runs = new ArrayList<>();
+        for (long seed = 1; seed <= MANY; seed++) {
+            runs.add(new Simulation(SafetyRules.ALL, seed).draws().features());
         }
-        System.out.printf(
-                Locale.ROOT,
-                "%d seeds for throughput: %d snapshots taken, %d installed%n",
-                last - first + 1,
-                taken,
-                installed);
-        if (only == 0) assertThat(installed).isGreaterThan((last - first + 1) / 2);
-    }
-
-    @Test
-    void aLeaderGetsTheStateFromASnapshotThatEndsItsLog() throws IOException {
-        run(() -> Simulation.deciding(SafetyRules.ALL, 1_490), 1_490);
-    }
-
-    /** The learners' snapshots were corrupted before they were promoted. */
-    @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {6_000_402, 10_014_190})
-    @DisplayName("a learner with a damaged snapshot does not stop the group that it votes in")
-    void aLearnerWithADamagedSnapshotDoesNotStopTheGroup(long seed) throws IOException {
-        run(() -> new Simulation(SafetyRules.ALL, seed, true, true), seed);
-    }
-
-    @Test
-    @DisplayName("E7 Every property holds with an event-sourced state machine")
-    void everyPropertyHoldsWhereLeadersDecide() throws IOException {
-        long only = Long.getLong("seed", 0);
-        long first = only > 0 ? only : 1;
-        long last = only > 0 ? only : SEEDS;
-        long[] counts = new long[3];
-        for (long seed = first; seed <= last; seed++) {
-            long one = seed;
-            SimResult result = run(() -> Simulation.deciding(SafetyRules.ALL, one), seed);
-            for (int i = 0; i < counts.length; i++) counts[i] += result.decisions()[i];
+        for (String one : runs.get(0).keySet()) {
+            for (String other : runs.get(0).keySet()) {
+                assertThat(runs.stream().anyMatch(run -> run.get(one) && run.get(other)))
+                        .as("a run with %s and %s", one, other)
+                        .isTrue();
+            }
         }
-        System.out.printf(
-                Locale.ROOT,
-                "%d seeds with events: %d decisions, %d refusals, %d states taken over%n",
-                last - first + 1,
-                counts[0],
-                counts[1],
-                counts[2]);
-        if (only > 0) return;
-        for (long each : counts) assertThat(each).isGreaterThan((last - first + 1) * 5);
-    }
-
-    @Test
-    @DisplayName("timers T6, outbox O3: every property holds with timers and outboxes")
-    void everyPropertyHoldsWithTimersAndOutboxes() throws IOException {
-        long only = Long.getLong("seed", 0);
-        long seeds = only > 0 ? 1 : SEEDS;
-        long[] counts = new long[4];
-        for (long seed = Math.max(1, only); seed < Math.max(1, only) + seeds; seed++) {
-            long one = seed;
-            SimResult result = run(() -> Simulation.withEffects(SafetyRules.ALL, one), seed);
-            Arrays.setAll(counts, i -> counts[i] + result.effects()[i]);
-        }
-        System.out.printf(
-                Locale.ROOT,
-                "%d seeds with effects: %d timers fired, %d postponed, %d events acknowledged, %d"
-                        + " of them again%n",
-                seeds,
-                counts[0],
-                counts[1],
-                counts[2],
-                counts[3]);
-        if (only == 0) assertThat(Arrays.stream(counts)).allMatch(count -> count > seeds / 2);
     }
 
     @Test
     @DisplayName("outbox O3: a delivery before the commit is found")
     void anEarlyDeliveryIsFound() {
-        assertThatThrownBy(
-                        () -> {
-                            for (long seed = 1; seed <= 10; seed++) {
-                                Simulation simulation =
-                                        Simulation.withEffects(SafetyRules.ALL, seed);
-                                simulation.world().ledger().decisions().effects().deliverAtOnce();
-                                simulation.run();
-                            }
-                        })
-                .isInstanceOf(PropertyViolation.class)
-                .hasMessageContaining(SimEffects.COMMITTED);
-    }
-
-    @Test
-    @DisplayName("G11 When the nodes start leaders themselves, one of them serves in time")
-    void oneServesWhereNobodyPlacesLeaders() throws IOException {
-        long only = Long.getLong("seed", 0);
-        long first = only > 0 ? only : 1;
-        long last = only > 0 ? only : SEEDS;
-        Map<SimFailover.Fault, List<Long>> gaps = new EnumMap<>(SimFailover.Fault.class);
-        for (long seed = first; seed <= last; seed++) {
-            SimFailover world = new SimFailover(SafetyRules.ALL, seed);
-            try {
-                world.run()
-                        .forEach(
-                                (trouble, times) ->
-                                        gaps.computeIfAbsent(trouble, t -> new ArrayList<>())
-                                                .addAll(times));
-            } catch (RuntimeException e) {
-                throw failure(e, seed, world.turns(), write(SafetyRules.ALL, "replicas ", seed));
-            }
-            if (seed % 500 == 0) System.out.println(seed + " of " + last + " seeds");
-        }
-        System.out.println(last - first + 1 + " seeds; how long clients waited, in milliseconds:");
-        gaps.forEach(
-                (trouble, times) -> {
-                    Collections.sort(times);
-                    System.out.printf(
-                            Locale.ROOT,
-                            "%-16s %6d times, median %5d, 99%% %5d, longest %5d%n",
-                            trouble,
-                            times.size(),
-                            times.get(times.size() / 2),
-                            times.get(times.size() * 99 / 100),
-                            times.get(times.size() - 1));
-                });
-        if (only == 0 && MANY) assertThat(gaps).containsOnlyKeys(SimFailover.Fault.values());
-    }
-
-    private static Path write(SafetyRules rules, String create, long seed) throws IOException {
-        SimFailover world = new SimFailover(rules, seed);
-        return write(world.turns(), world::run, 0, create, seed);
+        assertFound(
+                SimEffects.COMMITTED,
+                world -> world.ledger().decisions().effects().deliverAtOnce());
     }
 
     @Test
     @DisplayName("E7 a decision that is answered before its commit is found")
     void anEarlyAnswerIsFound() {
-        Simulation simulation = Simulation.deciding(SafetyRules.ALL, 1);
-        simulation.world().clients().respondBeforeCommit();
-        assertThatThrownBy(simulation::run)
+        assertFound("what is answered is committed", w -> w.clients().respondBeforeCommit());
+    }
+
+    private static void assertFound(String property, Consumer<SimCluster> bug) {
+        assertThatThrownBy(
+                        () -> {
+                            for (long seed = 1; seed <= 10; seed++) {
+                                SimChance draws = new SimChance(seed).with("effects", true);
+                                Simulation simulation = new Simulation(SafetyRules.ALL, draws);
+                                bug.accept(simulation.world());
+                                simulation.run();
+                            }
+                        })
                 .isInstanceOf(PropertyViolation.class)
-                .hasMessageContaining("what is answered is committed");
+                .hasMessageContaining(property);
     }
 
     @Test
@@ -297,90 +149,85 @@ class SimulationTest {
 
     @Test
     void aFailureIsWrittenAsAScriptThatShowsItAgain() throws IOException {
-        checkWritten(Mutant.ADOPT_HOME, "a leader has every committed entry");
+        checkWritten(Mutant.ADOPT_HOME, "a leader has every committed entry", "rival");
     }
 
     @Test
     void aFailureWithSnapshotsIsWrittenAsAScript() throws IOException {
-        checkWritten(Mutant.SNAPSHOT_TOO_LOW, "a snapshot is the state at exactly its entry");
-        checkWritten(Mutant.CONDEMNED_BY_ONE, "only the damaged is quarantined");
+        String exact = "a snapshot is the state at exactly its entry";
+        checkWritten(Mutant.SNAPSHOT_TOO_LOW, exact, "snapshots");
+        checkWritten(Mutant.CONDEMNED_BY_ONE, "only the damaged is quarantined", "altered state");
     }
 
     @Test
     void aFailureAfterADisasterRecoveryIsWrittenAsAScript() throws IOException {
-        checkWritten(Mutant.ORIGIN_IGNORED, "a leader has every committed entry");
+        checkWritten(Mutant.ORIGIN_IGNORED, "a leader has every committed entry", "disasters");
     }
 
-    private static void checkWritten(Mutant mutant, String property) throws IOException {
+    /** Searches the runs that have the feature. A seed may violate another property first. */
+    private static void checkWritten(Mutant mutant, String property, String feature)
+            throws IOException {
         long seed = 1;
-        while (!violates(mutant.rules(), seed, property)) seed++;
-        Simulation found = new Simulation(mutant.rules(), seed);
-        Path script = write(found, "mutant " + mutant + " ", seed);
+        while (!violates(with(feature, mutant, seed), property)) {
+            assertThat(++seed).as("the seeds that find %s", mutant).isLessThan(MANY);
+        }
+        Path script = write(with(feature, mutant, seed), "mutant " + mutant + " ", seed);
         String text = Files.readString(script);
         assertThat(text).contains("VIOLATION " + property);
         assertThat(Script.run(text)).isEqualTo(text);
     }
 
-    private static SimResult run(SafetyRules rules, long seed, boolean leases) throws IOException {
-        return run(() -> new Simulation(rules, seed, leases), seed);
+    private static Simulation with(String feature, Mutant mutant, long seed) {
+        return new Simulation(mutant.rules(), new SimChance(seed).with(feature, true));
     }
 
-    private static SimResult run(Supplier<Simulation> world, long seed) throws IOException {
-        Simulation simulation = world.get();
+    private static boolean violates(Simulation simulation, String property) {
         try {
-            return simulation.run();
-        } catch (RuntimeException e) {
-            throw failure(e, seed, simulation, write(world.get(), "replicas ", seed));
-        }
-    }
-
-    private static AssertionError failure(
-            RuntimeException e, long seed, SimOperations world, Path script) {
-        return new AssertionError(
-                "seed "
-                        + seed
-                        + ", step "
-                        + world.step()
-                        + ": "
-                        + e.getMessage()
-                        + "\nreplay: mvn -pl api,protocol test -Dtest=SimulationTest -Dseed="
-                        + seed
-                        + "\nscript: "
-                        + script,
-                e);
-    }
-
-    /** A seed may violate another property first. */
-    private static boolean violates(SafetyRules rules, long seed, String property) {
-        try {
-            new Simulation(rules, seed).run();
+            simulation.run();
             return false;
         } catch (RuntimeException e) {
             return String.valueOf(e.getMessage()).contains(property);
         }
     }
 
-    private static Path write(Simulation simulation, String create, long seed) throws IOException {
-        // A script starts all nodes itself.
-        int started = simulation.world().nodes().size();
-        return write(simulation, simulation::run, started, create, seed);
+    private static Map<String, Long> run(long seed) throws IOException {
+        Simulation simulation = new Simulation(SafetyRules.ALL, seed);
+        try {
+            return simulation.run();
+        } catch (RuntimeException e) {
+            Path script = write(new Simulation(SafetyRules.ALL, seed), "replicas ", seed);
+            String report =
+                    """
+                    seed %d, at %d ms: %s
+                    features: %s
+                    replay: mvn -pl api,protocol test -Dtest=SimulationTest -Dseed=%d
+                    script: %s\
+                    """;
+            throw new AssertionError(
+                    report.formatted(
+                            seed,
+                            simulation.time().millis(),
+                            e.getMessage(),
+                            simulation.draws(),
+                            seed,
+                            script),
+                    e);
+        }
     }
 
     /** All steps of the seed, the last ones with their output. */
-    private static Path write(
-            SimOperations world, Runnable run, int skipped, String create, long seed)
-            throws IOException {
-        List<String> commands = new ArrayList<>();
-        world.record(commands::add);
+    private static Path write(Simulation simulation, String create, long seed) throws IOException {
+        List<String> steps = new ArrayList<>();
+        simulation.record(steps::add);
         try {
-            run.run();
+            simulation.run();
         } catch (RuntimeException e) {
-            commands.add("show");
+            steps.add("show");
         }
-        List<String> steps = commands.subList(skipped, commands.size());
         int tail = Math.max(0, steps.size() - SCRIPT_TAIL);
         StringBuilder text = new StringBuilder("# Seed " + seed + ", as the simulator ran it\n");
-        text.append(create).append(world.setting()).append("\nquiet\n");
+        text.append(create).append(simulation.world().roster().voters().size());
+        text.append(simulation.settings()).append(" stopped\nunplaced\nquiet\n");
         for (String command : steps.subList(0, tail)) text.append(command).append('\n');
         text.append("----\n\n");
         for (String command : steps.subList(tail, steps.size())) text.append(command).append('\n');

@@ -27,6 +27,7 @@ class SlowElectionTest {
     private static final long SLACK_MILLIS = 300;
 
     private static final long LEASE_MILLIS = 600;
+    private static final long WRITE_MILLIS = 100;
 
     private enum Fault {
         KILLED,
@@ -63,7 +64,7 @@ class SlowElectionTest {
                 3,
                 pace,
                 followers -> {
-                    turns.kill(leader);
+                    turns.crash(leader);
                     turns.time().pass(times.silence() - times.turn());
                     slowDown();
                     assertOneElection();
@@ -81,10 +82,10 @@ class SlowElectionTest {
                 pace,
                 followers -> {
                     slowDown();
-                    turns.kill(leader);
+                    turns.crash(leader);
                     for (SimNode n : followers) {
-                        turns.manager(n).onNodeLost(leader.id);
-                        if (!n.leading) turns.manager(n).start(Optional.empty());
+                        turns.process(n).onNodeLost(leader.id);
+                        turns.process(n).startRival(false);
                     }
                     assertOneElection();
                 });
@@ -115,7 +116,7 @@ class SlowElectionTest {
                     SimNode successor = followers.get(followers.size() - 1);
                     slowDown();
                     turns.pause(successor, turns.chance().nextLong(times.election() / 3));
-                    turns.manager(leader).move(Optional.of(successor.id));
+                    turns.process(leader).move(Optional.of(successor.id));
                     assertOneElection();
                     assertThat(successor.serves()).as(summary()).isTrue();
                 });
@@ -162,7 +163,9 @@ class SlowElectionTest {
             SplittableRandom chance = new SplittableRandom(seed);
             turns = new SimTurns(SafetyRules.ALL, replicas, settings, chance);
             times = turns.times();
-            turns.nodes().forEach(turns::boot);
+            turns.time().pass(1);
+            turns.nodes().forEach(turns::start);
+            keepWriting();
             await(2 * times.election(), () -> turns.world().ledger().done() > 0);
             turns.time().pass(times.turn() + chance.nextLong(times.turn()));
             leader = turns.nodes().stream().filter(SimNode::serves).findFirst().orElseThrow();
@@ -171,22 +174,28 @@ class SlowElectionTest {
         }
     }
 
+    private void keepWriting() {
+        for (SimNode n : turns.nodes()) {
+            if (n.serves() && turns.runs(n) && turns.process(n).takesRequests()) turns.propose(n);
+        }
+        turns.in(WRITE_MILLIS, this::keepWriting);
+    }
+
     private List<SimNode> others(SimNode n) {
         return turns.nodes().stream().filter(other -> other != n).toList();
     }
 
     private void slowDown() {
         int stepMillis = (int) times.election() / DELAYS_PER_STEP;
-        for (SimNode n : turns.nodes()) turns.slowDown(n, stepMillis);
+        for (SimNode n : turns.nodes()) turns.network().slowDown(n, stepMillis);
     }
 
     /** Each node learns that the process has ended, and again when the cluster removes it. */
     private void kill(SimNode killed) {
-        turns.kill(killed);
+        turns.crash(killed);
         for (SimNode n : others(killed)) {
-            Runnable news = () -> turns.manager(n).onNodeLost(killed.id);
-            turns.at(n, turns.chance().nextInt(30), news);
-            turns.at(n, 30 + turns.chance().nextLong(times.election()), news);
+            turns.reportLost(killed, n, turns.chance().nextInt(30));
+            turns.reportLost(killed, n, 30 + turns.chance().nextLong(times.election()));
         }
     }
 
@@ -204,6 +213,7 @@ class SlowElectionTest {
 
     private void await(long limitMillis, BooleanSupplier condition) {
         long end = turns.time().millis() + limitMillis;
+        turns.settle();
         while (!condition.getAsBoolean()) {
             if (turns.time().step(end)) continue;
             throw new AssertionError("not within " + limitMillis + " ms; " + summary());
@@ -211,8 +221,6 @@ class SlowElectionTest {
     }
 
     private String summary() {
-        StringBuilder text = new StringBuilder("seed " + seed);
-        for (SimNode n : turns.nodes()) text.append("\n  ").append(n.line());
-        return text.toString();
+        return "seed " + seed + turns.summary();
     }
 }
