@@ -38,6 +38,7 @@ import java.util.Optional;
  * @param snapshotFailure why its latest snapshot failed; empty once a later snapshot has succeeded
  * @param effects its timers and outboxes; empty in a group that has never used either. It may also
  *     be empty if none is waiting, and the node has neither {@code onTimer} nor an outbox handler
+ * @param clock the clocks of the group; empty unless this replica leads, and a majority responds
  */
 public record ReplicaStatus(
         String node,
@@ -67,13 +68,76 @@ public record ReplicaStatus(
         Optional<ProcessStatus> process,
         Optional<RulesStatus> rules,
         Optional<SnapshotFailure> snapshotFailure,
-        Optional<EffectsStatus> effects) {
+        Optional<EffectsStatus> effects,
+        Optional<ClockStatus> clock) {
     /** The {@link #role} as an enum. */
     public ReplicaRole replicaRole() {
         return ReplicaRole.of(role);
     }
 
-    /** Creates a status without {@code snapshotFailure} and {@code effects}. */
+    /** Creates a status without {@code clock}. */
+    public ReplicaStatus(
+            String node,
+            String group,
+            Optional<String> groupId,
+            String replica,
+            String role,
+            long term,
+            Optional<String> vote,
+            EntryId last,
+            long commitIndex,
+            long appliedIndex,
+            EntryId snapshot,
+            long retainedFrom,
+            String digest,
+            Optional<Resync> resync,
+            Optional<String> quarantine,
+            ServingState serving,
+            Optional<String> leader,
+            Optional<String> phase,
+            long discarded,
+            long fenced,
+            Optional<Failover> lastFailover,
+            boolean reachable,
+            long ageMillis,
+            Optional<NamedMembers> members,
+            Optional<ProcessStatus> process,
+            Optional<RulesStatus> rules,
+            Optional<SnapshotFailure> snapshotFailure,
+            Optional<EffectsStatus> effects) {
+        this(
+                node,
+                group,
+                groupId,
+                replica,
+                role,
+                term,
+                vote,
+                last,
+                commitIndex,
+                appliedIndex,
+                snapshot,
+                retainedFrom,
+                digest,
+                resync,
+                quarantine,
+                serving,
+                leader,
+                phase,
+                discarded,
+                fenced,
+                lastFailover,
+                reachable,
+                ageMillis,
+                members,
+                process,
+                rules,
+                snapshotFailure,
+                effects,
+                Optional.empty());
+    }
+
+    /** Creates a status without {@code snapshotFailure} and the later components. */
     public ReplicaStatus(
             String node,
             String group,

@@ -1,5 +1,6 @@
 package io.ringfence.http;
 
+import io.ringfence.ClockStatus;
 import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.ProcessStatus;
@@ -37,6 +38,7 @@ public final class Replicas {
     private Optional<String> phase = Optional.empty();
     private Optional<Failover> failover = Optional.empty();
     private Optional<SnapshotFailure> snapshotFailure = Optional.empty();
+    private Optional<ClockStatus> clock = Optional.empty();
     private boolean reachable = true;
     private long ageMillis;
 
@@ -130,6 +132,14 @@ public final class Replicas {
         return unknown.as(replica);
     }
 
+    /** A leader whose status has those clocks. */
+    public static ReplicaStatus leader(String replica, ClockStatus clock) {
+        Replicas leader = new Replicas();
+        leader.role = "leader";
+        leader.clock = Optional.of(clock);
+        return leader.as(replica);
+    }
+
     private ReplicaStatus as(String replica) {
         return new ReplicaStatus(
                 "akka://ringfence@10.0.0.1:25520",
@@ -159,7 +169,8 @@ public final class Replicas {
                 ageMillis < 0 ? Optional.empty() : Optional.of(process(replica)),
                 Optional.empty(),
                 snapshotFailure,
-                Optional.empty());
+                Optional.empty(),
+                clock);
     }
 
     private static ProcessStatus process(String replica) {

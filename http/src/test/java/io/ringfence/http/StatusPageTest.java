@@ -3,6 +3,7 @@ package io.ringfence.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.ringfence.ClockStatus;
 import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.Failover.Phase;
@@ -144,6 +145,25 @@ class StatusPageTest {
                         "mails 1 300 B 3/20 5.0 s",
                         "the leader's node has no handler, so the events are kept");
         paint("effects");
+    }
+
+    @Test
+    void theClocksAndTheirWarningsAreShown() throws IOException {
+        ClockStatus clock =
+                new ClockStatus(
+                        1_700_000_000_900L,
+                        1_700_000_001_000L,
+                        Map.of("r1", 3L, "r2", 0L, "r3", -90_000L),
+                        List.of("the clock of r3 is 90 s behind the agreed time"));
+        open(Replicas.leader("r1", clock), Replicas.follower("r2"), Replicas.follower("r3"));
+
+        assertThat(browser.texts("#clocks p"))
+                .containsExactly(
+                        "The replicated time is 2023-11-14 22:13:20 UTC. The voters agree on"
+                            + " 2023-11-14 22:13:21 UTC.",
+                        "Clocks, compared with the agreed time: r1 +3 ms, r2 +0 ms, r3 −90 s.",
+                        "Warning: the clock of r3 is 90 s behind the agreed time.");
+        paint("clocks");
     }
 
     @Test

@@ -60,6 +60,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /** Starts the groups of one node, and holds what they share. */
 public final class NodeGroups {
@@ -159,18 +160,20 @@ public final class NodeGroups {
         StateGauges.register(meterFactory, tags, published);
         GroupMetrics metrics = GroupMetrics.of(meterFactory, roster.group(), tags);
         Timers timers = reachability.timers().withWallAhead(settings.clockOffset());
+        LongSupplier timeMillis = () -> published.timeMillis(timers.moment());
         LeaderDecisions decisions =
-                LeaderDecisions.of(roster.group(), machine, effects(tags, machine, timers));
+                LeaderDecisions.of(roster.group(), machine, effects(tags, machine, timeMillis));
         return new GroupContext(roster, settings, timers, published, metrics, decisions);
     }
 
     /** Only event-sourced groups have timers and outboxes, and metrics for them. */
-    private GroupEffects effects(Tags tags, StateMachine<?, ?, ?> machine, Timers timers) {
+    private GroupEffects effects(
+            Tags tags, StateMachine<?, ?, ?> machine, LongSupplier timeMillis) {
         if (!(machine instanceof EventSourcedMachine)) return GroupEffects.none();
         return new GroupEffects(
                 meterFactory,
                 tags,
-                timers::wallMillis,
+                timeMillis,
                 system.settings().config().getBytes("ringfence.outbox.size"));
     }
 

@@ -189,10 +189,11 @@ class ClientCommandsTest extends ServedCommands {
     void aStatusIsATable() throws IOException {
         assertThat(run("status")).isZero();
         assertThat(terminal.out().lines())
-                .hasSize(2)
+                .hasSize(3)
                 .element(1)
                 .asString()
                 .contains("r1", "leader", "epoch");
+        assertThat(terminal.out()).containsPattern("time: .*Z, agreed .*Z; clocks: r1 \\+0.000 s");
         assertThat(run("status", "--json")).isZero();
         assertThat(json().path("replicas")).hasSize(1);
     }

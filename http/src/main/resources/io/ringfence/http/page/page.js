@@ -1,6 +1,7 @@
 import { byId, el, many, setText, span } from "./dom.js";
 import { showFailover, showHistory, showLeader } from "./leader.js";
 import { showReplicas } from "./replicas.js";
+import { showClocks } from "./clocks.js";
 import { showDetails } from "./details.js";
 import { showEffects } from "./effects.js";
 import { gauge, note, parse, showCharts } from "./charts.js";
@@ -98,6 +99,7 @@ function show() {
   showHead(known, sinceMillis);
   showReplicas(cluster, status.replica, sinceMillis);
   showEffects(cluster.replicas);
+  showClocks(cluster.clock);
   showFailover(cluster.replicas, status.failoverBound);
   showHistory(status.history, knownAt);
   const keys = gauge(sample.metrics, "ringfence_keys");

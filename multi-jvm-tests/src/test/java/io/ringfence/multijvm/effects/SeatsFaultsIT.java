@@ -137,10 +137,25 @@ class SeatsFaultsIT {
         assertThat(fired)
                 .isSortedAccordingTo(Comparator.comparing(Row::until).thenComparing(Row::seat))
                 .noneMatch(row -> row.at().isBefore(row.until()));
+        assertANewTimerWaits();
         cluster.assertUndamaged();
     }
 
-    /** The timers are in the backup. They are due in the new group, whose clocks are ahead. */
+    /** The second hold is decided after every timer that is due by then. */
+    private static void assertANewTimerWaits() {
+        cluster.decide("/hold", SeatsCluster.form("D1", 600));
+        cluster.decide("/hold", SeatsCluster.form("D2", 600));
+        cluster.await(
+                "both timers wait",
+                () ->
+                        cluster.get(cluster.leader(), "/v1/status").at("/timers/count").asLong()
+                                == 2);
+    }
+
+    /**
+     * The timers are in the backup. They are due in the new group, whose clocks are three days
+     * ahead.
+     */
     private static List<String> holdAndRestore() {
         List<String> seats = IntStream.range(0, 10).mapToObj(i -> "C" + i).toList();
         for (int i = 0; i < seats.size(); i++) {
@@ -151,7 +166,7 @@ class SeatsFaultsIT {
                         + cluster.leader().httpPort());
         cluster.nodes.forEach(cluster::wipe);
         cluster.ringfence("restore seats.backup --group seats --replica r1 --data-dir r1");
-        cluster.startAll(release, "-Dringfence.clock-offset=15m");
+        cluster.startAll(release, "-Dringfence.clock-offset=3d");
         cluster.awaitDrained();
         return seats;
     }

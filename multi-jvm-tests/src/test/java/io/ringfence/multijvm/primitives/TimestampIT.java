@@ -74,6 +74,22 @@ class TimestampIT {
         cluster.await("b has the lease", END, () -> acquire(client, "b", 60_000).isDone());
     }
 
+    @Test
+    void healthNamesTheClocksThatDifferFromTheMiddleOne(TestCluster cluster) {
+        NodeClient client = cluster.node("r3").client();
+        String warning =
+                "Warning: the clock of r1 is 20 min ahead of the agreed time; the clock of r3 is 30"
+                    + " min behind the agreed time";
+        cluster.await(
+                "health names r1 and r3",
+                END,
+                () -> {
+                    Answer<JsonNode> all = client.raw("GET", "/v1/cluster", new byte[0]);
+                    return all.isDone()
+                            && all.done().at("/health/summary").asText().endsWith(warning);
+                });
+    }
+
     /** On a busy machine the lease may expire between the two requests. */
     private static Answer<JsonNode> attach(NodeClient client) {
         Answer<JsonNode> granted = acquire(client, "a", 3_000);

@@ -6,9 +6,12 @@ import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
+import io.ringfence.protocol.Moment;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.leader.Candidates;
+import io.ringfence.protocol.leader.ClockReport;
+import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -32,6 +35,7 @@ public final class PublishedState {
     private volatile Optional<EntryId> fence = Optional.empty();
     private volatile Optional<Failover> lastFailover = Optional.empty();
     private volatile Optional<SnapshotFailure> snapshotFailure = Optional.empty();
+    private volatile List<String> clockWarnings = List.of();
     private volatile boolean allCanCloseSessions;
     private volatile Runnable onHalt = () -> {};
     private final LaterCommands laterCommands;
@@ -115,6 +119,25 @@ public final class PublishedState {
 
     void leader(Optional<LeaderState> now) {
         leader = now;
+    }
+
+    /** The replicated time while this node leads, and otherwise its wall clock. */
+    public long timeMillis(Moment now) {
+        return leader.map(state -> LeaderRules.timeMillis(LeaderRules.at(state, now)))
+                .orElse(now.wallMillis());
+    }
+
+    /** The clocks as the leader on this node sees them at that moment. */
+    Optional<ClockReport> clocks(Moment now) {
+        return leader.flatMap(state -> ClockReport.of(LeaderRules.at(state, now)));
+    }
+
+    List<String> clockWarnings() {
+        return clockWarnings;
+    }
+
+    public void clockWarnings(List<String> now) {
+        clockWarnings = now;
     }
 
     /** The no-op entry of the leader on this node; empty unless that leader is serving. */

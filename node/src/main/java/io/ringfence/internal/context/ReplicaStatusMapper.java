@@ -1,5 +1,6 @@
 package io.ringfence.internal.context;
 
+import io.ringfence.ClockStatus;
 import io.ringfence.EffectsStatus;
 import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
@@ -15,10 +16,13 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.leader.ClockReport;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Turns a replica's internal state into the public {@link ReplicaStatus}. */
 public final class ReplicaStatusMapper {
@@ -66,7 +70,19 @@ public final class ReplicaStatusMapper {
                 Optional.of(process.status()),
                 Optional.of(rules(s, volatileState)),
                 shared.published().snapshotFailure(),
-                effects(s));
+                effects(s),
+                shared.published().clocks(shared.timers().moment()).map(this::clock));
+    }
+
+    private ClockStatus clock(ClockReport report) {
+        Map<String, Long> differences = new TreeMap<>();
+        report.differenceMillis()
+                .forEach((replica, millis) -> differences.put(replica.name(), millis));
+        return new ClockStatus(
+                report.timeMillis(),
+                report.agreedMillis(),
+                differences,
+                shared.published().clockWarnings());
     }
 
     private Optional<EffectsStatus> effects(ReplicaState s) {
@@ -139,7 +155,8 @@ public final class ReplicaStatusMapper {
                 s.process(),
                 s.rules(),
                 s.snapshotFailure(),
-                s.effects());
+                s.effects(),
+                s.clock());
     }
 
     /** The status of a replica that has never reported to this node. */

@@ -23,11 +23,6 @@ public interface Timers {
         return new Moment(now.nowMillis(), now.wallMillis());
     }
 
-    /** The wall clock alone, in milliseconds since the Unix epoch. */
-    default long wallMillis() {
-        return moment().wallMillis();
-    }
-
     /** A lease read, stamped with the current time. */
     default Local.LeaseRead leaseRead(long request) {
         Moment now = moment();

@@ -110,6 +110,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private final FailoverTimeline timeline;
     private final Drain drain = new Drain();
     private final LeaderTicks ticks;
+    private final ClockMonitor clocks;
     private final HeapLimit heapLimit = HeapLimit.ofThisJvm();
 
     /** {@code resigned} is the leader that stepped down in favour of this one, if any. */
@@ -160,6 +161,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                 context.messageAdapter(ClusterEvent.CurrentClusterState.class, Membership::new);
         this.timeline = timeline;
         this.ticks = new LeaderTicks(timers, shared);
+        this.clocks = new ClockMonitor(shared.group());
         context.getSelf().tell(new Wake());
         context.watch(localReplica);
         GroupNodes.subscribeToChanges(context, new MembershipChanged());
@@ -398,6 +400,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private Behavior<LeaderMessage> onWake() {
         Behavior<LeaderMessage> next = decide(shared.timers().tick());
         ticks.afterTick(requests.isEmpty() && !drain.started() && rules.isIdle(state));
+        shared.published().clockWarnings(clocks.check(state, logger()));
         // The announcement may have been lost, or have arrived before the node's router started.
         if (state.clock().nowMillis() - announcedAtMillis >= reannounceMillis) {
             announce(state.serving());

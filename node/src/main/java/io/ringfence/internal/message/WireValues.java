@@ -3,6 +3,7 @@ package io.ringfence.internal.message;
 import akka.actor.AddressFromURIString;
 import akka.cluster.UniqueAddress;
 import com.google.protobuf.UnsafeByteOperations;
+import io.ringfence.ClockStatus;
 import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.ProcessStatus;
@@ -88,6 +89,7 @@ final class WireValues {
         s.rules().ifPresent(rules -> record.setRules(record(rules)));
         s.snapshotFailure().ifPresent(failure -> record.setSnapshotFailure(record(failure)));
         s.effects().ifPresent(effects -> record.setEffects(record(effects)));
+        s.clock().ifPresent(clock -> record.setClock(record(clock)));
         return record.build();
     }
 
@@ -122,7 +124,25 @@ final class WireValues {
                 r.hasSnapshotFailure()
                         ? Optional.of(snapshotFailure(r.getSnapshotFailure()))
                         : Optional.empty(),
-                r.hasEffects() ? Optional.of(effects(r.getEffects())) : Optional.empty());
+                r.hasEffects() ? Optional.of(effects(r.getEffects())) : Optional.empty(),
+                r.hasClock() ? Optional.of(clock(r.getClock())) : Optional.empty());
+    }
+
+    private static WireProto.Clocks record(ClockStatus s) {
+        return WireProto.Clocks.newBuilder()
+                .setTimeMillis(s.timeMillis())
+                .setAgreedMillis(s.agreedMillis())
+                .putAllDifferenceMillis(s.differenceMillis())
+                .addAllWarnings(s.warnings())
+                .build();
+    }
+
+    private static ClockStatus clock(WireProto.Clocks r) {
+        return new ClockStatus(
+                r.getTimeMillis(),
+                r.getAgreedMillis(),
+                r.getDifferenceMillisMap(),
+                r.getWarningsList());
     }
 
     private static WireProto.Effects record(EffectsStatus s) {

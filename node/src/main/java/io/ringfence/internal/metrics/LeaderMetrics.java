@@ -12,6 +12,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.leader.ClockReport;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Membership;
 import io.ringfence.protocol.leader.Progress;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.ToDoubleBiFunction;
 import java.util.function.ToDoubleFunction;
 
@@ -97,6 +99,35 @@ public final class LeaderMetrics {
         }
         gauge("ringfence.pending.entries", null, "Entries not yet committed.", this::pending);
         gauge("ringfence.pending.size", "bytes", "Their size.", Replication::pendingBytes);
+        meterFactory.gauge(
+                Gauge.builder(
+                                "ringfence.clock.ahead",
+                                () -> clockSeconds(r -> Optional.of(r.aheadMillis())))
+                        .baseUnit("seconds")
+                        .tags(tags)
+                        .description(
+                                "How far the replicated time is ahead of the time that a majority"
+                                        + " of the voters has reached."));
+    }
+
+    /** Not a number unless this node leads, and knows the value. */
+    private double clockSeconds(Function<ClockReport, Optional<Long>> millis) {
+        return leaderState
+                .flatMap(ClockReport::of)
+                .flatMap(millis)
+                .map(value -> value / 1_000.0)
+                .orElse(Double.NaN);
+    }
+
+    private Gauge clockDifference(ReplicaId peer, Tags of) {
+        Function<ClockReport, Optional<Long>> millis =
+                report -> Optional.ofNullable(report.differenceMillis().get(peer));
+        return meterFactory.gauge(
+                Gauge.builder("ringfence.peer.clock.difference", () -> clockSeconds(millis))
+                        .baseUnit("seconds")
+                        .tags(of)
+                        .description(
+                                "How far the replica's wall clock is ahead of the agreed time."));
     }
 
     private void gauge(
@@ -173,6 +204,7 @@ public final class LeaderMetrics {
                                     .baseUnit("seconds")
                                     .tags(of)
                                     .description("Time since the replica last responded.")));
+            peerMeters.add(clockDifference(peer, of));
         }
     }
 

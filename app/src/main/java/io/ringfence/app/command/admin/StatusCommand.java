@@ -11,9 +11,14 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -81,12 +86,37 @@ public final class StatusCommand extends ClientCommand {
         for (JsonNode r : replicas) {
             for (String remark : remarks(r)) lines.add(r.path("replica").asText() + ": " + remark);
         }
+        lines.addAll(clocks(cluster.path("clock")));
         String rules = cluster.path("rules").path("summary").asText("");
         if (!rules.isEmpty()) lines.add(rules);
         NodeCalls.noQuorum(cluster)
                 .filter(message -> lines.stream().noneMatch(line -> line.contains(message)))
                 .ifPresent(lines::add);
         return lines;
+    }
+
+    /** Empty without a leader, and if the node or the leader runs an earlier build. */
+    private static List<String> clocks(JsonNode clock) {
+        if (!clock.isObject()) return List.of();
+        StringJoiner differences = new StringJoiner(", ");
+        for (Map.Entry<String, JsonNode> each : clock.path("differenceMillis").properties()) {
+            double seconds = each.getValue().asLong() / 1000.0;
+            differences.add(String.format(Locale.ROOT, "%s %+.3f s", each.getKey(), seconds));
+        }
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "time: %s, agreed %s; clocks: %s"
+                        .formatted(
+                                instant(clock.path("timeMillis")),
+                                instant(clock.path("agreedMillis")),
+                                differences));
+        for (JsonNode warning : clock.path("warnings"))
+            lines.add("warning: " + Table.plain(warning.asText()));
+        return lines;
+    }
+
+    private static Instant instant(JsonNode millis) {
+        return Instant.ofEpochMilli(millis.asLong()).truncatedTo(ChronoUnit.SECONDS);
     }
 
     private static List<String> remarks(JsonNode r) {

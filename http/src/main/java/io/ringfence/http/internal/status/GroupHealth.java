@@ -1,5 +1,6 @@
 package io.ringfence.http.internal.status;
 
+import io.ringfence.ClockStatus;
 import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.RulesStatus;
@@ -59,7 +60,8 @@ record GroupHealth(State state, String summary, List<String> missing) {
         if (members.isPresent()) {
             return of(members.get(), sound(replicas), serving)
                     .degradedBy("Halted", halted(replicas))
-                    .degradedBy("Snapshots fail", failingSnapshots(replicas));
+                    .degradedBy("Snapshots fail", failingSnapshots(replicas))
+                    .warning(clock(replicas).map(ClockStatus::warnings).orElse(List.of()));
         }
         if (serving instanceof ServingState.NotServing s) return notServing(s, List.of());
         String waits = "The group serves. The replica on this node is not a member yet";
@@ -107,6 +109,21 @@ record GroupHealth(State state, String summary, List<String> missing) {
         if (replicas.isEmpty() || state.compareTo(State.DEGRADED) > 0) return this;
         String longer = summary + ". " + trouble + ": " + String.join(", ", replicas);
         return new GroupHealth(State.DEGRADED, longer.replace("Healthy:", "Degraded:"), missing);
+    }
+
+    /** A wrong clock stops nothing, so the state stays. */
+    private GroupHealth warning(List<String> warnings) {
+        if (warnings.isEmpty()) return this;
+        return new GroupHealth(
+                state, summary + ". Warning: " + String.join("; ", warnings), missing);
+    }
+
+    /** The clocks as the newest reachable leader sees them. */
+    static Optional<ClockStatus> clock(List<ReplicaStatus> replicas) {
+        return replicas.stream()
+                .filter(each -> each.reachable() && each.clock().isPresent())
+                .max(Comparator.comparingLong(ReplicaStatus::term))
+                .flatMap(ReplicaStatus::clock);
     }
 
     private static GroupHealth notServing(ServingState.NotServing s, List<String> missing) {

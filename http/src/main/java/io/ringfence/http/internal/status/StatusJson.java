@@ -1,5 +1,6 @@
 package io.ringfence.http.internal.status;
 
+import io.ringfence.ClockStatus;
 import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.FailoverBound;
@@ -33,6 +34,7 @@ public final class StatusJson {
         json.put("health", of(GroupHealth.of(replicas, serving)));
         json.put("members", GroupHealth.members(replicas).map(MembersJson::of).orElse(null));
         json.put("rules", of(GroupRules.of(replicas)));
+        json.put("clock", GroupHealth.clock(replicas).map(StatusJson::of).orElse(null));
         json.put("replicas", replicas.stream().map(StatusJson::of).toList());
         return json;
     }
@@ -85,12 +87,22 @@ public final class StatusJson {
         json.put("ageMillis", s.ageMillis());
         json.put("process", s.process().map(StatusJson::of).orElse(null));
         json.put("rules", s.rules().map(StatusJson::of).orElse(null));
+        s.clock().ifPresent(clock -> json.put("clock", of(clock)));
         s.effects()
                 .ifPresent(
                         effects -> {
                             json.put("timers", timers(effects));
                             json.put("outboxes", outboxes(effects.outboxes()));
                         });
+        return json;
+    }
+
+    private static Map<String, Object> of(ClockStatus clock) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("timeMillis", clock.timeMillis());
+        json.put("agreedMillis", clock.agreedMillis());
+        json.put("differenceMillis", clock.differenceMillis());
+        json.put("warnings", clock.warnings());
         return json;
     }
 

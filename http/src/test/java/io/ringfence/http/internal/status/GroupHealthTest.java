@@ -2,6 +2,7 @@ package io.ringfence.http.internal.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.ClockStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.http.Replicas;
 import io.ringfence.http.internal.status.GroupHealth.State;
@@ -10,6 +11,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -36,6 +38,16 @@ class GroupHealthTest {
                 State.DEGRADED,
                 "Degraded: 2 of 3 replicas, one more loss stops writes",
                 "r3");
+    }
+
+    @Test
+    void aWrongClockIsAWarningThatLeavesTheStateAlone() {
+        String warning = "the clock of r3 is 30 days ahead of the agreed time";
+        ClockStatus clock = new ClockStatus(1, 1, Map.of(), List.of(warning));
+        assertHealth(
+                List.of(Replicas.leader("r1", clock), R2, R3),
+                State.HEALTHY,
+                "Healthy: 3 of 3 replicas, 1 may fail. Warning: " + warning);
     }
 
     @Test

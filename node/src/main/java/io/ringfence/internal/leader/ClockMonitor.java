@@ -1,0 +1,57 @@
+package io.ringfence.internal.leader;
+
+import io.ringfence.protocol.leader.ClockReport;
+import io.ringfence.protocol.leader.LeaderState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+
+/**
+ * Logs when a clock starts or stops to differ. A clock must differ at two consecutive checks,
+ * because a late response also makes it look behind.
+ */
+final class ClockMonitor {
+    private static final long INTERVAL_MILLIS = 1_000;
+
+    private final String group;
+    private long nextCheckMillis = Long.MIN_VALUE;
+    private Set<String> suspected = Set.of();
+    private Map<String, String> warnings = Map.of();
+
+    ClockMonitor(String group) {
+        this.group = group;
+    }
+
+    /** Call after each tick. Returns the current warnings. */
+    List<String> check(LeaderState state, Logger log) {
+        long nowMillis = state.clock().nowMillis();
+        if (nowMillis >= nextCheckMillis) {
+            nextCheckMillis = nowMillis + INTERVAL_MILLIS;
+            Optional<ClockReport> report = ClockReport.of(state);
+            report.ifPresent(now -> update(now.warnings(), log));
+        }
+        return List.copyOf(warnings.values());
+    }
+
+    private void update(Map<String, String> differing, Logger log) {
+        Map<String, String> confirmed = new TreeMap<>(differing);
+        confirmed.keySet().retainAll(suspected);
+        confirmed.forEach(
+                (clock, warning) -> {
+                    if (warnings.containsKey(clock)) return;
+                    log.warn(
+                            "group {}: {}; check the time synchronization of the nodes",
+                            group,
+                            warning);
+                });
+        for (String clock : warnings.keySet()) {
+            if (!confirmed.containsKey(clock))
+                log.info("group {}: no further warning about {}", group, clock);
+        }
+        suspected = differing.keySet();
+        warnings = confirmed;
+    }
+}
