@@ -3,6 +3,7 @@ package io.ringfence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -23,6 +24,7 @@ class WrongClockTest {
     private static final String WARNING = "the clock of r1 is 30 days ahead of the agreed time";
 
     private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    private final Level level = root.getLevel();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private List<AlarmNode> nodes = List.of();
 
@@ -31,12 +33,14 @@ class WrongClockTest {
         log.list = new CopyOnWriteArrayList<>();
         log.start();
         root.addAppender(log);
+        root.setLevel(Level.WARN);
         String ahead = "ringfence { clock-offset = 30 d, leader.clock-jump = 31 d }";
         nodes = AlarmNode.three(replica -> replica.equals("r1") ? ahead : "");
     }
 
     @AfterEach
     void stop() {
+        root.setLevel(level);
         root.detachAppender(log);
         AlarmNode.closeAll(nodes);
     }

@@ -160,7 +160,7 @@ class StatusPageTest {
         assertThat(browser.texts("#clocks p"))
                 .containsExactly(
                         "The replicated time is 2023-11-14 22:13:20 UTC. The voters agree on"
-                            + " 2023-11-14 22:13:21 UTC.",
+                                + " 2023-11-14 22:13:21 UTC.",
                         "Clocks, compared with the agreed time: r1 +3 ms, r2 +0 ms, r3 −90 s.",
                         "Warning: the clock of r3 is 90 s behind the agreed time.");
         paint("clocks");

@@ -79,7 +79,7 @@ class TimestampIT {
         NodeClient client = cluster.node("r3").client();
         String warning =
                 "Warning: the clock of r1 is 20 min ahead of the agreed time; the clock of r3 is 30"
-                    + " min behind the agreed time";
+                        + " min behind the agreed time";
         cluster.await(
                 "health names r1 and r3",
                 END,

@@ -48,8 +48,8 @@ final class ClockMonitor {
                             warning);
                 });
         for (String clock : warnings.keySet()) {
-            if (!confirmed.containsKey(clock))
-                log.info("group {}: no further warning about {}", group, clock);
+            if (confirmed.containsKey(clock)) continue;
+            log.info("group {}: {} no longer differs", group, clock);
         }
         suspected = differing.keySet();
         warnings = confirmed;

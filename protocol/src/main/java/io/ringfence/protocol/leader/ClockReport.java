@@ -49,15 +49,13 @@ public record ClockReport(
     public SortedMap<String, String> warnings() {
         SortedMap<String, String> warnings = new TreeMap<>();
         boolean ahead = aheadMillis() > TOLERANCE_MILLIS;
-        boolean disputed = ahead && differenceMillis.values().stream().anyMatch(this::isReplicated);
         if (ahead) warn(warnings, "the replicated clock", aheadMillis(), "the agreed time");
+        boolean disputed = ahead && differenceMillis.values().stream().anyMatch(this::isReplicated);
+        long base = disputed ? aheadMillis() : 0;
+        String reference = disputed ? "the replicated time" : "the agreed time";
         differenceMillis.forEach(
-                (member, millis) -> {
-                    String clock = "the clock of " + member;
-                    if (disputed)
-                        warn(warnings, clock, millis - aheadMillis(), "the replicated time");
-                    else warn(warnings, clock, millis, "the agreed time");
-                });
+                (member, millis) ->
+                        warn(warnings, "the clock of " + member, millis - base, reference));
         return warnings;
     }
 

@@ -131,17 +131,17 @@ class LeaderClockTest {
             useHeadersInDisplayName = true,
             textBlock =
                     """
-                    why                          | r1 wall | r2 wall | r1 age | r2 age | elapsed | step
-                    all restarted after a night  | 43200   | 43200   |        |        | 43200   | 0
-                    the leader's clock is ahead  | 999999  | 60      |        |        | 60      | 0
-                    a voter's clock is ahead     | 60      | 999999  |        |        | 60      | 0
-                    the clocks are behind        | -600    | -600    |        |        | 0       | 0
-                    an idle night                | 43200   | 43200   | 43200  | 43200  | 43200   | 0
-                    one voter measured the night | 43200   | 43200   |        | 43200  | 43200   | 0
-                    the longest age counts       | 60      | 60      | 5      | 60     | 60      | 0
-                    the clocks were stepped      | 3605    | 3605    | 5      | 4      | 5       | 3600
-                    a log that is ahead runs on  | -600    | -600    | 5      | 5      | 5       | 0
-                    one monotonic clock is wrong | 5       | 5       | 5      | 999999 | 5       | 0
+                    why                          | wall 1 | wall 2 | age 1 | age 2  | elapsed | step
+                    all restarted after a night  | 43200  | 43200  |       |        | 43200   | 0
+                    the leader's clock is ahead  | 999999 | 60     |       |        | 60      | 0
+                    a voter's clock is ahead     | 60     | 999999 |       |        | 60      | 0
+                    the clocks are behind        | -600   | -600   |       |        | 0       | 0
+                    an idle night                | 43200  | 43200  | 43200 | 43200  | 43200   | 0
+                    one voter measured the night | 43200  | 43200  |       | 43200  | 43200   | 0
+                    the longest age counts       | 60     | 60     | 5     | 60     | 60      | 0
+                    the clocks were stepped      | 3605   | 3605   | 5     | 4      | 5       | 3600
+                    a log that is ahead runs on  | -600   | -600   | 5     | 5      | 5       | 0
+                    one monotonic clock is wrong | 5      | 5      | 5     | 999999 | 5       | 0
                     """)
     @DisplayName("§13.13 C8 A new leader counts what elapsed, and records the rest as a step")
     void aNewLeaderCatchesUpAtOnce(

@@ -110,8 +110,9 @@ public final class StatusCommand extends ClientCommand {
                                 instant(clock.path("timeMillis")),
                                 instant(clock.path("agreedMillis")),
                                 differences));
-        for (JsonNode warning : clock.path("warnings"))
+        for (JsonNode warning : clock.path("warnings")) {
             lines.add("warning: " + Table.plain(warning.asText()));
+        }
         return lines;
     }
 

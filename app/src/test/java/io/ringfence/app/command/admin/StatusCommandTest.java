@@ -54,14 +54,15 @@ class StatusCommandTest {
     void theClocksAreShown() throws IOException {
         String cluster =
                 """
-                {"replicas": [], "clock": {"timeMillis": 1700000000900, "agreedMillis": 1700000001000,
+                {"replicas": [], "clock": {
+                 "timeMillis": 1700000000900, "agreedMillis": 1700000001000,
                  "differenceMillis": {"r1": 3, "r2": 0, "r3": -90000},
                  "warnings": ["the clock of r3 is 90 s behind the agreed time"]}}
                 """;
         assertThat(StatusCommand.lines(Json.read(cluster)))
                 .endsWith(
                         "time: 2023-11-14T22:13:20Z, agreed 2023-11-14T22:13:21Z; clocks: r1 +0.003"
-                            + " s, r2 +0.000 s, r3 -90.000 s",
+                                + " s, r2 +0.000 s, r3 -90.000 s",
                         "warning: the clock of r3 is 90 s behind the agreed time");
     }
 
