@@ -205,9 +205,9 @@ final class Ledger {
     /** Called after a replica has responded to a leader. */
     void onResponse(ReplicaState before, Message.FromLeader asked, Response answer) {
         Term fence = fences.getOrDefault(diskOf(before), Term.ZERO);
-        boolean stale = asked.term().isBefore(fence);
+        if (!asked.term().isBefore(fence)) return;
         check(
-                !stale || answer instanceof Response.Fenced,
+                answer instanceof Response.Fenced,
                 "the fence outlives the process",
                 before.replica() + " at " + fence + " took what is of " + asked.term(),
                 MessageLines.message(asked),

@@ -65,7 +65,7 @@ final class SimCluster {
     private final List<Packet> kept = new ArrayList<>();
     private final TreeSet<String> cuts = new TreeSet<>();
     private final SortedMap<Long, String> commands = new TreeMap<>();
-    private SimPlacement placement = new SimSingleton(this);
+    private SimPlacement placement = SimPlacement.NOBODY;
     private Consumer<String> trace;
     private Consumer<Packet> sent = packet -> {};
     private long realMillis = START_MILLIS;
@@ -104,7 +104,7 @@ final class SimCluster {
         trace = lines;
     }
 
-    /** Replaces the default placement, {@link SimSingleton}. */
+    /** Without this, a leader stays until a script stops it. */
     void place(SimPlacement by) {
         placement = by;
     }
@@ -169,6 +169,7 @@ final class SimCluster {
         n.up = true;
         n.leader = LeaderState.blank(roster(n), n.id, n.leader.seat().settings());
         n.starts++;
+        n.state = n.recovered();
         restart(n, n.starts > 1 ? " (recovered)" : "");
         if (n.leading) introduce(n);
     }
@@ -182,7 +183,6 @@ final class SimCluster {
     /** Restarts only the replica, from its journal. */
     void restart(SimNode n, String remark) {
         n.crash = SimNode.Crash.NONE;
-        n.state = n.recovered();
         n.volatileState = VolatileState.NONE.at(n.nowMillis);
         traceLine(ReplicaLines.replica(n.state, n.volatileState) + remark);
         recover(n);

@@ -100,7 +100,7 @@ final class SimDecisions {
                                         .isEmpty());
         if (undecided) return before;
         String found = c.refusal().orElseGet(() -> c.events().get(0).utf8());
-        Ledger.check(found.equals(before.toString()), MADE, entry + " was decided on " + found);
+        Ledger.check(found.equals(before.toString()), MADE, "entry and state:", entry, found);
         if (c.refusal().isPresent()) refused++;
         else made++;
         return c.refusal().isPresent() ? before : entry.id();

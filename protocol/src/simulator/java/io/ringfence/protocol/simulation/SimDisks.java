@@ -33,7 +33,7 @@ final class SimDisks {
     List<SimNode> sound() {
         List<SimNode> sound = new ArrayList<>();
         for (SimNode n : nodes) {
-            ReplicaState s = n.recovered();
+            ReplicaState s = n.state;
             if (isVoter(n) && !s.log().isEmpty()) sound.add(n);
         }
         return sound;
@@ -72,7 +72,7 @@ final class SimDisks {
     private boolean mayLoseWithMemberChanges(List<SimNode> lost) {
         List<Members> all = new ArrayList<>();
         for (SimNode each : nodes) {
-            ReplicaState s = each.recovered();
+            ReplicaState s = each.state;
             if (s.founding().isEmpty()) continue;
             all.add(s.log().memberHistory().members(s.founding().get()));
             all.add(world.ledger().members(s.founding().get()));
@@ -104,7 +104,7 @@ final class SimDisks {
             for (ReplicaId leaves : learner.getValue().inPlaceOf().stream().toList()) {
                 voters.remove(leaves);
             }
-            voters.put(node.id, node.recovered().standing().incarnation());
+            voters.put(node.id, node.state.standing().incarnation());
         }
         return new Members(voters, members.voters(), new TreeMap<>());
     }
@@ -115,7 +115,7 @@ final class SimDisks {
         for (SimNode other : nodes) {
             // The replica may have accepted only a bootstrap that was abandoned.
             if (!foundingTerm(other).equals(newest)) continue;
-            Standing standing = other.recovered().standing();
+            Standing standing = other.state.standing();
             Optional<Incarnation> voter = members.voter(other.id);
             boolean counts = voter.equals(Optional.of(standing.incarnation()));
             if (!lost.contains(other) && isVoter(other) && counts) sound.add(other.id);
@@ -138,7 +138,7 @@ final class SimDisks {
      * not, may list its successor.
      */
     private static boolean isVoter(SimNode n) {
-        return n.recovered().standing().isVoter() && !n.corrupt && !n.returned;
+        return n.state.standing().isVoter() && !n.corrupt && !n.returned;
     }
 
     private Term newestFounding() {
@@ -148,7 +148,7 @@ final class SimDisks {
     }
 
     private static Term foundingTerm(SimNode n) {
-        return foundingTerm(n.recovered());
+        return foundingTerm(n.state);
     }
 
     private static Term foundingTerm(ReplicaState s) {
@@ -157,14 +157,14 @@ final class SimDisks {
 
     private boolean hasDisasterRecovery() {
         if (world.ledger().recoveries() > 0) return true;
-        return nodes.stream().anyMatch(n -> n.recovered().isRecoverySource());
+        return nodes.stream().anyMatch(n -> n.state.isRecoverySource());
     }
 
     /** Whether a quorum has the recovery source's log. Until then no disk may be lost. */
     private boolean originIsSpread() {
         int holders = 0;
         for (SimNode n : nodes) {
-            ReplicaState s = n.recovered();
+            ReplicaState s = n.state;
             boolean holds =
                     s.founding().filter(Founding::isAnew).isPresent()
                             && s.log().lastId().compareTo(s.founding().get().origin()) >= 0;

@@ -157,11 +157,11 @@ final class SimEffects {
                         .map(Map.Entry::getKey);
         NavigableMap<String, Long> after = new TreeMap<>(before);
         if (c.effects().fired().isPresent()) {
-            Ledger.check(c.effects().fired().equals(due), IN_ORDER, entry.toString(), before);
+            Ledger.check(c.effects().fired().equals(due), IN_ORDER, "at", entry, before);
             after.remove(due.get());
             fired++;
         } else if (!c.events().isEmpty() || c.refusal().isPresent()) {
-            Ledger.check(due.isEmpty(), OVERDUE, entry.toString(), before);
+            Ledger.check(due.isEmpty(), OVERDUE, "at", entry, before);
         }
         c.effects().cancelled().forEach(after::remove);
         for (ScheduledTimer timer : c.effects().scheduled()) {
@@ -175,9 +175,9 @@ final class SimEffects {
         List<EventId> after = new ArrayList<>(before);
         if (c.effects().acknowledged().isPresent()) {
             EventId upTo = c.effects().acknowledged().get().upTo();
-            Ledger.check(before.contains(upTo) || c.events().isEmpty(), ONCE, entry.toString());
+            Ledger.check(before.contains(upTo) || c.events().isEmpty(), ONCE, "at", entry);
             while (!after.isEmpty() && !after.get(0).isAfter(upTo)) {
-                Ledger.check(delivered.contains(after.remove(0)), DELIVERED, entry.toString());
+                Ledger.check(delivered.contains(after.remove(0)), DELIVERED, "at", entry);
             }
             if (before.contains(upTo)) acknowledged++;
             else repeated++;

@@ -31,6 +31,7 @@ final class SimFaults {
         n.corrupt = false;
         n.returned = false;
         n.altered = false;
+        n.state = n.recovered();
     }
 
     /** Puts back the disk that was wiped last, in place of the current one. */
@@ -42,6 +43,7 @@ final class SimFaults {
         n.corrupt = n.shelved.corrupt();
         n.shelved = null;
         n.returned = true;
+        n.state = n.recovered();
         // The log may list another incarnation by now, and then the replica is quarantined.
         n.damaged = true;
     }

@@ -27,6 +27,7 @@ final class SimProcess {
     /** One life of a leader's actor, which outlasts its campaigns and its restarts. */
     static final class Leader {
         private final SimNode node;
+        private LeaderId campaign;
         private LeaderState replicating;
         private Optional<ReplicaId> successor = Optional.empty();
         private boolean stubborn;
@@ -106,7 +107,10 @@ final class SimProcess {
 
     /** Called after each step of the simulation. */
     void onStep() {
-        if (leader != null) turns.leaders().put(node.leader.id(), leader);
+        if (leader != null && !node.leader.id().equals(leader.campaign)) {
+            leader.campaign = node.leader.id();
+            turns.leaders().put(leader.campaign, leader);
+        }
         Optional<LeaderId> before = follows;
         follows = node.volatileState.leader();
         if (follows.isPresent() && !follows.equals(before)) onDiscovered(follows.get());

@@ -45,7 +45,7 @@ final class SimQuorumCheck {
 
     /** Whether the node is a voter in its current incarnation, with a loaded or readable state. */
     boolean isSound(SimNode n) {
-        ReplicaState s = n.up ? n.state : n.recovered();
+        ReplicaState s = n.state;
         boolean there = n.up && !n.lost;
         return s.standing().isVoter() && !isOutdated(n) && (there || isReadable(n, s));
     }
@@ -60,7 +60,7 @@ final class SimQuorumCheck {
 
     /** Whether the replica believes that it is a voter, but the group lists another incarnation. */
     boolean isOutdated(SimNode n) {
-        ReplicaState s = n.up ? n.state : n.recovered();
+        ReplicaState s = n.state;
         if (!s.standing().isVoter()) return false;
         Optional<Incarnation> voter = ledger.members(s.founding().orElseThrow()).voter(n.id);
         return voter.isPresent() && !voter.get().equals(s.standing().incarnation());

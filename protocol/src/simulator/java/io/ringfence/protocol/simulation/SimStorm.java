@@ -208,11 +208,11 @@ final class SimStorm implements SimFeature {
 
     /** Corrupts the newest snapshot, or both snapshots, often while the process is down. */
     private void corruptSnapshot(SimNode n) {
-        if (n.recovered().snapshot().isEmpty() || !run.disks().mayLose(n, wipedBefore)) return;
+        if (n.state.snapshot().isEmpty() || !run.disks().mayLose(n, wipedBefore)) return;
         boolean down = chance.nextInt(3) != 0;
         if (down) run.crash(n);
         run.flip(n, chance.nextInt(3), "newest");
-        if (chance.nextInt(4) == 0 && n.recovered().snapshots().before().isPresent()) {
+        if (chance.nextInt(4) == 0 && n.state.snapshots().before().isPresent()) {
             run.flip(n, chance.nextInt(3), "before");
         }
         if (down) run.start(n);

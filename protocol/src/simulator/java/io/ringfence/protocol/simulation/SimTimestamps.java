@@ -91,13 +91,17 @@ final class SimTimestamps {
         Ledger.check(
                 taken.first() > floors.getOrDefault(request, 0L),
                 "timestamps strictly increase",
-                "request " + request + " got " + taken + " after a greater one was given",
+                "request, its timestamps and a greater one that was given before:",
+                request,
+                taken,
                 floors.get(request));
         Map.Entry<Long, Taken> below = given.floorEntry(last);
         Ledger.check(
                 below == null || below.getKey() + below.getValue().count() <= taken.first(),
                 "timestamps strictly increase",
-                "request " + request + " got " + taken + ", which another has",
+                "request, its timestamps and those of another:",
+                request,
+                taken,
                 below);
         given.put(taken.first(), taken);
         greatest = Math.max(greatest, last);

@@ -41,6 +41,7 @@ final class Script {
     private final ScriptShelf shelf = new ScriptShelf();
     private final List<String> output = new ArrayList<>();
     private SimCluster world;
+    private ScriptSuccessors successors;
     private boolean quiet;
     private long chance;
 
@@ -145,7 +146,7 @@ final class Script {
             case "present" -> world.atLeader(node(w[1]), ScriptGiven.present(w[2]));
             case "resigned" -> world.atLeader(node(w[1]), ScriptGiven.resigned(w));
             case "wipe" -> world.faults().wipe(node(w[1]));
-            case "unplaced" -> world.place(SimPlacement.NOBODY);
+            case "successors" -> successors.name(Arrays.stream(w).skip(1).map(this::node).toList());
             case "lead" -> lead(w);
             case "name" -> aliases.put(node(w[2]).leader.id().name(), w[1]);
             case "unlead" -> world.stopLeader(node(w[1]));
@@ -187,6 +188,8 @@ final class Script {
         String[] words = stopped ? Arrays.copyOf(w, w.length - 1) : w;
         SimSettings settings = SimSettings.parse(words, count + 1);
         world = new SimCluster(rules, Integer.parseInt(w[count]), settings);
+        successors = new ScriptSuccessors(world);
+        world.place(successors);
         if (!stopped) for (SimNode n : world.nodes().values()) world.start(n);
         world.trace(this::print);
     }
@@ -375,6 +378,7 @@ final class Script {
             if (!n.up) world.start(n);
             if (n.leading) world.stopLeader(n);
         }
+        successors.name(world.nodes().values().stream().filter(n -> n != localReplica).toList());
         world.lead(localReplica);
         settle();
         boolean served = false;

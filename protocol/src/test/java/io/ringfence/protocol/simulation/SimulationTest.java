@@ -227,7 +227,7 @@ class SimulationTest {
         int tail = Math.max(0, steps.size() - SCRIPT_TAIL);
         StringBuilder text = new StringBuilder("# Seed " + seed + ", as the simulator ran it\n");
         text.append(create).append(simulation.world().roster().voters().size());
-        text.append(simulation.settings()).append(" stopped\nunplaced\nquiet\n");
+        text.append(simulation.settings()).append(" stopped\nquiet\n");
         for (String command : steps.subList(0, tail)) text.append(command).append('\n');
         text.append("----\n\n");
         for (String command : steps.subList(tail, steps.size())) text.append(command).append('\n');
