@@ -11,6 +11,9 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.replica.Checkpoint;
 import io.ringfence.protocol.replica.ReplicaState;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -65,6 +68,14 @@ class SerializerTest {
         assertThat(serializer.fromBinary(bytes, "S6:Checkpoint")).isEqualTo(state);
         assertThatThrownBy(() -> serializer.fromBinary(bytes, "S5:Checkpoint"))
                 .isInstanceOf(CorruptRecord.class);
+    }
+
+    @Test
+    void aBackupKeepsTheSumOfClockSteps() throws IOException {
+        BackupHeader header =
+                new BackupHeader("g", Samples.FOUNDING, DataFormatSamples.AFTER_STEPS);
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(header.encode()));
+        assertThat(BackupHeader.read(in)).isEqualTo(header);
     }
 
     @Test

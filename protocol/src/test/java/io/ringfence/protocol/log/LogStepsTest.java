@@ -1,12 +1,14 @@
 package io.ringfence.protocol.log;
 
 import static io.ringfence.protocol.Replicas.id;
+import static io.ringfence.protocol.Replicas.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.replica.GroupRecovery;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,8 @@ class LogStepsTest {
 
     @Test
     void aRestoredOrRecoveredGroupKeepsTheSum() {
+        Snapshot saved = snapshot(LOG.position(Index.of(4)));
+        assertThat(GroupRecovery.asFirstEntry(saved, 7).position().steadyMillis()).isEqualTo(120);
         assertThat(LOG.position(Index.of(4)).movedTo(id("9/9")).stepsMillis()).isEqualTo(1_500);
     }
 
