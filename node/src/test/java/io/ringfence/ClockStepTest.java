@@ -54,8 +54,8 @@ class ClockStepTest {
     }
 
     /** Returns the leader, whose clock is a day ahead of the group's. */
-    private <C, R> GroupNode<C, R> start(Group<?, C, R> group) {
-        GroupNode<C, R> r1 = add(new GroupNode<>("r1", disk, group, AHEAD));
+    private <C, R> GroupNode<C, R> start(Group<?, C, R> ofLeader, Group<?, C, R> group) {
+        GroupNode<C, R> r1 = add(new GroupNode<>("r1", disk, ofLeader, AHEAD));
         add(new GroupNode<>("r2", Disk.empty(), group, "")).join(r1.join(r1));
         r1.await(
                 () ->
@@ -85,12 +85,17 @@ class ClockStepTest {
     @Test
     void aStepShortensNoLeaseAndNoSessionAlsoAfterARestart() {
         var group = Group.of(GroupNode.GROUP, Suite.machine()).withVoters("r1", "r2");
-        GroupNode<SuiteCommand, SuiteReply> node = start(group);
+        KeyExpiry expiry = new KeyExpiry();
+        var observed = Group.of(GroupNode.GROUP, expiry.machine()).withVoters("r1", "r2");
+        GroupNode<SuiteCommand, SuiteReply> node = start(observed, group);
+        expiry.keep(node.system, node.group);
         EntryId token = ((Granted) node.submit(new Acquire("job", "a", TTL_MILLIS))).token();
         node.submit(new PutEphemeral(new Put("key", new byte[] {1}), "job", token));
         EntryId session = node.openSession();
         long before = millis(node);
         assertThat(before).isLessThan(System.currentTimeMillis() + DAY_MILLIS / 2);
+        // By the leader's own clock the key is overdue, until an entry corrects its estimate.
+        node.await(() -> assertThat(expiry.steadyMillis()).isLessThan(before + TTL_MILLIS));
 
         step(node);
 
@@ -128,7 +133,7 @@ class ClockStepTest {
     @Test
     void aStepFiresTheTimersThatAreDueAndKeepsTheSessions() {
         var group = Group.of(GroupNode.GROUP, new Alarms()).withVoters("r1", "r2");
-        GroupNode<Alarms.Command, Alarms.Counts> node = start(group);
+        GroupNode<Alarms.Command, Alarms.Counts> node = start(group, group);
         long now = System.currentTimeMillis();
         EntryId session = node.openSession();
         node.submit(new Alarms.Schedule("due", 1, now + DAY_MILLIS / 2));

@@ -21,7 +21,7 @@ final class GroupNode<C, R> implements AutoCloseable {
     static final String GROUP = "counter";
 
     final GroupHandle<C, R> group;
-    private final ActorSystem<Void> system;
+    final ActorSystem<Void> system;
 
     /** Starts a node, which has yet to join a cluster. */
     GroupNode(String replica, Disk disk, Group<?, C, R> definition, String settings) {
