@@ -108,36 +108,30 @@ final class LeaderClock {
         long agreed =
                 agreedMillis(step.state(), wallMillis(step.state(), Long.MAX_VALUE)).orElseThrow();
         long gap = rules.catchUpMillis(Math.max(0, agreed - log.stampMillis()));
-        long elapsed = measuredMillis(step, gap).orElse(gap);
+        long elapsed = elapsedMillis(step, gap);
         advance(step, rules.recordsSteps(log) ? elapsed : Math.max(elapsed, gap));
         entries.append(step, new Content.NoOp());
         catchUpWith(step, agreed);
     }
 
     /**
-     * The time since the last entry, by the monotonic clocks of the voters with the newest measured
-     * entry. Empty if all voters have restarted since their last entries. Each measurement is a
-     * lower bound, so the longest counts, but one voter alone cannot pass the agreed time.
+     * The time since the last entry, by the voters' monotonic clocks. Each age is a lower bound, so
+     * the longest counts, but one voter alone cannot pass the agreed time. A voter that has not
+     * restarted but lacks the last entry measures nothing, and the whole gap is then a step.
      */
-    private static OptionalLong measuredMillis(LeaderStep step, long gapMillis) {
-        Log log = step.replication().log();
-        EntryId newest = EntryId.ZERO;
+    private static long elapsedMillis(LeaderStep step, long gapMillis) {
+        EntryId last = step.replication().log().lastId();
+        boolean allRestarted = true;
         List<Long> ages = new ArrayList<>();
         for (Response.Granted vote : step.election().grants().values()) {
             OptionalLong age =
                     vote.clock().map(ClockReading::lastEntryAgeMillis).orElse(OptionalLong.empty());
-            if (age.isEmpty() || !log.holds(vote.last())) continue;
-            if (vote.last().compareTo(newest) > 0) {
-                newest = vote.last();
-                ages.clear();
-            }
-            if (vote.last().equals(newest)) ages.add(age.getAsLong());
+            allRestarted &= age.isEmpty();
+            if (vote.last().equals(last)) age.ifPresent(ages::add);
         }
-        if (ages.isEmpty()) return OptionalLong.empty();
-        long beforeLast = log.stampMillis() - log.stampAt(newest.index());
-        long shortest = Math.max(0, Collections.min(ages) - beforeLast);
-        long longest = Collections.max(ages) - beforeLast;
-        return OptionalLong.of(Math.max(shortest, Math.min(longest, gapMillis)));
+        if (allRestarted) return gapMillis;
+        if (ages.isEmpty()) return 0;
+        return Math.max(Collections.min(ages), Math.min(Collections.max(ages), gapMillis));
     }
 
     /** Steps the clock to the agreed time, if that is too far ahead. */

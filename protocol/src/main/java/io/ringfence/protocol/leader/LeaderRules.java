@@ -127,8 +127,8 @@ public final class LeaderRules {
     public LeaderDecision on(LeaderState state, List<? extends Message> messages) {
         LeaderStep step = new LeaderStep(state);
         boolean ticked = false;
-        // The wall clock may have been stepped since the last tick: see at().
-        clock.catchUp(step);
+        // Without a tick, the time comes from at(). The wall clock may have been stepped meanwhile.
+        if (!(messages.get(0) instanceof Tick)) clock.catchUp(step);
         for (Message message : messages) {
             handle(step, message);
             ticked |= message instanceof Tick;

@@ -42,6 +42,7 @@ final class HistoryModel {
         decisions.cutAfter(index);
         version = index == 0 ? 0 : positions.get(index - 1).version();
         format = index == 0 ? 0 : positions.get(index - 1).format();
+        stepsMillis = index == 0 ? 0 : positions.get(index - 1).stepsMillis();
         digest = index == 0 ? 0 : digests.get(index - 1);
         chain = index == 0 ? 0 : chains.get(index - 1);
         bytes = index == 0 ? 0 : positions.get(index - 1).totalBytes();

@@ -4,6 +4,7 @@ import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.MemberChange;
+import io.ringfence.protocol.Moment;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
@@ -20,10 +21,12 @@ import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Decision;
 import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.ReplicaClock;
 import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -52,6 +55,7 @@ final class SimCluster {
     private final SafetyRules safety;
     private final SimSettings configured;
     private final Ledger ledger;
+    private final TimeLedger times = new TimeLedger(this);
     private final SimShell shell;
     private final SimClients clients;
     private final SimFaults faults;
@@ -130,6 +134,10 @@ final class SimCluster {
         return ledger;
     }
 
+    TimeLedger times() {
+        return times;
+    }
+
     SimFaults faults() {
         return faults;
     }
@@ -170,6 +178,7 @@ final class SimCluster {
         n.leader = LeaderState.blank(roster(n), n.id, n.leader.seat().settings());
         n.starts++;
         n.state = n.recovered();
+        n.clock = ReplicaClock.NONE;
         restart(n, n.starts > 1 ? " (recovered)" : "");
         if (n.leading) introduce(n);
     }
@@ -295,6 +304,20 @@ final class SimCluster {
         List<Message> messages = new ArrayList<>(input);
         messages.add(0, new Local.Tick(n.nowMillis, n.wallMillis, chance));
         return messages;
+    }
+
+    /** As in {@code LeaderActor}, the leader reads its clocks after the messages have arrived. */
+    private LeaderState atPresent(SimNode n, List<Message> messages) {
+        boolean blank = n.leader.clock().nowMillis() == 0;
+        if (!hasRealTime() || blank || messages.get(0) instanceof Local.Tick) return n.leader;
+        return LeaderRules.at(n.leader, new Moment(n.nowMillis, n.wallMillis));
+    }
+
+    /** Without real time the nodes' clocks are unrelated, so responses have no readings. */
+    private Response withClocks(SimNode n, Response response) {
+        if (!hasRealTime()) return response;
+        times.onRead(n);
+        return n.clock.addTo(response, new Moment(n.nowMillis, n.wallMillis));
     }
 
     /** Whether the node's actors need a tick only once in each heartbeat interval. */
@@ -437,6 +460,7 @@ final class SimCluster {
         }
         ledger.onDecision(before, decision);
         for (Event event : decision.events()) write(n, event);
+        n.clock = n.clock.after(decision.events(), n.nowMillis);
         for (Action action : decision.actions()) perform(n, sender, m, action);
         TransferLedger.onReceived(n, m);
         if (trace != null) traceLine(ReplicaLines.replica(n.state, n.volatileState));
@@ -487,7 +511,7 @@ final class SimCluster {
                     local || received instanceof SnapshotChunkMessage
                             ? a.response().leader().replica()
                             : sender;
-            send(new Packet(n.id, to, true, a.response()));
+            send(new Packet(n.id, to, true, withClocks(n, a.response())));
         } else if (action instanceof Action.Keep a) {
             n.volatileState = a.volatileState();
         } else if (action instanceof Action.Apply a) {
@@ -531,7 +555,8 @@ final class SimCluster {
     private void atLeader(SimNode n, List<Message> atOnce) {
         ruleSteps++;
         LeaderState before = n.leader;
-        LeaderDecision decision = rules.on(before, withTickIfStale(n, atOnce));
+        List<Message> messages = withTickIfStale(n, atOnce);
+        LeaderDecision decision = rules.on(atPresent(n, messages), messages);
         boolean quiet = atOnce.get(0) instanceof Local.Tick && decision.actions().isEmpty();
         if (trace != null && !quiet) {
             for (Message m : atOnce) {
@@ -541,6 +566,7 @@ final class SimCluster {
         n.leader = decision.state();
         ledger.decisions().offer(n);
         ledger.onLeader(before, n.leader);
+        if (hasRealTime()) times.onLeader(n, before, messages);
         for (LeaderAction action : decision.actions()) perform(n, action);
         if (trace != null && before.phase() != n.leader.phase()) {
             traceLine(LeaderLines.leader(n.leader));

@@ -48,6 +48,7 @@ final class SimDisaster implements SimFeature {
         if (chosen.full) run.free(chosen);
         run.recorded("found-anew", chosen);
         world.makeRecoverySource(chosen);
+        if (run.draws().has("outages", 30)) run.elapse(SimDates.longMillis(chance));
         nodes.forEach(run::start);
         if (chance.nextInt(3) == 0) interrupt();
     }

@@ -9,6 +9,7 @@ import io.ringfence.protocol.leader.LeaderLines;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.replica.Checkpoints;
 import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.ReplicaClock;
 import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
@@ -49,6 +50,7 @@ final class SimNode {
 
     ReplicaState state;
     VolatileState volatileState = VolatileState.NONE;
+    ReplicaClock clock = ReplicaClock.NONE;
     boolean up;
     Crash crash = Crash.NONE;
 

@@ -121,7 +121,7 @@ abstract class SimOperations {
         world().work(n);
     }
 
-    /** Only the event queue calls this: see {@link SimTime#pass}. */
+    /** Real time passes, while no scheduled event runs. To run them, use {@link SimTime#pass}. */
     final void elapse(long millis) {
         if (recorder != null) recorded("elapse", millis);
         world().elapse(millis);

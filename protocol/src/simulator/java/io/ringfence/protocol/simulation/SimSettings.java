@@ -4,6 +4,7 @@ import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.log.SnapshotSkipping;
@@ -23,6 +24,7 @@ import java.util.function.IntFunction;
  * @param decides whether the state machine is event-sourced
  * @param tuned whether replicas skip snapshots, and leaders have a window like the default one
  * @param effects whether decisions have timers and outboxes
+ * @param steps whether the replicas support the data format that records steps of the clock
  */
 record SimSettings(
         Pace pace,
@@ -31,7 +33,8 @@ record SimSettings(
         int joiners,
         boolean decides,
         boolean tuned,
-        boolean effects) {
+        boolean effects,
+        boolean steps) {
     private static final int EVERY_BYTE = 1_000_000;
 
     /** A set of timeouts, with its script keyword. */
@@ -90,34 +93,43 @@ record SimSettings(
         }
         if (draws.has("joiners", 35)) drawn = drawn.withJoiners(draws.of("joiners").nextInt(2, 4));
         if (draws.has("decisions", 25)) drawn = drawn.deciding();
+        if (draws.has("data format of steps", 75)) drawn = drawn.withSteps();
         return draws.has("effects", 25) ? drawn.withEffects() : drawn;
     }
 
     static SimSettings plain(Pace pace) {
-        return new SimSettings(pace, SnapshotSettings.OFF, 0, 0, false, false, false);
+        return new SimSettings(pace, SnapshotSettings.OFF, 0, 0, false, false, false, false);
     }
 
     SimSettings with(SnapshotSettings snapshots) {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned, effects);
+        return new SimSettings(
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, steps);
     }
 
     SimSettings withJoiners(int joiners) {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned, effects);
+        return new SimSettings(
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, steps);
     }
 
     /** With an event-sourced state machine. */
     SimSettings deciding() {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, effects);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, effects, steps);
     }
 
     /** With an event-sourced state machine that uses timers and outboxes. */
     SimSettings withEffects() {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, true);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, true, steps);
+    }
+
+    SimSettings withSteps() {
+        return new SimSettings(
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, true);
     }
 
     /** With the throughput optimizations. */
     SimSettings forThroughput() {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, true, effects);
+        return new SimSettings(
+                pace, snapshots, leaseMillis, joiners, decides, true, effects, steps);
     }
 
     /** With random snapshot intervals. */
@@ -138,7 +150,8 @@ record SimSettings(
     }
 
     SimSettings withLease(long leaseMillis) {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, decides, tuned, effects);
+        return new SimSettings(
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, steps);
     }
 
     /**
@@ -157,6 +170,7 @@ record SimSettings(
 
     /** The versions that each replica reports to its leader. */
     Program program() {
+        if (steps) return new Program(false, 1, SteadyTime.FORMAT);
         return decides ? new Program(false, 1, effects ? EntryEffects.FORMAT : 1) : Program.VOTER;
     }
 
@@ -202,7 +216,8 @@ record SimSettings(
                                 parsed.joiners,
                                 parsed.decides,
                                 parsed.tuned,
-                                parsed.effects);
+                                parsed.effects,
+                                parsed.steps);
             } else if (words[i].startsWith("snapshots=")) {
                 String[] numbers = words[i].substring("snapshots=".length()).split("/");
                 parsed = parsed.with(snapshots(ints(numbers)));
@@ -216,6 +231,8 @@ record SimSettings(
                 parsed = parsed.deciding();
             } else if (words[i].equals("effects")) {
                 parsed = parsed.withEffects();
+            } else if (words[i].equals("steps")) {
+                parsed = parsed.withSteps();
             } else if (words[i].equals("tuned")) {
                 parsed = parsed.forThroughput();
             } else throw new IllegalArgumentException("no setting of a world: " + words[i]);
@@ -235,6 +252,7 @@ record SimSettings(
         if (joiners > 0) words += " joiners=" + joiners;
         if (decides) words += " decides";
         if (effects) words += " effects";
+        if (steps) words += " steps";
         if (tuned) words += " tuned";
         if (!takesSnapshots()) return words;
         return words

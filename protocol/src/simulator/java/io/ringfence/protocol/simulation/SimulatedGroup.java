@@ -59,6 +59,12 @@ public final class SimulatedGroup {
                         .with("decisions", false)
                         .with("effects", false)
                         .with("one voter", false)
+                        // Its time passes by seconds, without steps of the clock in the log.
+                        .with("data format of steps", false)
+                        .with("outages", false)
+                        .with("long pauses", false)
+                        .with("wrong clocks", false)
+                        .with("steps of all clocks", false)
                         .with("failovers", false);
         Simulation simulation = new Simulation(SafetyRules.ALL, draws);
         simulation.world().ledger().observeMachines(steps::add);

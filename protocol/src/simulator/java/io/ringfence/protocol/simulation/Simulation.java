@@ -26,6 +26,7 @@ final class Simulation extends SimTurns {
             List.of(
                     SimLoad::new,
                     SimClocks::new,
+                    SimDates::new,
                     SimStorm::new,
                     SimLateCopies::new,
                     SimMembers::new,

@@ -161,12 +161,12 @@ class LeaderClockTest {
     }
 
     @Test
-    void aVoterThatLacksTheLastEntryMeasuresFromItsOwn() {
+    void theGapIsAStepIfOnlyAVoterWithoutTheLastEntryKeptRunning() {
         vote(R1, "1/2", LAST + HOUR, RESTARTED);
         vote(R2, "1/1", LAST + HOUR, OptionalLong.of(6_000));
         adopt(SteadyTime.FORMAT);
 
-        assertThat(log().steadyMillis()).isEqualTo(LAST + 5_000);
+        assertThat(log().steadyMillis()).isEqualTo(LAST);
         assertThat(log().stampMillis()).isEqualTo(LAST + HOUR);
     }
 

@@ -450,6 +450,15 @@ public enum Mutant {
                     return computed.index().equals(applied.index());
                 }
             }),
+    /** The leader's own wall clock is the agreed time. */
+    TIME_BY_THE_LEADER(ClockMutants.TIME_BY_THE_LEADER),
+
+    /** The replicated clock catches up by an hour at a time. */
+    CATCH_UP_CAPPED(ClockMutants.CATCH_UP_CAPPED),
+
+    /** A step of the clock counts as elapsed time. */
+    STEP_ELAPSES(ClockMutants.STEP_ELAPSES),
+
     /** In joint consensus, the new voters alone form a quorum. */
     NEW_MAJORITY_ALONE(ChangeMutants.NEW_MAJORITY_ALONE),
     /** New voters count only once the membership change is committed. */
